@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Wetware.Core;
 using Wetware.Host;
 
 namespace Wetware.Cli;
@@ -6,7 +7,7 @@ namespace Wetware.Cli;
 /// <summary>The output of a started node: its identity and its addresses.</summary>
 internal static class Announcement
 {
-    public static void Print(WetwareNode node, bool json)
+    public static void Print(WetwareNode node, string? http, bool json)
     {
         var addresses = node.Addresses.Select(address => address.ToString()).ToArray();
         if (json)
@@ -15,20 +16,28 @@ internal static class Announcement
                 JsonSerializer.Serialize(
                     new
                     {
+                        name = NodeName.Of(node.Peer),
                         peer = node.Peer.ToString(),
                         server = node.Server.ToString(),
                         addresses,
+                        http,
                     }
                 )
             );
             return;
         }
 
+        Console.WriteLine($"name      {NodeName.Of(node.Peer)}");
         Console.WriteLine($"peer      {node.Peer}");
         Console.WriteLine($"server    {node.Server}");
         foreach (var address in addresses)
         {
             Console.WriteLine($"listening {address}");
+        }
+
+        if (http is not null)
+        {
+            Console.WriteLine($"dashboard {http}");
         }
     }
 

@@ -22,6 +22,7 @@ internal static class AuthCommand
             Revoke(),
             Rotate(),
             List(),
+            TokenCommand.Create(),
         };
 
     private static Option<string> Key() =>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Wetware.Cli.Configuration;
+using Wetware.Cli.Http;
 using Wetware.Host.Admission;
 
 namespace Wetware.Cli;
@@ -13,28 +14,30 @@ internal static class ConfigCommand
     public static Command Create(Func<Completion> completion) =>
         new("config", "Show the options that a node gets from flags, the environment and a file.")
         {
-            Create("check", "Check the options without starting anything.", (node, parsed) =>
+            Create("check", "Check the options without starting anything.", (node, http, parsed) =>
             {
                 completion().CheckVariables();
-                Console.WriteLine($"ok: {node.All.Count(one => Origin(one.Option, parsed, completion()) != Default)} options are set");
+                var all = node.All.Select(static one => one.Option).Concat(http.All);
+                Console.WriteLine($"ok: {all.Count(option => Origin(option, parsed, completion()) != Default)} options are set");
             }),
-            Create("show", "Print each option, its value, and its source.", (node, parsed) =>
+            Create("show", "Print each option, its value, and its source.", (node, http, parsed) =>
             {
                 var options = node.Read(parsed);
-                foreach (var (setting, option) in node.All)
+                var values = node.All.Select(one => (one.Option, string.Join(',', one.Setting.Write(options))));
+                foreach (var (option, value) in values.Concat(http.All.Select(option => (option, Given(option, parsed)))))
                 {
-                    var value = string.Join(',', setting.Write(options));
                     Console.WriteLine(
-                        $"{setting.Name, -28} {(value.Length > 0 ? value : "-"), -32} {Origin(option, parsed, completion())}"
+                        $"{option.Name[2..], -28} {(value.Length > 0 ? value : "-"), -32} {Origin(option, parsed, completion())}"
                     );
                 }
             }),
         };
 
-    private static Command Create(string name, string description, Action<NodeOptions, ParseResult> print)
+    private static Command Create(string name, string description, Action<NodeOptions, HttpOptions, ParseResult> print)
     {
         var command = new Command(name, description);
         var node = NodeOptions.AddTo(command, SharedOptions.DefaultAddress);
+        var http = new HttpOptions(command);
         command.Add(StartCommand.LogOption());
         command.Add(SharedOptions.Timeout());
         command.SetAction(parsed =>
@@ -42,11 +45,15 @@ internal static class ConfigCommand
             var options = node.Read(parsed);
             options.Validate();
             Exposure.Check(options);
-            print(node, parsed);
+            http.Read(parsed, options);
+            print(node, http, parsed);
             return ExitCode.Success;
         });
         return command;
     }
+
+    private static string Given(Option option, ParseResult parsed) =>
+        option is Option<bool> flag ? (parsed.GetValue(flag) ? "true" : "false") : string.Join(',', parsed.GetResult(option)?.Tokens ?? []);
 
     private static string Origin(Option option, ParseResult parsed, Completion completion) =>
         completion.OriginOf(option) ?? (parsed.GetResult(option) is { Implicit: false } ? "flag" : Default);

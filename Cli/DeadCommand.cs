@@ -48,38 +48,35 @@ internal static class DeadCommand
         return QueuesCommand.WithQueue(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             var named = parsed.GetValue(offsets)!;
-            if (named.Length == 0)
-            {
-                named = [.. await AllAsync(found, timeout, stop).ConfigureAwait(false)];
-            }
-
-            foreach (var part in named.Chunk(BatchCountMax))
-            {
-                var batch = queues.Transaction();
-                foreach (var offset in part)
-                {
-                    change(batch, found, offset);
-                }
-
-                await batch.CommitAsync(stop).ConfigureAwait(false);
-            }
-
-            Console.WriteLine($"{done}: {named.Length} messages");
+            var all = named.Length > 0 ? named.ToAsyncEnumerable() : Answers.WithinAsync(timeout, limit => DeadAsync(found, limit), stop);
+            Console.WriteLine($"{done}: {await ChangeAsync(queues, found, all, change, stop).ConfigureAwait(false)} messages");
         });
     }
 
-    private static async Task<List<ulong>> AllAsync(MessageQueue queue, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <summary>Delivers all dead messages of a queue again, and returns their number.</summary>
+    public static Task<long> RetryAllAsync(QueueClient queues, MessageQueue queue, CancellationToken stop) =>
+        ChangeAsync(queues, queue, DeadAsync(queue, stop), static (batch, found, offset) => batch.Revive(found, offset), stop);
+
+    private static IAsyncEnumerable<ulong> DeadAsync(MessageQueue queue, CancellationToken stop) =>
+        queue.ScanAsync(0, deadOnly: true, stop).Select(static message => message.Offset);
+
+    private static async Task<long> ChangeAsync(
+        QueueClient queues,
+        MessageQueue queue,
+        IAsyncEnumerable<ulong> offsets,
+        Action<QueueTransaction, MessageQueue, ulong> change,
+        CancellationToken stop
+    )
     {
-        var all = new List<ulong>();
-        await foreach (
-            var message in Answers
-                .WithinAsync(timeout, limit => queue.ScanAsync(0, deadOnly: true, limit), cancellationToken)
-                .ConfigureAwait(false)
-        )
+        var count = 0L;
+        await foreach (var part in offsets.Chunk(BatchCountMax).WithCancellation(stop).ConfigureAwait(false))
         {
-            all.Add(message.Offset);
+            var batch = queues.Transaction();
+            Array.ForEach(part, offset => change(batch, queue, offset));
+            await batch.CommitAsync(stop).ConfigureAwait(false);
+            count += part.Length;
         }
 
-        return all;
+        return count;
     }
 }

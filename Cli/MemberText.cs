@@ -31,31 +31,33 @@ internal static class MemberText
             }
         );
 
-    /// <summary>Finds the only member whose number or peer id starts with the text.</summary>
-    /// <exception cref="CommandException">No member matches, or more than one.</exception>
+    /// <summary>Finds the only member whose name, number or peer id starts with the text.</summary>
+    /// <exception cref="WetwareException">No member matches.</exception>
+    /// <exception cref="CommandException">More than one matches.</exception>
     public static MemberStatus Find(IReadOnlyList<MemberStatus> members, string text)
     {
         var found = members
             .Where(member =>
                 member.Node.ToString().StartsWith(text, StringComparison.OrdinalIgnoreCase)
+                || NodeName.Of(member.Node).StartsWith(text, StringComparison.OrdinalIgnoreCase)
                 || member.Peer.ToString().StartsWith(text, StringComparison.Ordinal)
             )
             .ToArray();
         return found.Length switch
         {
             1 => found[0],
-            0 => throw new CommandException($"there is no member '{text}'; 'ww member ls' lists them"),
+            0 => throw new WetwareException(FailureReason.NotFound, $"there is no member '{text}'; 'ww member ls' lists them"),
             _ => throw new CommandException($"'{text}' matches {found.Length} members; use a longer text"),
         };
     }
 
-    private static string Role(MemberStatus member) =>
+    public static string Role(MemberStatus member) =>
         member.IsLeader ? "leader"
         : member.Role == MemberRole.Voter ? "voter"
         : member.Role == MemberRole.Learner ? "learner"
         : "witness";
 
-    private static string State(MemberStatus member) =>
+    public static string State(MemberStatus member) =>
         !member.IsLive ? $"down{(member.Silent > TimeSpan.Zero ? $" for {member.Silent.TotalSeconds:0} s" : "")}"
         : member.RunsTwice ? "up twice, from copies of its data folder"
         : member.RepairsUpTo > LogIndex.Zero ? $"up, repairing: {member.RepairsUpTo.Value - member.Match.Value} entries are missing"

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
 using Wetware.Cli.Configuration;
+using Wetware.Cli.Http;
 using Wetware.Host;
 using Wetware.Host.Admission;
 using Wetware.Raft.Log;
@@ -23,10 +24,15 @@ internal static class StartCommand
                 + "(--join-timeout as WW_JOIN_TIMEOUT; lists with commas) or in the file of --config (join-timeout = \"1m\")."
         );
         var node = NodeOptions.AddTo(command, SharedOptions.DefaultAddress);
+        var http = new HttpOptions(command);
         command.Add(log);
         command.Add(json);
         command.SetAction(
-            (parsed, cancellationToken) => RunAsync(node.Read(parsed), parsed.GetValue(log), parsed.GetValue(json), cancellationToken)
+            (parsed, cancellationToken) =>
+            {
+                var options = node.Read(parsed);
+                return RunAsync(options, http.Read(parsed, options), parsed.GetValue(log), parsed.GetValue(json), cancellationToken);
+            }
         );
         return command;
     }
@@ -35,15 +41,27 @@ internal static class StartCommand
     public static Option<LogLevel> LogOption() =>
         new("--log") { Description = "Lowest severity that is logged to standard error.", DefaultValueFactory = _ => LogLevel.Information };
 
-    private static async Task<int> RunAsync(WetwareOptions options, LogLevel level, bool json, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        WetwareOptions options,
+        HttpSettings? web,
+        LogLevel level,
+        bool json,
+        CancellationToken cancellationToken
+    )
     {
         Exposure.Check(options);
         using var logs = LoggerFactory.Create(builder => Logging.ToStandardError(builder, level, json));
+        await using var http = web is null ? null : await HttpServer.StartAsync(web, logs, cancellationToken).ConfigureAwait(false);
+        if (web is { NeedsLogin: false } && (options.Authority is not null || options.Allow.Count > 0))
+        {
+            Log.HttpWithoutLogin(logs.CreateLogger("Wetware"), http!.Url);
+        }
+
         for (long? repaired = null; ; repaired = TimeProvider.System.GetTimestamp())
         {
             try
             {
-                while (await RunNodeAsync(options, logs, json, cancellationToken).ConfigureAwait(false) is { } reason)
+                while (await RunNodeAsync(options, http, logs, json, cancellationToken).ConfigureAwait(false) is { } reason)
                 {
                     Log.Restarting(logs.CreateLogger("Wetware"), reason);
                 }
@@ -63,6 +81,7 @@ internal static class StartCommand
     /// <exception cref="LogDamagedException">The node cannot read a stored entry. After a restart, its peers repair the log.</exception>
     private static async Task<string?> RunNodeAsync(
         WetwareOptions options,
+        HttpServer? http,
         ILoggerFactory logs,
         bool json,
         CancellationToken cancellationToken
@@ -70,10 +89,11 @@ internal static class StartCommand
     {
         await using var node = await WetwareNode.StartAsync(options, logs, cancellationToken).ConfigureAwait(false);
         using var export = TelemetryExport.StartIfAsked(node.Peer, logs.CreateLogger("Wetware"));
-        Announcement.Print(node, json);
-        _ = Announcement.PrintReadyAsync(node, json, cancellationToken);
         try
         {
+            using var served = http?.Tenure.Begin(node);
+            Announcement.Print(node, http?.Url, json);
+            _ = Announcement.PrintReadyAsync(node, json, cancellationToken);
             await node.Completion.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (RestartException back)

@@ -181,6 +181,23 @@ internal sealed class ServiceStack : IAsyncDisposable
             )
             .Capability;
 
+    /// <summary>Opens a session for an account that has proved its key outside a connection. The caller must dispose it.</summary>
+    /// <exception cref="WetwareException">The account is not admitted, or has no rights.</exception>
+    public async Task<(HeldSession Session, SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate)
+    {
+        Invariant.Check(_services is not null);
+        var refusal = _admission.Refuse(account, certificate.Span, asNode: false);
+        var rights = refusal is null ? await _admission.RightsOfAsync(account).ConfigureAwait(false) : null;
+        if (rights is null || rights.IsNone)
+        {
+            refusal ??= $"{rights!.Rule} grants it nothing";
+            throw new WetwareException(FailureReason.Denied, $"login of peer {account} denied: {refusal}");
+        }
+
+        using var session = _services.Open(rights);
+        return (HeldSession.Make(session.Write), rights);
+    }
+
     /// <summary>Starts this node's workers for crawls.</summary>
     public void StartCrawls()
     {

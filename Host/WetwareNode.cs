@@ -193,6 +193,10 @@ public sealed class WetwareNode : IAsyncDisposable
     /// <summary>Stops the node.</summary>
     public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
 
+    /// <inheritdoc cref="ServiceStack.LogInAsync"/>
+    internal Task<(HeldSession Session, Sessions.SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate) =>
+        _services.LogInAsync(account, certificate);
+
     private static void TellClosed(ILogger logger, DataFolder folder)
     {
         var (count, failure) = folder.Close();

@@ -23,6 +23,9 @@ internal sealed class WwNode(string name, string folder, string? join = null, bo
     /// <summary>Its peer id.</summary>
     public string Peer => Address[(Address.LastIndexOf('/') + 1)..];
 
+    /// <summary>The address of its HTTP port, if it has one.</summary>
+    public string? Http { get; private set; }
+
     public int Port => _port;
 
     /// <summary>Its listen address.</summary>
@@ -91,6 +94,7 @@ internal sealed class WwNode(string name, string folder, string? join = null, bo
         Assert.True(line is not null, $"{Name} ended before it was ready\n{Log}");
         using var announced = JsonDocument.Parse(line);
         Address = announced.RootElement.GetProperty("addresses")[0].GetString()!;
+        Http = announced.RootElement.GetProperty("http").GetString()?.Replace("0.0.0.0", "127.0.0.1", StringComparison.Ordinal);
     }
 
     public int ProcessId => _process!.Id;

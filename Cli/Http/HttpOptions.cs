@@ -1,0 +1,85 @@
+using System.CommandLine;
+using System.Net;
+using Wetware.Core;
+using Wetware.Host;
+
+namespace Wetware.Cli.Http;
+
+/// <summary>The options of a node's HTTP port. Reading them loads no part of the web server.</summary>
+internal sealed class HttpOptions
+{
+    private readonly Option<string?> _url = new("--http")
+    {
+        Description = "Serve the dashboard, /healthz, /readyz and /metrics there, such as http://127.0.0.1:8823. Port 0 takes a free one.",
+        HelpName = "url",
+    };
+    private readonly Option<bool> _login = new("--http-login")
+    {
+        Description = "Ask for a token ('ww auth token') on a loopback address too. Use it behind a proxy, and on a shared machine.",
+    };
+    private readonly Option<string[]> _hosts = new("--http-host")
+    {
+        Description = "A DNS name under which requests without a token are served, besides localhost. Repeat for several.",
+        HelpName = "name",
+    };
+    private readonly Option<string?> _certificate = new("--http-certificate")
+    {
+        Description = "PEM file with the certificate chain for an https:// address.",
+        HelpName = "file",
+    };
+    private readonly Option<string?> _key = new("--http-key")
+    {
+        Description = "PEM file with the private key, if it is not in the file of --http-certificate.",
+        HelpName = "file",
+    };
+
+    /// <summary>Adds the options to a command.</summary>
+    public HttpOptions(Command command)
+    {
+        SharedOptions.RefuseBad(_url, static text => Parse(text));
+        foreach (var option in All)
+        {
+            command.Add(option);
+        }
+    }
+
+    public IEnumerable<Option> All => [_url, _login, _hosts, _certificate, _key];
+
+    /// <summary>Reads the options; null if the node serves no HTTP.</summary>
+    /// <exception cref="WetwareOptionsException">They contradict each other, or would let strangers in.</exception>
+    public HttpSettings? Read(ParseResult parsed, WetwareOptions node)
+    {
+        if (parsed.GetValue(_url) is not { } url)
+        {
+            return null;
+        }
+
+        var (endPoint, isSecure) = Parse(url);
+        var (isClosed, isLocal) = (node.Authority is not null || node.Allow.Count > 0, IPAddress.IsLoopback(endPoint.Address));
+        var (login, certificate) = (parsed.GetValue(_login), parsed.GetValue(_certificate));
+        Require(isSecure == (certificate is not null), "an https:// address in --http and --http-certificate need each other");
+        Require(isClosed || !login, "--http-login needs --authority or --allow, because an open cluster accepts every key");
+        Require(
+            isClosed || isLocal || node.Open,
+            $"every machine that can reach {url} could read and change this cluster. Restrict the access with --authority or --allow, "
+                + "or use --open if the network itself is protected"
+        );
+        var needsLogin = login || (isClosed && !isLocal);
+        return new HttpSettings(endPoint, needsLogin, parsed.GetValue(_hosts) ?? [], certificate, parsed.GetValue(_key), node.Namespace);
+    }
+
+    private static (IPEndPoint EndPoint, bool IsSecure) Parse(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "", Fragment: "" }
+        && IPAddress.TryParse(url.Host == "localhost" ? "127.0.0.1" : url.Host, out var address)
+            ? (new IPEndPoint(address, url.Port), url.Scheme == "https")
+            : throw new WetwareOptionsException($"'{text}' must be a scheme, an IP address and a port, such as http://127.0.0.1:8823");
+
+    private static void Require(bool holds, string otherwise)
+    {
+        if (!holds)
+        {
+            throw new WetwareOptionsException(otherwise);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+
+namespace Wetware.Cli.Http;
+
+/// <summary>The HTTP port of <c>ww start</c>: probes, metrics, a JSON API and the dashboard.</summary>
+internal sealed class HttpServer : IAsyncDisposable
+{
+    private readonly Func<ValueTask> _stop;
+
+    // No field has a type of the web server, so a node without HTTP never loads it.
+    private HttpServer(string url, NodeTenure tenure, Func<ValueTask> stop) => (Url, Tenure, _stop) = (url, tenure, stop);
+
+    /// <summary>Its address, with the port that was chosen.</summary>
+    public string Url { get; }
+
+    /// <summary>The node that it serves.</summary>
+    public NodeTenure Tenure { get; }
+
+    /// <exception cref="CommandException">The address cannot be used.</exception>
+    /// <exception cref="WetwareOptionsException">The certificate cannot be used.</exception>
+    public static async Task<HttpServer> StartAsync(HttpSettings settings, ILoggerFactory logs, CancellationToken cancellationToken)
+    {
+        var (app, tenure, recent) = (Build(settings, logs), new NodeTenure(), new RecentLog(TimeProvider.System));
+        logs.AddProvider(recent);
+        PublicRoutes.Map(app, tenure);
+        var api = new HttpApi(app, new HttpGate(settings, () => tenure.Node), tenure, logs.CreateLogger("Wetware"));
+        NodeRoutes.Map(api, settings, app.Services.GetRequiredService<PrometheusMetrics>(), recent);
+        ClusterRoutes.Map(api);
+        QueueRoutes.Map(api);
+        CrawlRoutes.Map(api);
+        ProgramRoutes.Map(api);
+        try
+        {
+            await app.StartAsync(cancellationToken);
+        }
+        catch (Exception failure) when (failure is IOException or SocketException)
+        {
+            await app.DisposeAsync();
+            throw new CommandException($"--http: cannot listen on {settings.EndPoint}: {failure.GetBaseException().Message}");
+        }
+
+        return new HttpServer(app.Urls.First(), tenure, async () =>
+        {
+            using var grace = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+            await app.StopAsync(grace.Token);
+            await app.DisposeAsync();
+        });
+    }
+
+    public ValueTask DisposeAsync() => _stop();
+
+    private static WebApplication Build(HttpSettings settings, ILoggerFactory logs)
+    {
+        var https = ReadCertificate(settings);
+        // The empty builder reads no files and no variables, which could open other ports.
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        builder.Services.AddRoutingCore().AddSingleton<IHostLifetime, NoSignals>().AddSingleton<PrometheusMetrics>();
+        // Only bugs are logged: a stranger can cause any number of the other messages.
+        builder.Logging.AddProvider(new Forwarded(logs)).SetMinimumLevel(LogLevel.None).AddFilter("Microsoft.AspNetCore", LogLevel.Error);
+        builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.MaxReadBufferSize = HttpLimits.RequestBytesMax);
+        builder.WebHost.ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            kestrel.Limits.MaxConcurrentConnections = HttpLimits.ConnectionsMax;
+            kestrel.Limits.MaxRequestBodySize = HttpLimits.RequestBytesMax;
+            kestrel.Limits.RequestHeadersTimeout = HttpLimits.HeadersTimeout;
+            kestrel.Limits.KeepAliveTimeout = HttpLimits.IdleTimeout;
+            kestrel.Listen(settings.EndPoint, listen =>
+            {
+                // With one request at a time, the limit on connections also limits requests.
+                listen.Protocols = HttpProtocols.Http1;
+                listen.Use(static next => new AddressLimiter(next).ServeAsync);
+                if (https is not null)
+                {
+                    listen.UseHttps(https);
+                }
+            });
+        });
+        return builder.Build();
+    }
+
+    private static HttpsConnectionAdapterOptions? ReadCertificate(HttpSettings settings)
+    {
+        if (settings.Certificate is not { } file)
+        {
+            return null;
+        }
+
+        try
+        {
+            using var pem = X509Certificate2.CreateFromPemFile(file, settings.Key);
+            var chain = new X509Certificate2Collection();
+            chain.ImportFromPemFile(file);
+            // TLS on Windows cannot use a key that was read from PEM.
+            var certificate = X509CertificateLoader.LoadPkcs12(pem.Export(X509ContentType.Pkcs12), null);
+            return new HttpsConnectionAdapterOptions { ServerCertificate = certificate, ServerCertificateChain = chain };
+        }
+        catch (Exception failure)
+            when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            throw new WetwareOptionsException($"--http-certificate {file}: {failure.Message}");
+        }
+    }
+
+    /// <summary>Leaves signals to the command, which stops the node before the port.</summary>
+    private sealed class NoSignals : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
+    private sealed class Forwarded(ILoggerFactory logs) : ILoggerProvider
+    {
+        public ILogger CreateLogger(string categoryName) => logs.CreateLogger(categoryName);
+
+        public void Dispose() { }
+    }
+}

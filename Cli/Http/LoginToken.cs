@@ -1,0 +1,45 @@
+using System.Buffers.Binary;
+using System.Buffers.Text;
+using Wetware.Core;
+using Wetware.Core.Identity;
+
+namespace Wetware.Cli.Http;
+
+/// <summary>
+/// A bearer token for the HTTP ports of one cluster. A client signs it with its own key, so nodes store nothing for it. It names an
+/// account and no rights: admission and policy decide at each request.
+/// </summary>
+/// <param name="Account">The signer.</param>
+/// <param name="End">When it expires.</param>
+/// <param name="Certificate">The account's membership certificate; empty if it has none.</param>
+internal sealed record LoginToken(PeerId Account, DateTimeOffset End, ReadOnlyMemory<byte> Certificate)
+{
+    private const string Domain = "ww-http/";
+
+    private static ReadOnlySpan<byte> PayloadType => "token"u8;
+
+    public static string Sign(PeerKey key, string ns, DateTimeOffset end)
+    {
+        var payload = new byte[sizeof(long) + key.Certificate.Length];
+        BinaryPrimitives.WriteInt64BigEndian(payload, end.ToUnixTimeSeconds());
+        key.Certificate.CopyTo(payload.AsMemory(sizeof(long)));
+        return Base64Url.EncodeToString(Envelope.Seal(key, Domain + ns, PayloadType, payload));
+    }
+
+    /// <summary>Checks the signature of a token. Returns null if it is malformed, forged, or for another cluster.</summary>
+    public static LoginToken? Open(string text, string ns)
+    {
+        var bytes = new byte[text.Length];
+        if (
+            Base64Url.DecodeFromChars(text, bytes, out _, out var length) != System.Buffers.OperationStatus.Done
+            || !Envelope.TryOpen(bytes.AsSpan(0, length), Domain + ns, PayloadType, out var envelope, out _)
+            || !BinaryPrimitives.TryReadInt64BigEndian(envelope.Payload.Span, out var seconds)
+        )
+        {
+            return null;
+        }
+
+        var end = DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(seconds, 0, DateTimeOffset.MaxValue.ToUnixTimeSeconds()));
+        return new LoginToken(envelope.Signer.Peer, end, envelope.Payload[sizeof(long)..]);
+    }
+}

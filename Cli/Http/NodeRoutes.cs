@@ -1,0 +1,68 @@
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Cli.Http;
+
+/// <summary>What this node knows by itself: its identity, metrics and log, and the messages of topics that reach it.</summary>
+internal static class NodeRoutes
+{
+    public static void Map(HttpApi api, HttpSettings settings, PrometheusMetrics metrics, RecentLog log)
+    {
+        api.Map(HttpMethods.Get, "/metrics", async (call, stop) =>
+        {
+            call.Require(ServiceNames.MemberAdmin, GrantText.Read);
+            return Results.Text(await metrics.ScrapeAsync(stop), PrometheusText.MediaType);
+        });
+        api.View("/api/node", (call, _) => Task.FromResult<object>(
+                new
+                {
+                    name = NodeName.Of(call.Node.Peer),
+                    peer = call.Node.Peer.ToString(),
+                    settings.Namespace,
+                    WetwareOptions.Version,
+                    call.Session.Account.Grants,
+                }
+            ));
+        api.View("/api/logs", (call, _) =>
+        {
+            // The log names the accounts, addresses and data of others, so it is for administrators.
+            call.Require(ServiceNames.MemberAdmin, GrantText.Change);
+            var text = call.Text("text", "");
+            var level = Enum.TryParse<LogLevel>(call.Text("level", "trace"), ignoreCase: true, out var lowest)
+                ? lowest
+                : throw new WetwareException(FailureReason.Invalid, "the level must be trace, debug, information, warning or error");
+            var lines =
+                from line in log.Read()
+                where line.Level >= level && line.Text.Contains(text, StringComparison.OrdinalIgnoreCase)
+                select new
+                {
+                    line.Number,
+                    line.Time,
+                    level = line.Level.ToString().ToLowerInvariant(),
+                    line.Text,
+                };
+            return Task.FromResult<object>(Rows.Of(lines));
+        });
+        api.Events("/api/topic", ListenAsync);
+    }
+
+    private static async IAsyncEnumerable<object> ListenAsync(HttpCall call, [EnumeratorCancellation] CancellationToken stop)
+    {
+        using var subscription = await call.Session.Topics.SubscribeAsync(call.Text("name"), cancellationToken: stop);
+        yield return new { subscribed = true };
+        await foreach (var message in subscription.ReadAsync(stop))
+        {
+            yield return new
+            {
+                time = DateTimeOffset.UtcNow,
+                message = Preview.Of(message.Data),
+                message.Lost,
+            };
+        }
+    }
+}

@@ -1,0 +1,173 @@
+// Shows the view that the address names, keeps it live, and carries out actions.
+
+import { h, patch } from "./dom.js";
+import * as views from "./views.js";
+
+const retryMs = 2000;
+// A view arrives every second, or fails within five. After a longer silence, the node hangs or the network is gone.
+const silenceMs = 10000;
+const $ = (id) => document.getElementById(id);
+const isFrozen = () => $("freeze").ariaPressed === "true";
+const explain = (failure) => (failure.status ? failure.message : "The node does not answer.");
+let page;
+let following = new AbortController();
+
+// Screen readers announce every write to a live region, so only changes are written.
+function say(id, text, className = $(id).className) {
+  if ($(id).textContent !== text) $(id).textContent = text;
+  $(id).className = className;
+}
+
+async function request(path, options) {
+  const login = sessionStorage.token && { Authorization: `Bearer ${sessionStorage.token}` };
+  const response = await fetch(`api/${path}`, { ...options, headers: { ...options.headers, ...login } });
+  if (response.ok) return response;
+  const { error } = await response.json().catch(() => ({ error: `The node answers with status ${response.status}.` }));
+  throw Object.assign(new Error(error), { status: response.status });
+}
+
+// Yields the server-sent events that arrive together. EventSource cannot send a token.
+async function* events(path, signal) {
+  const response = await request(path, { signal, headers: { Accept: "text/event-stream" } });
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = "";
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    const blocks = (rest + chunk.value).split("\n\n");
+    rest = blocks.pop();
+    if (blocks.length > 0) yield blocks.map((block) => JSON.parse(block.slice("data:".length)));
+  }
+}
+
+function draw() {
+  patch($("view"), h("div", {}, page.view.render(page.data, page.memory)));
+  $("view").className = "";
+  say("problem", "");
+}
+
+async function introduce(signal) {
+  const node = await (await request("node", { signal })).json();
+  const facts = Object.entries({ Node: node.name, Namespace: node.namespace, Version: node.version });
+  $("about").replaceChildren(...facts.map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", {}, h("code", {}, value)))));
+  $("login").hidden = true;
+  $("filter").hidden = false;
+  $("logout").hidden = !sessionStorage.token;
+}
+
+async function receive(route, stop) {
+  const silence = new AbortController();
+  const signal = AbortSignal.any([stop, silence.signal]);
+  let timer = setTimeout(() => silence.abort(), silenceMs);
+  await introduce(signal);
+  if (!route) return;
+  for await (const batch of events(`${route}?${new URLSearchParams(page.parameters)}`, signal)) {
+    signal.throwIfAborted();
+    clearTimeout(timer);
+    if (!page.view.fold) timer = setTimeout(() => silence.abort(), silenceMs);
+    for (const event of batch) page.data = page.view.fold?.(event, page.data) ?? event;
+    draw();
+    say("link", "Live", "badge good");
+  }
+}
+
+async function follow() {
+  following.abort();
+  const { signal } = (following = new AbortController());
+  // A browser has six connections for each node, so a hidden tab gives its own back.
+  if (isFrozen() || (document.hidden && !page.view.fold)) return say("link", "Frozen", "badge");
+  const route = page.view.route(page.parameters);
+  while (!signal.aborted) {
+    try {
+      await receive(route, signal);
+      if (!route) return draw();
+    } catch (failure) {
+      if (signal.aborted) return;
+      say("problem", explain(failure));
+      $("view").className = "stale";
+      if (failure.status === 401) return askForLogin();
+      if (failure.status < 429) return say("link", "Refused", "badge bad");
+    }
+    say("link", "Reconnecting", "badge warn");
+    await new Promise((resolve) => setTimeout(resolve, retryMs));
+  }
+}
+
+function askForLogin() {
+  sessionStorage.removeItem("token");
+  say("link", "Logged out", "badge");
+  $("view").replaceChildren();
+  $("logout").hidden = $("filter").hidden = true;
+  $("login").hidden = false;
+  $("login").elements.token.focus();
+}
+
+function navigate() {
+  const [wanted, query] = location.hash.slice(1).split("?");
+  const name = wanted in views ? wanted : "cluster";
+  const [view, before] = [views[name], page?.view];
+  page = { name, view, parameters: Object.fromEntries(new URLSearchParams(query)), memory: new Map() };
+  say("title", view.title(page.parameters));
+  document.title = `${$("title").textContent} · Wetware`;
+  for (const link of document.querySelectorAll("nav a")) link.ariaCurrent = link.hash === `#${view.section ?? name}` ? "page" : null;
+  if (view !== before) {
+    $("filter").replaceChildren(...(view.fields ? [...view.fields(), h("button", {}, view.submit ?? "Filter")] : []));
+    if (before) $("title").focus();
+  }
+  for (const input of $("filter").elements) input.value = page.parameters[input.name] ?? input.options?.[0].value ?? "";
+  for (const id of ["view", "outcome", "problem"]) $(id).replaceChildren();
+  say("link", "", "");
+  $("freeze").ariaPressed = false;
+  follow();
+}
+
+function confirmed(question, label) {
+  say("question", question);
+  say("yes", label);
+  $("confirm").returnValue = "no";
+  $("confirm").showModal();
+  return new Promise((resolve) => ($("confirm").onclose = () => resolve($("confirm").returnValue === "yes")));
+}
+
+function setTheme(theme) {
+  if (theme) document.documentElement.dataset.theme = localStorage.theme = theme;
+  $("theme").ariaPressed = theme ? theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+}
+
+$("view").onclick = async ({ target }) => {
+  const { post, question } = target.dataset;
+  if (!post || (question && !(await confirmed(question, target.textContent)))) return;
+  say("outcome", "Working…", "notice");
+  // The button may vanish with the next update, and the outcome is at the top.
+  $("title").focus();
+  try {
+    say("outcome", (await (await request(post, { method: "POST" })).json()).done, "notice good");
+  } catch (failure) {
+    say("outcome", explain(failure), "notice bad");
+  }
+};
+$("filter").onsubmit = (event) => {
+  event.preventDefault();
+  location.hash = `${page.name}?${new URLSearchParams({ ...page.parameters, ...Object.fromEntries(new FormData(event.target)) })}`;
+};
+$("login").onsubmit = (event) => {
+  event.preventDefault();
+  sessionStorage.token = event.target.elements.token.value.trim();
+  event.target.reset();
+  follow();
+};
+$("logout").onclick = () => {
+  following.abort();
+  askForLogin();
+};
+$("skip").onclick = (event) => {
+  event.preventDefault();
+  $("title").focus();
+};
+$("freeze").onclick = () => {
+  $("freeze").ariaPressed = !isFrozen();
+  follow();
+};
+$("theme").onclick = () => setTheme($("theme").ariaPressed === "true" ? "light" : "dark");
+document.onvisibilitychange = () => page.view.fold || follow();
+window.onhashchange = navigate;
+setTheme(localStorage.theme);
+navigate();

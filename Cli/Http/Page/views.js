@@ -1,0 +1,269 @@
+// One entry for each page: its title, the route with its data, the fields of its filter, and how to show the data.
+
+import { h } from "./dom.js";
+import { action, actions, badge, bytes, card, choice, code, count, field, link, notice } from "./parts.js";
+import { number, preview, rates, rateTile, small, table, tile, tiles, time } from "./parts.js";
+
+const sum = (items, read) => items.reduce((total, item) => total + read(item), 0);
+
+function memberActions({ name, member, role, live }) {
+  const removal = `Remove ${name} from the consensus? It returns only after "ww member add", or with an empty data folder.`;
+  return actions(
+    action("Remove", name, `members/${member}/remove`, removal),
+    role === "voter" && live && action("Make leader", name, `members/${member}/transfer`, `Make ${name} the leader? Writes pause briefly.`),
+  );
+}
+
+export const cluster = {
+  title: () => "Cluster",
+  route: () => "cluster",
+  render({ problem, mayChange, up, count: all, nodes, groups }, memory) {
+    const first = groups.items[0];
+    const notes = new Set(groups.items.map((group) => group.note).filter(Boolean));
+    return [
+      problem && notice(problem, "bad"),
+      [...notes].map((note) => notice(note, "warn")),
+      tiles(
+        problem ? tile("This node", "Not ready", null, "bad") : tile("This node", "Ready", "caught up, knows a leader", "good"),
+        tile("Nodes up", `${up} of ${all}`, first && `voters: ${first.voters}, learners: ${first.learners}`, up < all ? "warn" : ""),
+        first && tile("Leader", first.leader ? code(first.leader) : "None", `term ${first.term}`),
+        first && rateTile(memory, "Commits per second", sum(groups.items, (group) => group.commit)),
+      ),
+      table({
+        title: "Nodes",
+        rows: nodes,
+        key: (node) => node.member ?? node.peer,
+        empty: "No node is known yet.",
+        more: [code("ww ls"), " prints all."],
+        columns: [
+          ["Name", (node) => h("code", { title: node.peer }, node.name)],
+          ["State", (node) => badge(node.state, node.state === "up" ? "good" : node.live ? "warn" : "bad")],
+          ["Role", (node) => badge(node.role, node.role === "leader" ? "accent" : "")],
+          count("Lag", (node) => node.behind),
+          ["Zone", (node) => [node.zone || "–", node.labels.filter((label) => label !== `zone=${node.zone}`).map(small)]],
+          ["Host", (node) => [node.host ?? "–", node.addresses.map((address) => small(address.split("/p2p/")[0]))], "long"],
+          ["Actions", (node) => mayChange && node.member && memberActions(node)],
+        ],
+      }),
+      table({
+        title: "Raft groups",
+        rows: groups,
+        key: (group) => group.group,
+        empty: ["You need the right ", code("member-admin.read"), " to see them."],
+        columns: [
+          ["Group", (group) => group.group],
+          ["Leader", (group) => (group.leader ? code(group.leader) : badge("none", "bad"))],
+          count("Term", (group) => group.term),
+          count("Committed", (group) => group.commit),
+          count("Not yet applied", (group) => group.commit - group.applied),
+          count("Voters", (group) => group.voters),
+        ],
+      }),
+    ];
+  },
+};
+
+const retry = ({ name, stats, mayManage }) =>
+  mayManage &&
+  stats.dead > 0 &&
+  action("Retry dead", name, `queue/retry?${new URLSearchParams({ name })}`, `Deliver the dead letters of "${name}" again?`);
+
+function queueTiles(all, memory) {
+  const total = (name) => sum(all, (queue) => queue.stats[name]);
+  return tiles(
+    tile("Messages", number(total("open")), bytes(total("bytes"))),
+    tile("Dead letters", number(total("dead")), "have used all their attempts", total("dead") ? "bad" : ""),
+    rateTile(memory, "Published per second", total("accepted")),
+    rateTile(memory, "Acked per second", total("acked")),
+  );
+}
+
+export const queues = {
+  title: () => "Queues",
+  route: () => "queues",
+  fields: () => [field("Name starts with", "prefix")],
+  render: (rows, memory) => [
+    queueTiles(rows.items, memory),
+    table({
+      title: "Queues by name",
+      rows,
+      key: (queue) => queue.name,
+      empty: ["No queues found. Create one with ", code("ww queue create NAME"), "."],
+      more: "Filter to see others.",
+      columns: [
+        ["Name", ({ name }) => link(name, "queue", { name }), "long"],
+        count("Ready", ({ stats }) => stats.ready),
+        count("Waiting", ({ stats }) => stats.delayed + stats.waiting),
+        count("Leased", ({ stats }) => stats.leased),
+        ["Dead", ({ name, stats }) => stats.dead && link(number(stats.dead), "queue", { name, state: "dead" }), "number"],
+        ["Oldest", (queue) => queue.age, "number"],
+        count("In/s", ({ name, stats }) => rates(memory, `in ${name}`, stats.accepted).at(-1)),
+        count("Out/s", ({ name, stats }) => rates(memory, `out ${name}`, stats.acked).at(-1)),
+        ["Actions", retry],
+      ],
+    }),
+  ],
+};
+
+export const queue = {
+  section: "queues",
+  title: ({ name }) => `Queue ${name}`,
+  route: () => "queue",
+  fields: () => [choice("Messages", "state", { all: "All", dead: "Dead letters" })],
+  render: ({ queue, messages }, memory) => [
+    queueTiles([queue], memory),
+    actions(retry(queue)),
+    table({
+      title: "Oldest messages",
+      rows: messages ?? { items: [] },
+      key: (message) => message.offset,
+      empty: messages ? "There are no such messages." : ["You need the right ", code("queues.consume"), " to see them."],
+      more: [code("ww queue peek"), " prints more."],
+      columns: [
+        ["Offset", (message) => message.offset],
+        ["State", ({ state }) => badge(state, { dead: "bad", leased: "accent" }[state])],
+        count("Attempts", (message) => message.attempts),
+        ["Size", (message) => bytes(message.payload.bytes), "number"],
+        ["Payload", (message) => preview(message.payload), "rest"],
+      ],
+    }),
+  ],
+};
+
+export const keys = {
+  title: () => "Keys",
+  route: () => "keys",
+  fields: () => [field("Key starts with", "prefix")],
+  render: (rows) =>
+    table({
+      title: "Keys and values",
+      rows,
+      key: (entry) => entry.key,
+      empty: ["No keys found. Store one with ", code("ww kv put KEY VALUE"), "."],
+      more: "Filter to see others.",
+      columns: [
+        ["Key", (entry) => code(entry.key), "long"],
+        ["Value", (entry) => preview(entry.value), "long"],
+        ["Size", (entry) => bytes(entry.value.bytes), "number"],
+        count("Revision", (entry) => entry.revision),
+        ["Expires", (entry) => (entry.expires ? time(entry.expires) : "never")],
+      ],
+    }),
+};
+
+const crawlTones = { running: "accent", done: "good", paused: "warn" };
+const progress = (label, value, max) => h("progress", { value, max: max || 1, "aria-label": `Progress of ${label}` });
+const crawlActions = ({ id, state }) =>
+  actions(
+    state === "running" && action("Cancel crawl", id, `crawls/${id}/cancel`, `Cancel crawl ${id}? Its results remain.`),
+  );
+
+export const crawls = {
+  title: () => "Crawls",
+  route: () => "crawls",
+  render: (rows, memory) =>
+    table({
+      title: "Newest first",
+      rows,
+      key: (crawl) => crawl.id,
+      empty: ["No crawls yet. Start one with ", code("ww crawl URL"), "."],
+      columns: [
+        ["Crawl", ({ id, seeds }) => [link(`Crawl ${id}`, "crawl", { id }), seeds.map(small)], "long"],
+        ["State", ({ state }) => badge(state, crawlTones[state])],
+        ["Progress", (crawl) => progress(`crawl ${crawl.id}`, crawl.results, crawl.found)],
+        count("Results", (crawl) => crawl.results),
+        count("Waiting", (crawl) => crawl.waiting),
+        count("Pages/s", (crawl) => rates(memory, crawl.id, crawl.results).at(-1)),
+        ["Actions", crawlActions],
+      ],
+    }),
+};
+
+export const crawl = {
+  section: "crawls",
+  title: ({ id }) => `Crawl ${id}`,
+  route: ({ id }) => `crawls/${encodeURIComponent(id)}`,
+  render: ({ crawl, results }, memory) => [
+    tiles(
+      tile("State", crawl.state, progress("the crawl", crawl.results, crawl.found), crawlTones[crawl.state]),
+      tile("Results", number(crawl.results), `of ${number(crawl.found)} URLs found`),
+      tile("Waiting", number(crawl.waiting), `${number(crawl.leased)} in progress, ${number(crawl.retries)} retries`),
+      rateTile(memory, "Pages per second", crawl.results),
+    ),
+    crawlActions(crawl),
+    table({
+      title: "Latest results",
+      rows: results,
+      key: (page) => page.url,
+      empty: "No results yet.",
+      columns: [
+        ["Page", (page) => [page.url, small(page.error || page.title)], "rest"],
+        ["Status", ({ status }) => badge(status || "none", status >= 200 && status < 400 ? "good" : "warn")],
+        ["Size", (page) => bytes(page.length), "number"],
+        ["Time", (page) => `${number(page.elapsedMilliseconds)} ms`, "number"],
+      ],
+    }),
+  ],
+};
+
+export const programs = {
+  title: () => "Programs",
+  route: () => "programs",
+  render: (rows) =>
+    table({
+      title: "Running on this node",
+      rows,
+      key: (program) => program.pid,
+      empty: ["No program runs. Start one with ", code("ww exec FILE.wasm"), "."],
+      more: [code("ww ps"), " prints all."],
+      columns: [
+        ["PID", (program) => program.pid],
+        ["Parent", (program) => program.parent],
+        ["Command", (program) => [code(program.arguments.join(" ")), small(program.cid)], "rest"],
+        ["Started", (program) => time(program.began)],
+        ["Actions", ({ pid }) => action("Kill", `program ${pid}`, `programs/${pid}/kill`, `Kill program ${pid} and its children?`)],
+      ],
+    }),
+};
+
+export const topics = {
+  title: () => "Topics",
+  route: ({ name }) => name && "topic",
+  fields: () => [field("Topic", "name")],
+  submit: "Listen",
+  // Each event is one message, so the page collects them.
+  fold: (event, all = []) => (event.subscribed ? all : [{ ...event, id: (all[0]?.id ?? 0) + 1 }, ...all.slice(0, 199)]),
+  render: (items) =>
+    items === undefined
+      ? card("Messages", h("p", {}, "Enter a topic to see its messages as they arrive."))
+      : table({
+          title: "Messages",
+          rows: { items },
+          key: (item) => item.id,
+          empty: ["Listening. Send a message with ", code("ww publish TOPIC TEXT"), "."],
+          columns: [
+            ["Time", (item) => time(item.time)],
+            ["Message", (item) => [preview(item.message), item.lost > 0 && small(`${item.lost} earlier messages were missed`)], "rest"],
+            ["Size", (item) => bytes(item.message.bytes), "number"],
+          ],
+        }),
+};
+
+export const logs = {
+  title: () => "Log",
+  route: () => "logs",
+  fields: () => [field("Line contains", "text"), choice("Level", "level", { trace: "All", warning: "Warnings and errors", error: "Errors" })],
+  render: (rows) =>
+    table({
+      title: "The last hour on this node",
+      rows,
+      key: (line) => line.number,
+      empty: "No lines found.",
+      more: "Filter to see older ones.",
+      columns: [
+        ["Time", (line) => time(line.time)],
+        ["Level", ({ level }) => badge(level, { warning: "warn", error: "bad", critical: "bad" }[level])],
+        ["Message", (line) => line.text, "rest"],
+      ],
+    }),
+};

@@ -1,0 +1,24 @@
+using System.Globalization;
+
+namespace Wetware.Core;
+
+/// <summary>
+/// The short name by which commands, logs and metrics show a node: the last five bytes of its peer id, as ten hexadecimal digits. Its
+/// member number starts with the same bytes. The name lasts as long as the node's key. It is for people, and proves no identity.
+/// </summary>
+public static class NodeName
+{
+    private const int Bits = 40;
+
+    /// <summary>Returns the name of a peer.</summary>
+    public static string Of(in PeerId peer) => Format(peer.Tail & ((1UL << Bits) - 1));
+
+    /// <summary>Returns the name of the node that runs a member of a Raft group.</summary>
+    public static string Of(NodeId member) => Format(member.Value >> (64 - Bits));
+
+    private static string Format(ulong number)
+    {
+        Invariant.Check(number >> Bits == 0);
+        return number.ToString("x10", CultureInfo.InvariantCulture);
+    }
+}

@@ -1,0 +1,61 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Deque.AxeCore.Playwright;
+using Microsoft.Playwright;
+using Wetware.Cli.Tests.Programs;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Cli.Tests.Http;
+
+/// <summary>The dashboard in Chromium.</summary>
+public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode>
+{
+    private const string Hostile = "<img src=x onerror=alert(1)>/?#&\"";
+
+    [Fact]
+    public async Task An_operator_sees_a_dead_letter_arrive_and_retries_it_with_the_keyboard()
+    {
+        var chromium = Tools.Require("chromium");
+        using var playwright = await Playwright.CreateAsync();
+        string[] onlyLoopback = ["--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"];
+        await using var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = onlyLoopback });
+        var page = await (await browser.NewContextAsync()).NewPageAsync();
+        var errors = new ConcurrentQueue<string>();
+        page.PageError += (_, error) => errors.Enqueue(error);
+        page.SetDefaultTimeout((float)Patience.Limit.TotalMilliseconds);
+        await page.GotoAsync(served.Node.Http!);
+        await page.GetByText("<b>north</b>").WaitForAsync();
+        foreach (var section in new[] { "Keys", "Crawls", "Programs", "Topics", "Log", "Queues" })
+        {
+            await page.GetByRole(AriaRole.Link, new() { Name = section }).PressAsync("Enter");
+            await page.Locator($"main:has(h1:text-is('{section}')) .card").First.WaitForAsync();
+        }
+
+        var queue = await served.Session.Queues.OpenAsync(Hostile, new QueueOptions { AttemptsMax = 1 });
+        await queue.PublishAsync(Encoding.UTF8.GetBytes(Hostile));
+        await foreach (var lease in queue.ConsumeAsync().Take(1))
+        {
+            await lease.NackAsync();
+        }
+
+        await page.GetByRole(AriaRole.Link, new() { Name = Hostile }).PressAsync("Enter");
+        await page.GetByRole(AriaRole.Cell, new() { Name = Hostile, Exact = true }).WaitForAsync();
+        Assert.Equal(0, await page.Locator("main img").CountAsync());
+        Assert.Empty((await page.RunAxe()).Violations.Select(static violation => violation.Help));
+
+        // An update must not take the focus away.
+        await page.GetByText("Retry dead").FocusAsync();
+        await queue.PublishAsync("newcomer"u8.ToArray());
+        await page.GetByText("newcomer").WaitForAsync();
+        foreach (var key in new[] { "Enter", "Tab", "Enter" })
+        {
+            await page.Keyboard.PressAsync(key);
+        }
+
+        await page.GetByText("delivered again: 1").WaitForAsync();
+        Assert.Equal(2UL, (await queue.StatsAsync()).Ready);
+        served.Node.Kill();
+        await page.GetByText("The node does not answer.").WaitForAsync();
+        Assert.Empty(errors);
+    }
+}

@@ -1,0 +1,68 @@
+using Wetware.Cli.Http;
+using Wetware.Cli.Tests.Programs;
+using Wetware.Client.Identity;
+using Wetware.Core.Identity;
+using static Wetware.Cli.Tests.Http.ServedNode;
+
+namespace Wetware.Cli.Tests.Http;
+
+/// <summary>The HTTP port for other machines.</summary>
+public sealed class HttpLoginTests
+{
+    [Fact]
+    public async Task A_token_has_the_rights_that_the_policy_gives_its_key_at_the_moment()
+    {
+        using var folder = new Folder();
+        using var node = new WwNode("a", folder.FullPath);
+        using var alice = IdentityFile.LoadOrCreate(folder.File("alice.pem"));
+        using var stranger = PeerKey.Create();
+        var (policy, tomorrow) = (folder.File("policy.toml"), DateTimeOffset.UtcNow.AddDays(1));
+        await File.WriteAllTextAsync(policy, $"[peer.{alice.Peer}]\nview = true");
+        await node.StartAsync(null, "--http", "http://0.0.0.0:0", "--allow", alice.Peer.ToString(), "--policy", policy);
+
+        await ExpectAsync(200, node, "GET /healthz");
+        await ExpectAsync(401, node, "GET /metrics");
+        string[] useless =
+        [
+            "",
+            "!?",
+            LoginToken.Sign(stranger, "ww", tomorrow),
+            LoginToken.Sign(alice, "other", tomorrow),
+            LoginToken.Sign(alice, "ww", tomorrow.AddDays(-2)),
+            LoginToken.Sign(alice, "ww", tomorrow)[..^4] + "AAAA",
+        ];
+        await Task.WhenAll(useless.Select(token => ExpectAsync(401, node, "GET /api/cluster", "Authorization: Bearer " + token)));
+
+        var login =
+            "Authorization: Bearer " + (await Ww.RunAsync("auth", "token", "-i", folder.File("alice.pem"))).Succeeded().Output.Trim();
+        Assert.Contains("\"mayChange\":false", await ExpectAsync(200, node, "GET /api/cluster", login), StringComparison.Ordinal);
+        string[] denied = ["GET /metrics", "GET /api/logs", "GET /api/keys", "GET /api/topic?name=a", "POST /api/members/a/remove"];
+        await Task.WhenAll(denied.Select(line => ExpectAsync(403, node, line, login)));
+
+        using var stream = await SendAsync(node, "GET /api/node", login, "Accept: text/event-stream");
+        await File.WriteAllTextAsync(policy + ".new", $"[peer.{alice.Peer}]\nmember-admin = true");
+        File.Move(policy + ".new", policy, overwrite: true);
+        Assert.StartsWith("data: ", await Patience.For(stream.Content.ReadAsStringAsync(), "the stream to end"), StringComparison.Ordinal);
+        await ExpectAsync(403, node, "GET /api/cluster", login);
+        using var last = await SendAsync(node, "GET /api/logs", login, "Accept: text/event-stream");
+        last.EnsureSuccessStatusCode();
+        Assert.Equal(0, await node.StopAsync());
+    }
+
+    [Theory]
+    [InlineData("http://0.0.0.0:0", "--open")]
+    [InlineData("8823", "such as http://127.0.0.1:8823")]
+    [InlineData("https://127.0.0.1:0", "--http-certificate")]
+    public async Task An_unsafe_or_malformed_address_is_refused(string url, string advice) =>
+        (await Ww.RunAsync("config", "check", "--http", url)).Refused(2, advice);
+
+    [Fact]
+    public async Task A_node_without_the_port_loads_no_web_server()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "reads /proc");
+        using var folder = new Folder();
+        using var node = new WwNode("a", folder.FullPath);
+        await node.StartAsync();
+        Assert.DoesNotMatch(@"(AspNetCore|OpenTelemetry)[\w.]*\.dll", await File.ReadAllTextAsync($"/proc/{node.ProcessId}/maps"));
+    }
+}

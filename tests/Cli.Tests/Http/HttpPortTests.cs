@@ -1,0 +1,80 @@
+using System.Net;
+using System.Net.Sockets;
+using Wetware.Cli.Http;
+using Wetware.Cli.Tests.Programs;
+using static Wetware.Cli.Tests.Http.ServedNode;
+
+namespace Wetware.Cli.Tests.Http;
+
+/// <summary>The HTTP port on loopback, where it has no login.</summary>
+public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
+{
+    [Theory]
+    [InlineData(200, "GET /healthz", "Host: any.example")]
+    [InlineData(200, "GET /api/cluster", "Host: localhost:1")]
+    [InlineData(200, "GET /api/cluster", "Host: [::1]:1")]
+    [InlineData(200, "GET /api/cluster", "Host: WW.example", "Origin: https://WW.example")]
+    [InlineData(403, "GET /api/keys", "Host: rebound.example")]
+    [InlineData(403, "GET /api/keys", "Host: 127.0.0.1.rebound.example", "Authorization: Bearer x")]
+    [InlineData(403, "GET /metrics", "Host: rebound.example")]
+    [InlineData(403, "GET /api/keys", "Sec-Fetch-Site: same-site")]
+    [InlineData(403, "GET /api/keys", "User-Agent: wetware/1")]
+    [InlineData(403, "POST /api/crawls/1/cancel", "Origin: http://127.0.0.1:1")]
+    [InlineData(403, "POST /api/crawls/1/cancel", "Origin: null")]
+    [InlineData(405, "GET /api/crawls/1/cancel")]
+    [InlineData(404, "POST /api/crawls/1/cancel")]
+    [InlineData(404, "POST /api/members/zz/remove")]
+    [InlineData(404, "GET /api/queue?name=absent", "Accept: text/event-stream")]
+    [InlineData(400, "GET /api/queue")]
+    [InlineData(400, "GET /api/crawls/-1")]
+    [InlineData(400, "GET /api/logs?level=loud")]
+    public Task A_request_gets_its_status(int status, string line, params string[] headers) =>
+        ExpectAsync(status, served.Node, line, headers);
+
+    [Fact]
+    public async Task Metrics_are_in_the_text_format_whatever_a_queue_is_called()
+    {
+        await (await served.Session.Queues.OpenAsync("a\"b\\c")).PublishAsync(new byte[3]);
+        var text = await ExpectAsync(200, served.Node, "GET /metrics");
+        Assert.Matches("""\nwetware_queue_size_bytes\{messaging_destination_name="a\\"b\\\\c",.*\} 3\n""", text);
+        Assert.Contains("wetware_log_sync_duration_seconds_bucket{le=\"+Inf\"} ", text, StringComparison.Ordinal);
+        Assert.All(text.TrimEnd().Split('\n'), line =>
+            Assert.Matches("""^(# (HELP|TYPE) .*|\w+(\{(\w+="([^"\\]|\\.)*",?)+\})? \S+)$""", line)
+        );
+    }
+
+    [Fact]
+    public async Task Streams_are_limited_and_a_closed_one_makes_room()
+    {
+        const string Listen = "GET /api/topic?name=quiet";
+        var open = await Task.WhenAll(Enumerable.Range(0, HttpLimits.StreamsMax).Select(_ => SendAsync(served.Node, Listen)));
+        await ExpectAsync(429, served.Node, Listen);
+        await ExpectAsync(200, served.Node, "GET /readyz");
+        Array.ForEach(open, static stream => stream.Dispose());
+        using var next = await Patience.Until(
+            () => SendAsync(served.Node, "GET /api/queue?name=absent", "Accept: text/event-stream"),
+            static answer => answer.StatusCode == HttpStatusCode.NotFound,
+            "room for a stream"
+        );
+    }
+
+    [Fact]
+    public async Task Silent_connections_of_one_address_do_not_keep_probes_out()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs a second loopback address");
+        var flood = new List<TcpClient>();
+        while (flood.Count < HttpLimits.ConnectionsMax + 10)
+        {
+            flood.Add(new TcpClient(IPEndPoint.Parse("127.0.0.9:0")));
+            await flood[^1].ConnectAsync(IPAddress.Loopback, new Uri(served.Node.Http!).Port);
+            if (flood.Count > 2 * HttpLimits.ConnectionsPerAddressMax)
+            {
+                Assert.Equal(0, await Patience.For(flood[^1].Client.ReceiveAsync(new byte[1]), "the end of a connection beyond the limit"));
+            }
+        }
+
+        using var probe = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        Assert.Equal("ok\n", await probe.GetStringAsync(served.Node.Http + "/healthz"));
+        flood.ForEach(static client => client.Dispose());
+    }
+}
