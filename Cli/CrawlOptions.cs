@@ -56,6 +56,8 @@ internal sealed class CrawlOptions
         HelpName = "extract.wasm",
     };
 
+    private readonly FetchFlags _fetch = new();
+
     public void AddTo(Command command)
     {
         _urls.Validators.Add(RejectUrls);
@@ -64,6 +66,8 @@ internal sealed class CrawlOptions
         {
             command.Add(option);
         }
+
+        _fetch.AddTo(command);
     }
 
     /// <summary>Reads the options, and the program for items if there is one.</summary>
@@ -72,6 +76,7 @@ internal sealed class CrawlOptions
         {
             Rom = parsed.GetValue(_rom) is { } file ? await RomOptions.LoadAsync(file, cancellationToken).ConfigureAwait(false) : default,
             Hosts = parsed.GetValue(_hosts)!,
+            Fetch = _fetch.Read(parsed, parsed.GetValue(_urls)!, parsed.GetValue(_hosts)!),
             DepthMax = parsed.GetValue(_depth) ?? uint.MaxValue,
             PagesMax = parsed.GetValue(_pages),
             WorkersPerNode = parsed.GetValue(_workers),

@@ -1,35 +1,49 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using Wetware.Core;
+using Wetware.Crawler.Urls;
+using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler;
 
 /// <summary>
-/// An absolute http or https URL in canonical form, by which the crawler compares and deduplicates URLs: scheme and host in lower case,
-/// host in ASCII, no user, no default port, no fragment, no dot segments (RFC 3986, section 6.2.2), percent-escapes in upper case and only
-/// where they are needed, a path of at least "/", and the query's parameters ordered by name. Parsing a canonical URL returns the same URL.
+/// An http or https URL as a browser requests it: serialized by the WHATWG URL standard, without user and fragment. It is ASCII. Two of
+/// them are equal only if a server cannot tell them apart. Parsing a canonical URL returns the same URL.
 /// </summary>
 public sealed class CanonicalUrl : IEquatable<CanonicalUrl>
 {
     private readonly int _pathStart;
     private readonly int _queryStart;
 
-    private CanonicalUrl(string origin, string path, string query)
+    private CanonicalUrl(in WebUrl url)
     {
-        Invariant.Check(path.StartsWith('/') && !origin.EndsWith('/'));
-        Origin = origin;
-        _pathStart = origin.Length;
-        Text = query.Length == 0 ? origin + path : string.Concat(origin, path, "?", query);
-        _queryStart = origin.Length + path.Length;
+        Invariant.Check(url is { Authority.Length: > 0, Path: ['/', ..] });
+        Authority = url.Authority;
+        Text = string.Concat(url.Scheme, "://", Authority, url.Path, url.Query is null ? "" : "?", url.Query);
+        _pathStart = url.Scheme.Length + "://".Length + Authority.Length;
+        _queryStart = _pathStart + url.Path.Length;
     }
 
     /// <summary>The whole URL.</summary>
     public string Text { get; }
 
     /// <summary>Scheme, host, and the port if it is not the default: "https://example.org:8443".</summary>
-    public string Origin { get; }
+    public string Origin => field ??= Text[.._pathStart];
 
-    /// <summary>Host, and the port if it is not the default. Scope and politeness apply to an authority.</summary>
-    public string Authority => Origin[(Origin.IndexOf("//", StringComparison.Ordinal) + 2)..];
+    /// <summary>"http" or "https".</summary>
+    public string Scheme => Text[4] == 's' ? "https" : "http";
+
+    /// <summary>Host, and the port if it is not the default.</summary>
+    public string Authority { get; }
+
+    /// <summary>A domain in ASCII, an IPv4 address, or an IPv6 address in brackets.</summary>
+    public string Host => PortColon < 0 ? Authority : Authority[..PortColon];
+
+    /// <summary>The port, also if it is the default.</summary>
+    public int Port =>
+        PortColon >= 0 ? int.Parse(Authority.AsSpan(PortColon + 1), CultureInfo.InvariantCulture)
+        : Scheme == "https" ? 443
+        : 80;
 
     /// <summary>The path, from its first slash.</summary>
     public ReadOnlySpan<char> Path => Text.AsSpan(_pathStart, _queryStart - _pathStart);
@@ -37,37 +51,34 @@ public sealed class CanonicalUrl : IEquatable<CanonicalUrl>
     /// <summary>The path and, if there is one, the question mark and query.</summary>
     public ReadOnlySpan<char> PathAndQuery => Text.AsSpan(_pathStart);
 
+    internal WebUrl Parts =>
+        new(Scheme)
+        {
+            Authority = Authority,
+            Path = Path.ToString(),
+            Query = _queryStart < Text.Length ? Text[(_queryStart + 1)..] : null,
+        };
+
+    private int PortColon => Authority[^1] == ']' ? -1 : Authority.LastIndexOf(':');
+
     /// <summary>Parses an absolute URL.</summary>
     /// <returns>False if the text is not a URL, has another scheme, or is too long.</returns>
     public static bool TryParse(string? text, [NotNullWhen(true)] out CanonicalUrl? url) => TryResolve(null, text, out url);
 
-    /// <summary>Resolves a reference found in the page at <paramref name="from"/> (RFC 3986, section 5).</summary>
+    /// <summary>Resolves a reference found in the page at <paramref name="from"/>.</summary>
     /// <returns>False if the result is not a URL, has another scheme, or is too long.</returns>
     public static bool TryResolve(CanonicalUrl? from, string? reference, [NotNullWhen(true)] out CanonicalUrl? url)
     {
-        url = null;
-        if (reference is null || reference.Length > Limits.UrlCharactersMax)
-        {
-            return false;
-        }
-
-        var clean = UrlText.Clean(reference);
-        Uri? uri;
-        if (from is null)
-        {
-            // The text must name its scheme. Uri would take a bare path for a file.
-            if (!HasWebScheme(clean) || !Uri.TryCreate(clean, UriKind.Absolute, out uri))
-            {
-                return false;
-            }
-        }
-        else if (!Uri.TryCreate(new Uri(from.Text), clean, out uri))
-        {
-            return false;
-        }
-
-        return (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps) && TryBuild(uri, out url);
+        url = reference is { Length: <= Limits.ReferenceCharactersMax } ? Of(UrlParser.Parse(reference, from?.Parts)) : null;
+        return url is not null;
     }
+
+    /// <summary>
+    /// The text by which a crawl recognizes a known URL. It is never requested, and robots.txt is never asked about it. It has at most
+    /// <see cref="Limits.UrlCharactersMax"/> characters.
+    /// </summary>
+    public string Key(UrlNormalization rules) =>
+        rules != UrlNormalization.None && UrlKey.Of(Origin, PathAndQuery, rules) is { Length: <= Limits.UrlCharactersMax } key ? key : Text;
 
     /// <inheritdoc/>
     public bool Equals(CanonicalUrl? other) => other is not null && string.Equals(Text, other.Text, StringComparison.Ordinal);
@@ -81,46 +92,10 @@ public sealed class CanonicalUrl : IEquatable<CanonicalUrl>
     /// <summary>The whole URL.</summary>
     public override string ToString() => Text;
 
-    private static bool HasWebScheme(string text) =>
-        text.StartsWith("http://", StringComparison.OrdinalIgnoreCase) || text.StartsWith("https://", StringComparison.OrdinalIgnoreCase);
-
-    private static bool TryGetHost(Uri uri, out string host)
-    {
-        try
-        {
-            host = (uri.HostNameType == UriHostNameType.IPv6 ? uri.Host : uri.IdnHost.TrimEnd('.')).ToLowerInvariant();
-            return UrlText.IsHost(host);
-        }
-        catch (UriFormatException)
-        {
-            // Uri accepts some names that have no ASCII form.
-            host = "";
-            return false;
-        }
-    }
-
-    private static bool TryBuild(Uri uri, [NotNullWhen(true)] out CanonicalUrl? url)
-    {
-        url = null;
-        if (!TryGetHost(uri, out var host))
-        {
-            return false;
-        }
-
-        var origin = uri.IsDefaultPort
-            ? string.Concat(uri.Scheme, "://", host)
-            : string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{uri.Scheme}://{host}:{uri.Port}");
-        var path = UrlText.WithoutDotSegments(
-            UrlText.Escape(uri.GetComponents(UriComponents.Path | UriComponents.KeepDelimiter, UriFormat.UriEscaped))
-        );
-        var query = UrlText.OrderQuery(UrlText.Escape(uri.GetComponents(UriComponents.Query, UriFormat.UriEscaped)));
-        var built = new CanonicalUrl(origin, path, query);
-        if (built.Text.Length > Limits.UrlCharactersMax)
-        {
-            return false;
-        }
-
-        url = built;
-        return true;
-    }
+    /// <summary>Returns null if the URL has another scheme or is too long.</summary>
+    internal static CanonicalUrl? Of(in WebUrl? parsed) =>
+        parsed is { Scheme: "http" or "https", Authority.Length: <= Limits.AuthorityCharactersMax } parts
+        && new CanonicalUrl(parts) is { Text.Length: <= Limits.UrlCharactersMax } url
+            ? url
+            : null;
 }

@@ -1,108 +1,91 @@
-using System.Diagnostics.CodeAnalysis;
+using System.Buffers;
 using System.Text;
+using System.Text.Unicode;
+using Wetware.Crawler.Encodings;
+using Wetware.Crawler.Pages;
 
 namespace Wetware.Crawler;
 
 /// <summary>
-/// Determines a page's encoding (WHATWG HTML, section 13.2.3.2): by its byte order mark, the HTTP header, or a meta element near the start,
-/// in this order. Otherwise the page is UTF-8 if its bytes are valid UTF-8, and windows-1252 if not.
+/// Determines a page's encoding (WHATWG HTML, section 13.2.3): by its byte order mark, the HTTP header, a meta element, or an XML
+/// declaration, in this order. Otherwise the page is UTF-8 if its bytes show that, and windows-1252 if not.
 /// </summary>
 public static class Charset
 {
-    /// <summary>Decodes a page, without its byte order mark. Invalid bytes become U+FFFD.</summary>
+    /// <summary>The encoding of a page.</summary>
     /// <param name="body">The page's bytes.</param>
     /// <param name="headerCharset">The charset parameter of its Content-Type, or null.</param>
-    public static string Decode(ReadOnlySpan<byte> body, string? headerCharset)
+    /// <param name="isHtml">False for XML and other text: meta elements do not count there, and the default is UTF-8.</param>
+    public static WebEncoding Detect(ReadOnlySpan<byte> body, string? headerCharset, bool isHtml = true)
     {
-        if (body is [0xEF, 0xBB, 0xBF, ..])
+        var label = body switch
         {
-            return Encoding.UTF8.GetString(body[3..]);
-        }
-
-        if (body is [0xFF, 0xFE, ..])
-        {
-            return Encoding.Unicode.GetString(body[2..]);
-        }
-
-        if (body is [0xFE, 0xFF, ..])
-        {
-            return Encoding.BigEndianUnicode.GetString(body[2..]);
-        }
-
-        if (TryFind(headerCharset, out var encoding) || TryPrescan(body, out encoding))
-        {
-            return encoding.GetString(body);
-        }
-
-        return System.Text.Unicode.Utf8.IsValid(body) ? Encoding.UTF8.GetString(body) : Windows1252().GetString(body);
+            [0xEF, 0xBB, 0xBF, ..] => "utf-8",
+            [0xFF, 0xFE, ..] => "utf-16le",
+            [0xFE, 0xFF, ..] => "utf-16be",
+            _ when WebEncoding.Find(headerCharset) is not null => headerCharset,
+            [0x3C, 0, 0x3F, 0, 0x78, 0, ..] => "utf-16le",
+            [0, 0x3C, 0, 0x3F, 0, 0x78, ..] => "utf-16be",
+            _ => Declared(body, isHtml)?.Name switch
+            {
+                null => !isHtml || LooksLikeUtf8(body) ? "utf-8" : "windows-1252",
+                // The page cannot be UTF-16: the declaration was readable as ASCII.
+                "utf-16le" or "utf-16be" => "utf-8",
+                "x-user-defined" => "windows-1252",
+                var name => name,
+            },
+        };
+        return WebEncoding.Find(label)!;
     }
 
-    /// <summary>Finds the encoding of a label, such as "utf-8". Returns false if the label is unknown or unsupported.</summary>
-    public static bool TryFind(string? label, [NotNullWhen(true)] out Encoding? encoding)
+    private static WebEncoding? Declared(ReadOnlySpan<byte> body, bool isHtml)
     {
-        encoding = null;
-        var name = label?.Trim(' ', '\t', '\r', '\n', '\f', '"', '\'').ToLowerInvariant();
-        switch (name)
-        {
-            case null or "" or { Length: > 40 }:
-                return false;
-            case "utf-8" or "utf8" or "unicode-1-1-utf-8":
-                encoding = Encoding.UTF8;
-                return true;
-            case "iso-8859-1" or "latin1" or "ascii" or "us-ascii" or "iso8859-1" or "l1" or "cp1252" or "windows-1252":
-                // The standard maps all of these to windows-1252 (WHATWG Encoding, section 4.2).
-                encoding = Windows1252();
-                return true;
-            case "utf-7" or "utf-32" or "utf-32le" or "utf-32be":
-                return false;
-            default:
-                return TryGet(name, out encoding);
-        }
-    }
-
-    private static bool TryGet(string name, [NotNullWhen(true)] out Encoding? encoding)
-    {
-        try
-        {
-            encoding = CodePagesEncodingProvider.Instance.GetEncoding(name) ?? Encoding.GetEncoding(name);
-            return true;
-        }
-        catch (Exception problem) when (problem is ArgumentException or NotSupportedException)
-        {
-            encoding = null;
-            return false;
-        }
-    }
-
-    private static Encoding Windows1252() => CodePagesEncodingProvider.Instance.GetEncoding(1252) ?? Encoding.Latin1;
-
-    private static bool TryPrescan(ReadOnlySpan<byte> body, [NotNullWhen(true)] out Encoding? encoding)
-    {
-        // Every encoding that a meta element can name encodes ASCII as ASCII.
         var head = Encoding.Latin1.GetString(body[..Math.Min(body.Length, Limits.CharsetPrescanBytes)]).AsSpan();
-        var scanner = new HtmlScanner(head);
+        // A browser starts again when its parser meets a meta element that the prescan did not reach (section 13.2.3.4).
+        var meta = isHtml ? FromMeta(head, Markup.Prescan) ?? FromMeta(Encoding.Latin1.GetString(body), Markup.Html) : null;
+        return meta ?? (head.StartsWith("<?xml") ? Assigned(head[..(head.IndexOf('>') + 1)], "encoding") : null);
+    }
+
+    private static WebEncoding? FromMeta(ReadOnlySpan<char> html, Markup markup)
+    {
+        var scanner = new HtmlScanner(html.Contains("charset", StringComparison.OrdinalIgnoreCase) ? html : [], markup);
         while (scanner.MoveNext())
         {
-            if (!head[scanner.Tag.Name].Equals("meta", StringComparison.OrdinalIgnoreCase))
+            var tag = scanner.Tag;
+            var encoding = !tag.Is("meta")
+                ? null
+                : WebEncoding.Find(tag["charset"]) ?? (tag.Has("http-equiv", "content-type") ? Assigned(tag["content"], "charset") : null);
+            if (encoding is not null)
             {
-                continue;
-            }
-
-            var label =
-                scanner.Tag.Charset is { } direct ? head[direct].ToString()
-                : scanner.Tag is { HttpEquiv: { } equiv, Content: { } content }
-                && head[equiv].Equals("content-type", StringComparison.OrdinalIgnoreCase)
-                    ? ContentType.CharsetOf(head[content])
-                : null;
-            if (TryFind(label, out encoding))
-            {
-                // The page cannot be UTF-16: the meta element was readable as ASCII.
-                encoding = encoding is UnicodeEncoding ? Encoding.UTF8 : encoding;
-                return true;
+                return encoding;
             }
         }
 
-        encoding = null;
-        return false;
+        return null;
+    }
+
+    /// <summary>The encoding in "name=label" (section 2.5.3).</summary>
+    private static WebEncoding? Assigned(ReadOnlySpan<char> text, string name)
+    {
+        while (text.IndexOf(name, StringComparison.OrdinalIgnoreCase) is >= 0 and var at)
+        {
+            text = text[(at + name.Length)..].TrimStart(HtmlText.White);
+            if (text is ['=', ..])
+            {
+                text = text[1..].TrimStart(HtmlText.White);
+                return text is ['"' or '\'', .. var quoted]
+                    ? WebEncoding.Find(quoted[..Math.Max(quoted.IndexOf(text[0]), 0)])
+                    : WebEncoding.Find(HtmlText.Before(text, HtmlText.White + ";"));
+            }
+        }
+
+        return null;
+    }
+
+    private static bool LooksLikeUtf8(ReadOnlySpan<byte> body)
+    {
+        // A body that was cut may end inside a character.
+        body = Rune.DecodeLastFromUtf8(body, out _, out var last) == OperationStatus.NeedMoreData ? body[..^last] : body;
+        return !Ascii.IsValid(body) && Utf8.IsValid(body);
     }
 }

@@ -1,3 +1,4 @@
+using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
@@ -8,8 +9,8 @@ namespace Wetware.Crawler;
 /// <param name="Results">The queue of results. It deduplicates by canonical URL, so a page that two workers fetched has one result.</param>
 /// <param name="Scope">Which URLs may be fetched.</param>
 /// <param name="Retry">Which failures are retried.</param>
-/// <param name="ProductToken">The crawler's name in robots.txt and meta elements.</param>
-public sealed record CrawlPlan(QueueId Urls, QueueId Results, CrawlScope Scope, RetryPolicy Retry, string ProductToken)
+/// <param name="Fetch">How each page is fetched and read.</param>
+public sealed record CrawlPlan(QueueId Urls, QueueId Results, CrawlScope Scope, RetryPolicy Retry, FetchSettings Fetch)
 {
     /// <summary>The options of a crawl's URL queue.</summary>
     /// <param name="pagesMax">The largest number of distinct URLs to fetch; 0 for no limit. Later URLs are rejected.</param>

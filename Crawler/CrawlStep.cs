@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using Wetware.Core;
 using Wetware.Protocol.Crawls;
@@ -53,10 +52,10 @@ public static class CrawlStep
             return new CrawlDecision(QueueCommand.Transact(QueueOperation.Nack(plan.Urls, lease.Token, delay)), Item: null, Links: 0);
         }
 
-        var mediaType = ContentType.MediaTypeOf(visit.ContentType);
-        var page = visit.IsPage && ContentType.IsHtml(mediaType) ? Read(plan, visit) : PageLinks.None;
-        var links = Choose(plan, task, page.Links);
-        var item = Describe(lease, task, visit, mediaType, page, links.Count);
+        var page = PageReader.Read(visit, plan.Fetch);
+        var wanted = page.Links.Where(link => !link.Equals(task.Url) && plan.Scope.Contains(link, task.Depth + 1)).ToList();
+        var links = Choose(task, wanted);
+        var item = PageReport.Describe(task, visit, page, lease.Attempts, links.Count, wanted.Count - links.Count);
         var operations = new List<QueueOperation>(links.Count + 2) { QueueOperation.Ack(plan.Urls, lease.Token) };
         operations.AddRange(links.Select(link => Enqueue(plan, new UrlTask(link, task.Depth + 1, task.Url.Text))));
         operations.Add(Append(plan, item));
@@ -75,34 +74,13 @@ public static class CrawlStep
             FinalUrl = name,
             Outcome = PageOutcome.Refused,
             Attempts = lease.Attempts,
-            Error = Explain(FetchProblem.TaskBroken),
+            Error = PageReport.Explain(FetchProblem.TaskBroken),
         };
         return new CrawlDecision(QueueCommand.Transact(QueueOperation.Ack(plan.Urls, lease.Token), Append(plan, item)), item, Links: 0);
     }
 
-    /// <summary>The text for a problem in a result.</summary>
-    public static string Explain(FetchProblem problem) =>
-        problem switch
-        {
-            FetchProblem.None => "",
-            FetchProblem.RobotsDisallow => "robots.txt forbids it",
-            FetchProblem.RobotsUnreachable => "robots.txt is unreachable",
-            FetchProblem.OutOfScope => "redirected out of scope",
-            FetchProblem.RedirectLoop => "redirects in a circle",
-            FetchProblem.RedirectsTooMany => "too many redirects",
-            FetchProblem.RedirectBroken => "redirected to no URL",
-            FetchProblem.ContentTypeUnwanted => "content type not wanted",
-            FetchProblem.TooLarge => "larger than the limit",
-            FetchProblem.Timeout => "timed out",
-            FetchProblem.ConnectFailed => "no connection",
-            FetchProblem.NameUnknown => "host name unknown",
-            FetchProblem.TlsFailed => "TLS failed",
-            FetchProblem.ProtocolBroken => "the connection broke",
-            _ => "not a URL task",
-        };
-
-    /// <summary>The links that are in scope, as many as fit one command.</summary>
-    private static List<CanonicalUrl> Choose(CrawlPlan plan, UrlTask task, IReadOnlyList<CanonicalUrl> found)
+    /// <summary>As many links as fit one command.</summary>
+    private static List<CanonicalUrl> Choose(UrlTask task, List<CanonicalUrl> found)
     {
         var links = new List<CanonicalUrl>(found.Count);
         var room = Limits.LinkBytesPerPageMax;
@@ -110,7 +88,7 @@ public static class CrawlStep
         {
             // Canonical URLs are ASCII, so a character is a byte.
             var bytes = (link.Text.Length * 2) + task.Url.Text.Length + Limits.LinkOverheadBytes;
-            if (bytes <= room && !link.Equals(task.Url) && plan.Scope.Contains(link, task.Depth + 1))
+            if (bytes <= room && links.Count < Limits.LinksPerPageMax)
             {
                 links.Add(link);
                 room -= bytes;
@@ -121,55 +99,8 @@ public static class CrawlStep
         return links;
     }
 
-    private static PageLinks Read(CrawlPlan plan, Visit visit)
-    {
-        var html = Charset.Decode(visit.Body.Span, ContentType.CharsetOf(visit.ContentType));
-        var page = LinkExtractor.Extract(html, visit.FinalUrl, plan.ProductToken);
-        var (noIndex, noFollow) = LinkExtractor.ReadDirectives(visit.RobotsTag);
-        return page with { NoIndex = page.NoIndex || noIndex, NoFollow = page.NoFollow || noFollow, Links = noFollow ? [] : page.Links };
-    }
-
-    private static PageItem Describe(in LeasedMessage lease, UrlTask task, Visit visit, string mediaType, PageLinks page, int links) =>
-        new()
-        {
-            Url = task.Url.Text,
-            FinalUrl = visit.FinalUrl.Text,
-            Outcome = OutcomeOf(visit),
-            Status = visit.Status,
-            Depth = task.Depth,
-            Redirects = visit.Redirects,
-            Attempts = lease.Attempts,
-            Title = page.Title,
-            ContentType = mediaType,
-            Length = (ulong)visit.Body.Length,
-            ContentHash = visit.IsPage ? SHA256.HashData(visit.Body.Span) : default,
-            Links = (uint)links,
-            FetchedAt = visit.FetchedAt,
-            ElapsedMilliseconds = visit.ElapsedMilliseconds,
-            Error =
-                visit.Problem != FetchProblem.None || visit.IsPage
-                    ? Explain(visit.Problem)
-                    : string.Create(System.Globalization.CultureInfo.InvariantCulture, $"status {visit.Status}"),
-            Referrer = task.Referrer,
-            NoIndex = page.NoIndex,
-            Extracted = visit.Extract.Item,
-            ExtractError = TextCut.At(visit.Extract.Error, Limits.TextCharactersMax),
-        };
-
-    private static PageOutcome OutcomeOf(Visit visit) =>
-        visit.Problem switch
-        {
-            FetchProblem.None => visit.IsPage ? PageOutcome.Page : PageOutcome.Failed,
-            FetchProblem.RobotsDisallow
-            or FetchProblem.OutOfScope
-            or FetchProblem.ContentTypeUnwanted
-            or FetchProblem.TooLarge
-            or FetchProblem.RedirectsTooMany => PageOutcome.Refused,
-            _ => PageOutcome.Failed,
-        };
-
     private static QueueOperation Enqueue(CrawlPlan plan, UrlTask task) =>
-        QueueOperation.Enqueue(plan.Urls, Encoding.UTF8.GetBytes(task.Url.Text), CrawlCodec.Encode(task));
+        QueueOperation.Enqueue(plan.Urls, Encoding.UTF8.GetBytes(task.Url.Key(plan.Fetch.Normalize)), CrawlCodec.Encode(task));
 
     private static QueueOperation Append(CrawlPlan plan, PageItem item) =>
         QueueOperation.Enqueue(plan.Results, Encoding.UTF8.GetBytes(item.Url), PageItemCodec.Encode(item));

@@ -27,7 +27,7 @@ public enum FetchProblem
     /// <summary>The crawl does not read this content type.</summary>
     ContentTypeUnwanted = 7,
 
-    /// <summary>The body exceeds the limit.</summary>
+    /// <summary>The headers exceed their limits.</summary>
     TooLarge = 8,
 
     /// <summary>The response was not complete in time.</summary>
@@ -47,4 +47,13 @@ public enum FetchProblem
 
     /// <summary>The message in the queue is not a URL task.</summary>
     TaskBroken = 14,
+
+    /// <summary>The host's address is not public, and the crawl does not allow it.</summary>
+    AddressForbidden = 15,
+
+    /// <summary>The body cannot be decoded as its Content-Encoding says.</summary>
+    CodingBroken = 16,
+
+    /// <summary>The proxy is unreachable, or refused the request.</summary>
+    ProxyFailed = 17,
 }

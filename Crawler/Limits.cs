@@ -7,7 +7,7 @@ public static class Limits
     public const int UrlCharactersMax = 4096;
 
     /// <summary>Distinct links of one page. Links after these are ignored, so that the links of a page fit one queue command.</summary>
-    public const int LinksPerPageMax = 2000;
+    public const int LinksPerPageMax = 8000;
 
     /// <summary>Bytes of one page's links in a queue command, which holds 4 MiB. Links that do not fit are ignored.</summary>
     public const int LinkBytesPerPageMax = 3 << 20;
@@ -16,9 +16,6 @@ public static class Limits
     /// Bytes of one link in a command in addition to its URL, which occurs twice (as key and in the task), and its referrer.
     /// </summary>
     internal const int LinkOverheadBytes = 160;
-
-    /// <summary>Elements that are searched in one page. Links after these are ignored.</summary>
-    public const int ElementsPerPageMax = 1_000_000;
 
     /// <summary>Characters of a title, which is more than people read. Longer titles are truncated.</summary>
     public const int TitleCharactersMax = 512;
@@ -34,9 +31,6 @@ public static class Limits
 
     /// <summary>Bytes of a robots.txt (RFC 9309, section 2.5: at least 500 kibibytes). Lines beyond them are ignored.</summary>
     public const int RobotsBytesMax = 500 << 10;
-
-    /// <summary>Bytes of one rule of a robots.txt. Longer rules are ignored: they match no URL that the crawler accepts.</summary>
-    public const int RobotsPatternBytesMax = UrlCharactersMax;
 
     /// <summary>
     /// Redirects that are followed for a robots.txt (RFC 9309, section 2.3.1.2: at least five). After these, the site has none.
@@ -58,7 +52,74 @@ public static class Limits
     public const int HostsMax = 10_000;
 
     /// <summary>
-    /// Bytes at the start of a page that are searched for its charset (WHATWG HTML, section 13.2.3.2). Later ones are ignored.
+    /// Bytes at the start of a page for the prescan (WHATWG HTML, section 13.2.3.2). After them, only real meta elements name a charset.
     /// </summary>
     public const int CharsetPrescanBytes = 1024;
+
+    /// <summary>Characters of a link as written, with room for white space and a fragment. Longer links are ignored.</summary>
+    internal const int ReferenceCharactersMax = 2 * UrlCharactersMax;
+
+    /// <summary>
+    /// Code points of an international domain. A longer one is invalid: the DNS cannot hold it, and it is slow to encode.
+    /// </summary>
+    internal const int DomainCharactersMax = 255;
+
+    /// <summary>Characters of a host and its port. Links to longer ones are ignored, because the DNS cannot hold them.</summary>
+    internal const int AuthorityCharactersMax = DomainCharactersMax + 6;
+
+    /// <summary>Links of a page that a crawl can ask for: four full sitemaps. A crawl that asks for more is refused.</summary>
+    internal const int LinksMax = 200_000;
+
+    /// <summary>Characters of all resolved links of a page, which are in memory together. Later links count as cut.</summary>
+    internal const int LinkCharactersPerPageMax = 16 << 20;
+
+    /// <summary>
+    /// Bytes of a body that a crawl can ask for. Each fetch holds its body in memory. A crawl that asks for more is refused.
+    /// </summary>
+    internal const int BodyBytesMax = 128 << 20;
+
+    /// <summary>Milliseconds for a request that a crawl can ask for, enough for the largest body. More are refused.</summary>
+    internal const int FetchMillisecondsMax = 600_000;
+
+    /// <summary>Bytes of a response's headers, more than common proxies pass on. A response with more is refused.</summary>
+    internal const int HeaderBytesMax = 64 << 10;
+
+    /// <summary>Header lines of a response, far more than sites send. A response with more is refused.</summary>
+    internal const int HeadersMax = 256;
+
+    /// <summary>Content codings of a body. Each costs one pass over it. A body with more counts as broken.</summary>
+    internal const int CodingsMax = 5;
+
+    /// <summary>Decoded bytes for each byte that was sent, just above the best of gzip. The body is cut there.</summary>
+    internal const int DecompressionRatioMax = 1100;
+
+    /// <summary>Decoded bytes that are allowed at any ratio, because they cost little.</summary>
+    internal const int DecompressedBytesMin = 1 << 20;
+
+    /// <summary>Bytes that show a body's type (WHATWG MIME Sniffing, section 5.2). Later ones are ignored.</summary>
+    internal const int SniffBytes = 1445;
+
+    /// <summary>Bytes of a line in Google's dialect of robots.txt. Its parser ignores the rest of a line.</summary>
+    internal const int GoogleRobotsLineBytesMax = (2083 * 8) - 1;
+
+    /// <summary>Characters of a cookie's name and value (RFC 6265, section 6.1). Longer cookies are ignored.</summary>
+    internal const int CookieCharactersMax = 4096;
+
+    /// <summary>Bytes of memory for a host's cookies, so that their header stays below 8 KiB. The oldest cookies are dropped.</summary>
+    internal const int CookieBytesPerHostMax = 16 << 10;
+
+    /// <summary>Bytes of memory for a crawl's cookies. Beyond them, the host that has set none for longest loses its cookies.</summary>
+    internal const int CookieBytesMax = 8 << 20;
+
+    /// <summary>Host names whose addresses a crawl remembers. Beyond them, the oldest is forgotten.</summary>
+    internal const int NamesCachedMax = 10_000;
+
+    /// <summary>Milliseconds for which addresses are remembered. The system's resolver does not tell their time to live.</summary>
+    internal const int NameCacheMilliseconds = 60_000;
+
+    /// <summary>Addresses of a name, more than there is time to try. Further ones are ignored.</summary>
+    internal const int AddressesPerNameMax = 8;
+
+    /// <summary>Milliseconds for connecting to an address, enough for one lost packet. Then the name's next address is tried.</summary>
+    internal const int AddressAttemptMilliseconds = 1500;
 }

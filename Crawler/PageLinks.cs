@@ -9,4 +9,19 @@ public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, 
 {
     /// <summary>A page without links, title or requests.</summary>
     public static PageLinks None { get; } = new([], "", false, false);
+
+    /// <summary>Whether the page asks not to be archived.</summary>
+    public bool NoArchive { get; init; }
+
+    /// <summary>The number of links that were dropped because the page exceeded a limit.</summary>
+    public int LinksCut { get; init; }
+
+    /// <summary>The URL that the page names as its canonical one, or empty.</summary>
+    public string Canonical { get; init; } = "";
+
+    /// <summary>The language that the page declares, in lower case, or empty.</summary>
+    public string Language { get; init; } = "";
+
+    /// <summary>The encoding in which the page was read, or empty.</summary>
+    public string Charset { get; init; } = "";
 }

@@ -22,7 +22,7 @@ public sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 
         {
             FetchProblem.None => visit.Status is 408 or 425 or 429 or 500 or 502 or 503 or 504,
             FetchProblem.Timeout or FetchProblem.ConnectFailed or FetchProblem.NameUnknown => true,
-            FetchProblem.ProtocolBroken or FetchProblem.RobotsUnreachable => true,
+            FetchProblem.ProtocolBroken or FetchProblem.RobotsUnreachable or FetchProblem.ProxyFailed => true,
             _ => false,
         };
     }

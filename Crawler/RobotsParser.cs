@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Wetware.Core;
+using Wetware.Crawler.Urls;
+using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler;
 
@@ -10,38 +12,101 @@ namespace Wetware.Crawler;
 /// </summary>
 public static class RobotsParser
 {
+    private const string White = " \t\v\f";
+
+    /// <summary>Google takes every key that starts with one of these spellings for the first one in its row.</summary>
+    private static readonly string[][] GoogleKeys =
+    [
+        ["user-agent", "useragent", "user agent"],
+        ["allow"],
+        ["disallow", "dissallow", "dissalow", "disalow", "diasllow", "disallaw"],
+        ["sitemap", "site-map"],
+    ];
+
     /// <summary>Returns the rules for one crawler.</summary>
     /// <param name="file">The file's bytes. Lines beyond <see cref="Limits.RobotsBytesMax"/> are ignored.</param>
     /// <param name="productToken">The crawler's name, such as <c>wetware</c>.</param>
-    public static RobotsRules Parse(ReadOnlySpan<byte> file, string productToken)
+    /// <param name="dialect">Whose reading of the file applies.</param>
+    public static RobotsRules Parse(ReadOnlySpan<byte> file, string productToken, RobotsDialect dialect = RobotsDialect.Rfc9309)
     {
-        var text = Encoding.UTF8.GetString(Bounded(file));
-        var own = new Group();
-        var everyone = new Group();
-        var reading = Target.None;
-        var inAgents = false;
-        foreach (var line in text.AsSpan().TrimStart('\uFEFF').EnumerateLines())
+        var (own, everyone, others) = (new Group(), new Group(), new Group());
+
+        // Only rules end a group (section 2.2.4). A Crawl-delay is meant for the crawlers that were named last.
+        HashSet<Group> ruled = [],
+            delayed = [];
+        var (hasRules, hasDelay) = (false, false);
+        foreach (var (key, value) in Records(file, dialect))
         {
-            if (!TrySplit(line, out var name, out var value))
+            if (key == "user-agent")
             {
-                continue;
+                (ruled, delayed) = (hasRules ? [] : ruled, hasRules || hasDelay ? [] : delayed);
+                (hasRules, hasDelay) = (false, false);
+                var group =
+                    value is "*" or ['*', ' ' or '\t', ..] ? everyone
+                    : Names(value, productToken) ? own
+                    : others;
+                group.IsNamed = true;
+                ruled.Add(group);
+                delayed.Add(group);
             }
-
-            if (name.Equals("user-agent", StringComparison.OrdinalIgnoreCase))
+            else if (key is "allow" or "disallow")
             {
-                reading = inAgents ? reading : Target.None;
-                inAgents = true;
-                reading |= TargetOf(value, productToken);
-                own.Named |= reading.HasFlag(Target.Own);
-                continue;
+                hasRules = true;
+                foreach (var group in ruled.Where(group => group != others))
+                {
+                    group.AddRule(value, key == "allow", dialect);
+                }
             }
-
-            // Other lines, such as Sitemap, do not belong to a group and do not end one (section 2.2.4).
-            inAgents &= !Read(name, value, reading, own, everyone);
+            else if (
+                key == "crawl-delay"
+                && double.TryParse(value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
+            )
+            {
+                hasDelay = true;
+                foreach (var group in delayed)
+                {
+                    group.Delay = (uint)Math.Min(seconds * 1000, Limits.CrawlDelayMillisecondsMax);
+                }
+            }
         }
 
-        return (own.Named ? own : everyone).ToRules();
+        var chosen = own.IsNamed ? own : everyone;
+        return new RobotsRules([.. chosen.Rules], chosen.Delay, dialect);
     }
+
+    /// <summary>The references in the Sitemap lines, which apply to all crawlers.</summary>
+    internal static IEnumerable<string> Sitemaps(ReadOnlySpan<byte> file) =>
+        Records(file, RobotsDialect.Google).Where(line => line is ("sitemap", not "")).Select(line => line.Value);
+
+    private static List<(string Key, string Value)> Records(ReadOnlySpan<byte> file, RobotsDialect dialect)
+    {
+        var isGoogle = dialect == RobotsDialect.Google;
+        var records = new List<(string, string)>();
+        file = Bounded(file);
+        var text = Encoding.Latin1.GetString(file[file.CommonPrefixLength(Encoding.UTF8.Preamble)..]).AsSpan();
+        foreach (var range in text.SplitAny('\r', '\n'))
+        {
+            var line = text[range];
+            line = isGoogle ? line[..Math.Min(line.Length, Limits.GoogleRobotsLineBytesMax)] : line;
+            line = (line.IndexOf('#') is >= 0 and var comment ? line[..comment] : line).Trim(White);
+            var colon = line.IndexOf(':');
+            if (colon < 0 && isGoogle && line.IndexOfAny(White) is > 0 and var gap && !line[gap..].TrimStart(White).ContainsAny(White))
+            {
+                colon = gap;
+            }
+
+            if (colon > 0)
+            {
+                var key = line[..colon].Trim(White).ToString().ToLowerInvariant();
+                records.Add((isGoogle ? GoogleKey(key) : key, Percent.EncodeOctets(line[(colon + 1)..].Trim(White).ToString())));
+            }
+        }
+
+        return records;
+    }
+
+    private static string GoogleKey(string key) =>
+        Array.Find(GoogleKeys, row => Array.Exists(row, spelling => key.StartsWith(spelling, StringComparison.Ordinal)))?[0] ?? key;
 
     /// <summary>The complete lines within the limit. Half a rule would forbid more than the site intended.</summary>
     private static ReadOnlySpan<byte> Bounded(ReadOnlySpan<byte> file)
@@ -57,91 +122,31 @@ public static class RobotsParser
         return lines;
     }
 
-    private static bool TrySplit(ReadOnlySpan<char> line, out ReadOnlySpan<char> name, out ReadOnlySpan<char> value)
-    {
-        var comment = line.IndexOf('#');
-        if (comment >= 0)
-        {
-            line = line[..comment];
-        }
-
-        var colon = line.IndexOf(':');
-        name = colon < 0 ? default : line[..colon].Trim();
-        value = colon < 0 ? default : line[(colon + 1)..].Trim();
-        return colon >= 0;
-    }
-
-    private static Target TargetOf(ReadOnlySpan<char> agent, string productToken)
-    {
-        if (agent is "*")
-        {
-            return Target.Everyone;
-        }
-
-        // Ignore a version or comment after the token (section 2.2.1).
-        var end = 0;
-        while (end < agent.Length && (char.IsAsciiLetter(agent[end]) || agent[end] is '-' or '_'))
-        {
-            end++;
-        }
-
-        return agent[..end].Equals(productToken, StringComparison.OrdinalIgnoreCase) ? Target.Own : Target.None;
-    }
-
-    /// <summary>Returns whether the line is a rule of a group.</summary>
-    private static bool Read(ReadOnlySpan<char> name, ReadOnlySpan<char> value, Target reading, Group own, Group everyone)
-    {
-        var allows = name.Equals("allow", StringComparison.OrdinalIgnoreCase);
-        var isRule = allows || name.Equals("disallow", StringComparison.OrdinalIgnoreCase);
-        if (!isRule && !name.Equals("crawl-delay", StringComparison.OrdinalIgnoreCase))
-        {
-            return false;
-        }
-
-        if (reading.HasFlag(Target.Own))
-        {
-            own.Add(isRule, allows, value);
-        }
-
-        if (reading.HasFlag(Target.Everyone))
-        {
-            everyone.Add(isRule, allows, value);
-        }
-
-        return true;
-    }
-
-    [Flags]
-    private enum Target
-    {
-        None = 0,
-        Own = 1,
-        Everyone = 2,
-    }
+    /// <summary>A version or comment after the token does not matter (section 2.2.1).</summary>
+    private static bool Names(string agent, string productToken) =>
+        productToken.Length > 0 && FetchSettings.TokenOf(agent).Equals(productToken, StringComparison.OrdinalIgnoreCase);
 
     private sealed class Group
     {
-        private readonly List<RobotsRule> _rules = [];
-        private uint _delay;
+        public List<RobotsRule> Rules { get; } = [];
 
-        public bool Named { get; set; }
+        public uint Delay { get; set; }
 
-        public void Add(bool isRule, bool allows, ReadOnlySpan<char> value)
+        public bool IsNamed { get; set; }
+
+        public void AddRule(string pattern, bool allows, RobotsDialect dialect)
         {
-            if (!isRule)
+            // An empty pattern matches nothing.
+            if (pattern.Length > 0)
             {
-                if (double.TryParse(value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds))
-                {
-                    _delay = (uint)Math.Min(seconds * 1000, Limits.CrawlDelayMillisecondsMax);
-                }
+                Rules.Add(new RobotsRule(pattern, allows, dialect));
             }
-            else if (value.Length is > 0 and <= Limits.RobotsPatternBytesMax)
+
+            var name = pattern.LastIndexOf('/') + 1;
+            if (dialect == RobotsDialect.Google && allows && name > 0 && pattern.AsSpan(name).StartsWith("index.htm"))
             {
-                // An empty pattern matches nothing.
-                _rules.Add(new RobotsRule(value.ToString(), allows));
+                Rules.Add(new RobotsRule(pattern[..name] + "$", allows, dialect));
             }
         }
-
-        public RobotsRules ToRules() => new([.. _rules], _delay);
     }
 }

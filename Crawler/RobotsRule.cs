@@ -1,4 +1,6 @@
 using Wetware.Core;
+using Wetware.Crawler.Urls;
+using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler;
 
@@ -11,20 +13,24 @@ internal readonly struct RobotsRule
     private readonly string[] _parts;
     private readonly bool _anchored;
 
-    public RobotsRule(string pattern, bool allows)
+    public RobotsRule(string pattern, bool allows, RobotsDialect dialect)
     {
-        Invariant.Check(pattern.Length is > 0 and <= Limits.RobotsPatternBytesMax);
+        Invariant.Check(pattern.Length > 0);
         Allows = allows;
-        var escaped = UrlText.Escape(pattern.TrimEnd('$'));
         _anchored = pattern.EndsWith('$');
-        Length = escaped.Length + (_anchored ? 1 : 0);
-        _parts = escaped.Split('*');
+        var parts = (_anchored ? pattern[..^1] : pattern).Split('*');
+        _parts = Array.ConvertAll(parts, part => dialect == RobotsDialect.Google ? WithUpperEscapes(part) : Spell(part));
+        Length = _parts.Sum(part => part.Length + 1) - (_anchored ? 0 : 1);
     }
 
     public bool Allows { get; }
 
     /// <summary>The length of the pattern in octets. The longest matching rule decides.</summary>
     public int Length { get; }
+
+    /// <summary>The spelling in which the RFC compares paths. "%2A" and "%24" match the characters themselves (section 2.2.3).</summary>
+    public static string Spell(ReadOnlySpan<char> text) =>
+        Percent.Normalize(text).Replace("%2A", "*", StringComparison.Ordinal).Replace("%24", "$", StringComparison.Ordinal);
 
     public bool Matches(ReadOnlySpan<char> path)
     {
@@ -54,4 +60,11 @@ internal readonly struct RobotsRule
 
         return !_anchored || rest.IsEmpty;
     }
+
+    private static string WithUpperEscapes(string text) =>
+        string.Join(
+            '%',
+            text.Split('%')
+                .Select((part, at) => at > 0 && Percent.StartsWithEscape("%" + part) ? part[..2].ToUpperInvariant() + part[2..] : part)
+        );
 }

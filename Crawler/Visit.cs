@@ -1,3 +1,5 @@
+using Wetware.Crawler.Fetch;
+
 namespace Wetware.Crawler;
 
 /// <summary>The outcome of visiting a URL and following its redirects.</summary>
@@ -15,11 +17,14 @@ public sealed record Visit
     /// <summary>The number of redirects that were followed.</summary>
     public int Redirects { get; init; }
 
-    /// <summary>The Content-Type header of the last response, unchanged.</summary>
+    /// <summary>The Content-Type header of the last response; for a packed sitemap, the type of its content.</summary>
     public string? ContentType { get; init; }
 
-    /// <summary>The X-Robots-Tag header of the last response.</summary>
-    public string? RobotsTag { get; init; }
+    /// <summary>The headers of the response.</summary>
+    public ResponseHeaders Headers { get; init; } = ResponseHeaders.None;
+
+    /// <summary>Whether the body exceeded a limit, so that only its start was read.</summary>
+    public bool IsCut { get; init; }
 
     /// <summary>The pause before a retry that the server asked for; 0 if it did not ask.</summary>
     public ulong RetryAfterMilliseconds { get; init; }
@@ -38,4 +43,22 @@ public sealed record Visit
 
     /// <summary>Whether the server returned a page.</summary>
     public bool IsPage => Problem == FetchProblem.None && Status is >= 200 and < 300;
+
+    /// <summary>The media type that the server named, or else the one that the body shows.</summary>
+    public string MediaType => Crawler.ContentType.Sniff(ContentType, Body.Span, Headers.ForbidsSniffing);
+
+    /// <summary>The visit that ended at a URL with a response, after a number of redirects.</summary>
+    public static Visit Of(CanonicalUrl url, FetchResponse response, int redirects) =>
+        new()
+        {
+            FinalUrl = url,
+            Problem = response.Problem,
+            Status = response.Status,
+            Redirects = redirects,
+            ContentType = response.ContentType,
+            Headers = response.Headers,
+            RetryAfterMilliseconds = response.RetryAfterMilliseconds,
+            Body = response.Body,
+            IsCut = response.IsCut,
+        };
 }

@@ -58,6 +58,33 @@ struct PageItem {
   extractError @18 :Text;
   # Why the program created none.
 
+  noFollow @19 :Bool;
+  # Whether the page asks crawlers not to follow its links.
+
+  noArchive @20 :Bool;
+  # Whether the page asks not to be archived.
+
+  isBodyCut @21 :Bool;
+  # Whether the body exceeded a limit. Then length, hash and links are those of its start.
+
+  linksCut @22 :UInt32;
+  # The number of links that were dropped because the page exceeded a limit.
+
+  canonical @23 :Text;
+  # The URL that the page names as its canonical one, or empty.
+
+  language @24 :Text;
+  # The language that the page declares, in lower case, or empty.
+
+  charset @25 :Text;
+  # The encoding in which the page was read, or empty.
+
+  eTag @26 :Text;
+  # The ETag header, or empty.
+
+  lastModified @27 :Text;
+  # The Last-Modified header, or empty.
+
   enum Outcome {
     page @0;
     # A page was read.

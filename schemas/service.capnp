@@ -67,6 +67,9 @@ struct CrawlSpec {
 
   account @9 :UInt32;
   # Who started the crawl, as in commands for the queues. Set by the service.
+
+  fetch @10 :import "fetch.capnp".FetchSpec;
+  # Null for the defaults.
 }
 
 struct CrawlStatus {

@@ -120,6 +120,7 @@ internal static class DemoRun
         await using var client = await cluster.ConnectAsync(s_timeout, cancellationToken).ConfigureAwait(false);
         var request = new CrawlRequest([root.AbsoluteUri])
         {
+            Fetch = SiteWalk.Settings,
             PagesMax = pages,
             WorkersPerNode = 4,
             Delay = TimeSpan.FromMilliseconds(delay),

@@ -1,5 +1,6 @@
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
+using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Demo;
@@ -10,20 +11,18 @@ namespace Wetware.Cli.Demo;
 /// </summary>
 internal static class SiteWalk
 {
+    /// <summary>The demo's site is on this machine, or is the user's own.</summary>
+    public static FetchSettings Settings { get; } = new() { AllowedNetworks = ["loopback", "private"] };
+
     public static async Task<IReadOnlySet<string>> WalkAsync(Uri root, ulong pages, CancellationToken cancellationToken)
     {
         var seed = CanonicalUrl.TryParse(root.AbsoluteUri, out var url)
             ? url
             : throw new DemoException($"{root} is not an http or https URL");
-        var plan = new CrawlPlan(
-            new QueueId(1),
-            new QueueId(2),
-            new CrawlScope([seed]),
-            RetryPolicy.Default,
-            FetcherOptions.Default.ProductToken
-        );
-        using var fetcher = new HttpFetcher(FetcherOptions.Default);
-        var visitor = new Visitor(fetcher, FetcherOptions.Default);
+        var options = new FetcherOptions { Settings = Settings };
+        var plan = new CrawlPlan(new QueueId(1), new QueueId(2), new CrawlScope([seed]), RetryPolicy.Default, options.Settings);
+        using var fetcher = new HttpFetcher(options);
+        var visitor = new Visitor(fetcher, options);
         var known = new HashSet<string>(StringComparer.Ordinal) { seed.Text };
         var waiting = new Queue<UrlTask>([new UrlTask(seed, 0, "")]);
         while (waiting.TryDequeue(out var task))

@@ -1,19 +1,19 @@
-using System.Net.Sockets;
-
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>Maps exceptions of the HTTP stack to fetch problems.</summary>
 internal static class FetchProblems
 {
-    public static FetchProblem Classify(Exception problem) =>
-        problem switch
+    public static FetchProblem Classify(Exception failure, bool hasProxy)
+    {
+        var problem = (failure as HttpRequestException)?.HttpRequestError switch
         {
-            HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => FetchProblem.NameUnknown,
-            HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => FetchProblem.TlsFailed,
-            HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError } => FetchProblem.ConnectFailed,
-            HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => FetchProblem.TooLarge,
-            HttpRequestException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } =>
-                FetchProblem.ConnectFailed,
+            _ when failure.GetBaseException() is FetchException known => known.Problem,
+            HttpRequestError.SecureConnectionError => FetchProblem.TlsFailed,
+            HttpRequestError.ConnectionError => FetchProblem.ConnectFailed,
+            HttpRequestError.ProxyTunnelError => FetchProblem.ProxyFailed,
+            HttpRequestError.ConfigurationLimitExceeded => FetchProblem.TooLarge,
             _ => FetchProblem.ProtocolBroken,
         };
+        return hasProxy && problem is FetchProblem.ConnectFailed or FetchProblem.NameUnknown ? FetchProblem.ProxyFailed : problem;
+    }
 }

@@ -1,3 +1,5 @@
+using Wetware.Protocol.Crawls;
+
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>The response to one request. Redirects are not followed.</summary>
@@ -12,11 +14,17 @@ public sealed record FetchResponse
     /// <summary>The Location header.</summary>
     public string? Location { get; init; }
 
-    /// <summary>The Content-Type header, unchanged.</summary>
+    /// <summary>The Content-Type header; for a packed sitemap, the type of its content.</summary>
     public string? ContentType { get; init; }
 
-    /// <summary>The X-Robots-Tag headers, joined by commas.</summary>
-    public string? RobotsTag { get; init; }
+    /// <summary>The headers of the response.</summary>
+    public ResponseHeaders Headers { get; init; } = ResponseHeaders.None;
+
+    /// <summary>Whether the body exceeded a limit, so that only its start was read.</summary>
+    public bool IsCut { get; init; }
+
+    /// <summary>Whether the response set cookies. A URL that was requested before may then answer differently.</summary>
+    public bool ChangedCookies { get; init; }
 
     /// <summary>The Retry-After header in milliseconds; 0 if there is none.</summary>
     public ulong RetryAfterMilliseconds { get; init; }
@@ -26,4 +34,17 @@ public sealed record FetchResponse
 
     /// <summary>Whether the response is a redirect.</summary>
     public bool IsRedirect => Problem == FetchProblem.None && Status is 301 or 302 or 303 or 307 or 308;
+
+    /// <summary>The rules of a site that gave this response for its robots.txt (RFC 9309, section 2.3.1).</summary>
+    public RobotsRules AsRobots(FetchSettings settings) =>
+        this switch
+        {
+            // These problems concern the whole site, and tell the user more than that a file is missing.
+            { Problem: FetchProblem.AddressForbidden or FetchProblem.TlsFailed or FetchProblem.ProxyFailed } => new RobotsRules(Problem),
+            { Problem: FetchProblem.NameUnknown or FetchProblem.ConnectFailed } => new RobotsRules(Problem),
+            { Problem: not FetchProblem.None } => RobotsRules.DisallowAll,
+            { Status: >= 200 and < 300 } => RobotsParser.Parse(Body.Span, settings.ProductToken, settings.RobotsDialect),
+            { Status: >= 300 and < 500 and not 429 } => RobotsRules.AllowAll,
+            _ => RobotsRules.DisallowAll,
+        };
 }

@@ -31,11 +31,10 @@ internal readonly struct FetchWatch : IDisposable
         var span = WetwareTelemetry.Activities.StartActivity("GET", ActivityKind.Client);
         if (span is { IsAllDataRequested: true })
         {
-            var parsed = new Uri(url.Text);
             span.SetTag("http.request.method", "GET");
             span.SetTag("url.full", url.Text);
-            span.SetTag("server.address", parsed.Host);
-            span.SetTag("server.port", parsed.Port);
+            span.SetTag("server.address", url.Host);
+            span.SetTag("server.port", url.Port);
         }
 
         return new FetchWatch(span);

@@ -1,43 +1,43 @@
-using System.Buffers;
 using System.Net;
-using System.Net.Http.Headers;
 using Wetware.Core;
+using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>Fetches over HTTP with a limit for each wait and each size. It pools connections until it is disposed.</summary>
+/// <summary>
+/// Fetches over HTTP with a limit for each wait and each size, and only from allowed addresses. It keeps connections and cookies until it
+/// is disposed.
+/// </summary>
 public sealed class HttpFetcher : IFetcher, IDisposable
 {
-    private const int ReadBytes = 32 << 10;
+    /// <summary>The server must receive the path and query that robots.txt was asked about.</summary>
+    private static readonly UriCreationOptions Verbatim = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
-    private readonly FetcherOptions _options;
-    private readonly TimeProvider _time;
-    private readonly HttpClient _client;
+    private readonly FetchSettings _settings;
+    private readonly AddressGuard _guard;
+    private readonly CookieJar? _cookies;
+    private readonly ResponseReader _reader;
+    private readonly HttpMessageInvoker _client;
 
     /// <summary>Makes a fetcher.</summary>
     public HttpFetcher(FetcherOptions options, TimeProvider? time = null)
+        : this(options, time ?? TimeProvider.System, Network.Real) { }
+
+    internal HttpFetcher(FetcherOptions options, TimeProvider time, Network network)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
-        _options = options;
-        _time = time ?? TimeProvider.System;
-        var handler = new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            UseProxy = false,
-            AutomaticDecompression = DecompressionMethods.All,
-            ConnectTimeout = options.ConnectTimeout,
-            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-            MaxConnectionsPerServer = options.ConcurrencyPerHostMax,
-            MaxResponseDrainSize = 64 << 10,
-            // Other sites receive no trace headers. This also turns off the base library's own spans of requests.
-            ActivityHeadersPropagator = null,
-        };
-        _client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
-        _client.DefaultRequestHeaders.TryAddWithoutValidation("User-Agent", options.UserAgent);
-        _client.DefaultRequestHeaders.TryAddWithoutValidation("Accept", "text/html,application/xhtml+xml;q=0.9,*/*;q=0.5");
+        _settings = options.Settings;
+        _guard = new AddressGuard(_settings.AllowedNetworks);
+        _cookies = _settings.Cookies ? new CookieJar(time) : null;
+        _reader = new ResponseReader(_settings, time);
+
+        // With a proxy, every connection goes to the proxy that the settings name.
+        var dialer = new Dialer(HasProxy ? (_, _) => true : _guard.Allows, network, time);
+        _client = new HttpMessageInvoker(HttpStack.Create(options, dialer));
     }
+
+    private bool HasProxy => _settings.Proxy.Length > 0;
 
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
@@ -47,154 +47,62 @@ public sealed class HttpFetcher : IFetcher, IDisposable
     {
         ArgumentNullException.ThrowIfNull(url);
         using var watch = FetchWatch.Begin(url);
-        return watch.End(await TryFetchAsync(url, purpose, watch, cancellationToken).ConfigureAwait(false));
-    }
-
-    private async ValueTask<FetchResponse> TryFetchAsync(
-        CanonicalUrl url,
-        FetchPurpose purpose,
-        FetchWatch watch,
-        CancellationToken cancellationToken
-    )
-    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(_settings.Timeout);
         for (var tries = 1; ; tries++)
         {
             Invariant.Check(tries <= 2);
             try
             {
-                return await FetchOnceAsync(url, purpose, cancellationToken).ConfigureAwait(false);
+                using var request = Request(url);
+                using var message = await _client.SendAsync(request, deadline.Token).ConfigureAwait(false);
+                var response = await _reader.ReadAsync(url, message, purpose, deadline.Token).ConfigureAwait(false);
+                return watch.End(_cookies?.Take(url, response.Headers) == true ? response with { ChangedCookies = true } : response);
             }
-            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-            {
-                // This includes the connect timeout.
-                return new FetchResponse { Problem = FetchProblem.Timeout };
-            }
-            catch (HttpRequestException problem) when (tries == 1 && problem.HttpRequestError == HttpRequestError.ResponseEnded)
+            catch (HttpRequestException failure) when (tries == 1 && failure.HttpRequestError == HttpRequestError.ResponseEnded)
             {
                 // The server closed the connection before it sent anything. Simple servers do that under load, to about one connection in
                 // twenty, without reading the request.
                 watch.Resends();
-                continue;
             }
-            catch (Exception problem) when (problem is HttpRequestException or IOException or InvalidDataException)
+            catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
             {
-                return new FetchResponse { Problem = FetchProblems.Classify(problem) };
+                cancellationToken.ThrowIfCancellationRequested();
+                var isLate = failure is OperationCanceledException || deadline.IsCancellationRequested;
+                return watch.End(new FetchResponse { Problem = isLate ? FetchProblem.Timeout : FetchProblems.Classify(failure, HasProxy) });
             }
         }
     }
 
-    private async ValueTask<FetchResponse> FetchOnceAsync(CanonicalUrl url, FetchPurpose purpose, CancellationToken cancellationToken)
+    private HttpRequestMessage Request(CanonicalUrl url)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(_options.HeaderTimeout);
-        var started = _time.GetTimestamp();
-        using var request = new HttpRequestMessage(HttpMethod.Get, url.Text);
-        using var response = await _client
-            .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, deadline.Token)
-            .ConfigureAwait(false);
-        var left = _options.TotalTimeout - _time.GetElapsedTime(started);
-        deadline.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
-        return await ReadAsync(response, purpose, deadline.Token).ConfigureAwait(false);
-    }
-
-    private async ValueTask<FetchResponse> ReadAsync(
-        HttpResponseMessage response,
-        FetchPurpose purpose,
-        CancellationToken cancellationToken
-    )
-    {
-        var result = new FetchResponse
+        // The URL standard allows hosts that cannot be in the DNS, such as "a..b".
+        if (!Uri.TryCreate(url.Text, Verbatim, out var uri))
         {
-            Status = (int)response.StatusCode,
-            Location = First(response.Headers, "Location"),
-            ContentType = First(response.Content.Headers, "Content-Type"),
-            RobotsTag = response.Headers.TryGetValues("X-Robots-Tag", out var tags) ? string.Join(',', tags) : null,
-            RetryAfterMilliseconds = RetryAfter(response.Headers.RetryAfter),
+            throw new FetchException(FetchProblem.NameUnknown);
+        }
+
+        if (HasProxy && AddressGuard.AddressesIn(url.Host)?.Any(address => _guard.Allows(address, url.Port)) == false)
+        {
+            throw new FetchException(FetchProblem.AddressForbidden);
+        }
+
+        var request = new HttpRequestMessage(HttpMethod.Get, uri)
+        {
+            Version = _settings.Http2 ? HttpVersion.Version20 : HttpVersion.Version11,
         };
-        if (result.Status is < 200 or >= 300)
-        {
-            return result;
-        }
+        Add("User-Agent", _settings.UserAgent);
+        Add("Accept", "text/html,application/xhtml+xml;q=0.9,*/*;q=0.5");
+        Add("Accept-Encoding", "gzip, deflate, br, zstd");
+        Add("Cookie", _cookies?.HeaderFor(url));
+        return request;
 
-        if (purpose == FetchPurpose.Page && !IsWanted(ContentType.MediaTypeOf(result.ContentType)))
+        void Add(string name, string? value)
         {
-            return result with { Problem = FetchProblem.ContentTypeUnwanted };
-        }
-
-        var most = purpose == FetchPurpose.Robots ? Limits.RobotsBytesMax : _options.BodyBytesMax;
-        if (purpose == FetchPurpose.Page && response.Content.Headers.ContentLength > most)
-        {
-            return result with { Problem = FetchProblem.TooLarge };
-        }
-
-        var stream = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        await using (stream.ConfigureAwait(false))
-        {
-            var body = await ReadBodyAsync(stream, most, cancellationToken).ConfigureAwait(false);
-            return purpose == FetchPurpose.Page && body.Length > most
-                ? result with
-                {
-                    Problem = FetchProblem.TooLarge,
-                }
-                : result with
-                {
-                    Body = body[..Math.Min(body.Length, most)],
-                };
-        }
-    }
-
-    /// <summary>Reads the body up to its limit, and at least one more byte if it is longer.</summary>
-    private static async ValueTask<ReadOnlyMemory<byte>> ReadBodyAsync(Stream stream, int most, CancellationToken cancellationToken)
-    {
-        var body = new ArrayBufferWriter<byte>(ReadBytes);
-        while (body.WrittenCount <= most)
-        {
-            var read = await stream.ReadAsync(body.GetMemory(ReadBytes), cancellationToken).ConfigureAwait(false);
-            if (read == 0)
+            if (value is { Length: > 0 })
             {
-                break;
-            }
-
-            body.Advance(read);
-        }
-
-        return body.WrittenMemory;
-    }
-
-    private static string? First(HttpHeaders headers, string name)
-    {
-        if (headers.NonValidated.TryGetValues(name, out var values))
-        {
-            foreach (var value in values)
-            {
-                return value;
+                request.Headers.TryAddWithoutValidation(name, value);
             }
         }
-
-        return null;
-    }
-
-    private bool IsWanted(string mediaType)
-    {
-        if (mediaType.Length == 0)
-        {
-            return true;
-        }
-
-        foreach (var wanted in _options.MediaTypes)
-        {
-            if (wanted.EndsWith('/') ? mediaType.StartsWith(wanted, StringComparison.Ordinal) : mediaType == wanted)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    private ulong RetryAfter(RetryConditionHeaderValue? header)
-    {
-        var wait = header?.Delta ?? (header?.Date is { } date ? date - _time.GetUtcNow() : TimeSpan.Zero);
-        return wait > TimeSpan.Zero ? (ulong)wait.TotalMilliseconds : 0;
     }
 }

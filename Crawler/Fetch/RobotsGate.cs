@@ -81,7 +81,7 @@ internal sealed class RobotsGate(IFetcher fetcher, FetcherOptions options, HostG
 
             if (!response.IsRedirect)
             {
-                return Read(response);
+                return response.AsRobots(options.Settings);
             }
 
             if (!CanonicalUrl.TryResolve(file, response.Location, out file))
@@ -93,14 +93,4 @@ internal sealed class RobotsGate(IFetcher fetcher, FetcherOptions options, HostG
         // After too many redirects, or an invalid one, the site counts as one without the file (RFC 9309, section 2.3.1.2).
         return RobotsRules.AllowAll;
     }
-
-    private RobotsRules Read(FetchResponse response) =>
-        response switch
-        {
-            { Problem: not FetchProblem.None } => RobotsRules.DisallowAll,
-            { Status: >= 200 and < 300 } => RobotsParser.Parse(response.Body.Span, options.ProductToken),
-            { Status: 429 } => RobotsRules.DisallowAll,
-            { Status: >= 300 and < 500 } => RobotsRules.AllowAll,
-            _ => RobotsRules.DisallowAll,
-        };
 }

@@ -46,7 +46,7 @@ public sealed class Visitor
         for (var redirects = 0; ; redirects++)
         {
             var response = await HopAsync(url, cancellationToken).ConfigureAwait(false);
-            var visit = Describe(url, response, redirects);
+            var visit = Visit.Of(url, response, redirects);
             if (!response.IsRedirect)
             {
                 return visit;
@@ -58,6 +58,11 @@ public sealed class Visitor
             if (!CanonicalUrl.TryResolve(url, response.Location, out var next))
             {
                 return visit with { Problem = FetchProblem.RedirectBroken };
+            }
+
+            if (response.ChangedCookies)
+            {
+                visited.Clear();
             }
 
             var problem =
@@ -79,7 +84,7 @@ public sealed class Visitor
         var rules = await _robots.RulesAsync(url, cancellationToken).ConfigureAwait(false);
         if (!rules.Allows(url.PathAndQuery))
         {
-            return new FetchResponse { Problem = rules.IsUnreachable ? FetchProblem.RobotsUnreachable : FetchProblem.RobotsDisallow };
+            return new FetchResponse { Problem = rules.Refusal };
         }
 
         await _hosts.EnterAsync(url.Authority, rules.CrawlDelayMilliseconds, cancellationToken).ConfigureAwait(false);
@@ -92,17 +97,4 @@ public sealed class Visitor
             _hosts.Leave(url.Authority);
         }
     }
-
-    private static Visit Describe(CanonicalUrl url, FetchResponse response, int redirects) =>
-        new()
-        {
-            FinalUrl = url,
-            Problem = response.Problem,
-            Status = response.Status,
-            Redirects = redirects,
-            ContentType = response.ContentType,
-            RobotsTag = response.RobotsTag,
-            RetryAfterMilliseconds = response.RetryAfterMilliseconds,
-            Body = response.Body,
-        };
 }

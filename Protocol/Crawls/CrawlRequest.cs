@@ -27,6 +27,9 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// </summary>
     public ReadOnlyMemory<byte> Rom { get; init; }
 
+    /// <summary>How each page is fetched and read.</summary>
+    public FetchSettings Fetch { get; init; } = FetchSettings.Default;
+
     /// <summary>The content id under which the cluster stores the program.</summary>
     internal Cid RomId { get; init; }
 

@@ -37,6 +37,7 @@ internal static class CrawlSpecCodec
         wire.WorkersPerNode = request.WorkersPerNode;
         wire.IgnoreRobots = request.IgnoreRobots;
         wire.DelayMilliseconds = (uint)request.Delay.TotalMilliseconds;
+        FetchSpecCodec.Write(wire.InitFetch(), request.Fetch);
         wire.SetRom(request.RomId.Span);
         wire.SetRomKeys(request.RomKeys);
         wire.Account = request.Account;
@@ -51,6 +52,7 @@ internal static class CrawlSpecCodec
             WorkersPerNode = wire.WorkersPerNode,
             IgnoreRobots = wire.IgnoreRobots,
             Delay = TimeSpan.FromMilliseconds(wire.DelayMilliseconds),
+            Fetch = wire.HasFetch ? FetchSpecCodec.Read(wire.Fetch) : FetchSettings.Default,
             RomId = Cid.TryFromBytes(wire.Rom.Span, out var rom) ? rom : default,
             RomKeys = wire.RomKeys.ToString(),
             Account = wire.Account,

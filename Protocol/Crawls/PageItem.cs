@@ -59,4 +59,31 @@ public sealed record PageItem
 
     /// <summary>Why the crawl's program failed on the page; empty if it did not.</summary>
     public string ExtractError { get; init; } = "";
+
+    /// <summary>Whether the page asks crawlers not to follow its links.</summary>
+    public bool NoFollow { get; init; }
+
+    /// <summary>Whether the page asks not to be archived.</summary>
+    public bool NoArchive { get; init; }
+
+    /// <summary>Whether the body exceeded a limit. Then length, hash and links are those of its start.</summary>
+    public bool IsBodyCut { get; init; }
+
+    /// <summary>The number of links that were dropped because the page exceeded a limit.</summary>
+    public uint LinksCut { get; init; }
+
+    /// <summary>The URL that the page names as its canonical one, or empty.</summary>
+    public string Canonical { get; init; } = "";
+
+    /// <summary>The language that the page declares, in lower case, or empty.</summary>
+    public string Language { get; init; } = "";
+
+    /// <summary>The encoding in which the page was read, or empty.</summary>
+    public string Charset { get; init; } = "";
+
+    /// <summary>The ETag header, or empty.</summary>
+    public string ETag { get; init; } = "";
+
+    /// <summary>The Last-Modified header, or empty.</summary>
+    public string LastModified { get; init; } = "";
 }

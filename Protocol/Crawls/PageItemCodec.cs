@@ -31,6 +31,15 @@ public static class PageItemCodec
         wire.NoIndex = item.NoIndex;
         wire.SetExtracted(item.Extracted);
         wire.SetExtractError(item.ExtractError);
+        wire.NoFollow = item.NoFollow;
+        wire.NoArchive = item.NoArchive;
+        wire.IsBodyCut = item.IsBodyCut;
+        wire.LinksCut = item.LinksCut;
+        wire.SetCanonical(item.Canonical);
+        wire.SetLanguage(item.Language);
+        wire.SetCharset(item.Charset);
+        wire.SetETag(item.ETag);
+        wire.SetLastModified(item.LastModified);
         return message.ToArray();
     }
 
@@ -73,5 +82,14 @@ public static class PageItemCodec
             NoIndex = wire.NoIndex,
             Extracted = wire.Extracted.ToString(),
             ExtractError = wire.ExtractError.ToString(),
+            NoFollow = wire.NoFollow,
+            NoArchive = wire.NoArchive,
+            IsBodyCut = wire.IsBodyCut,
+            LinksCut = wire.LinksCut,
+            Canonical = wire.Canonical.ToString(),
+            Language = wire.Language.ToString(),
+            Charset = wire.Charset.ToString(),
+            ETag = wire.ETag.ToString(),
+            LastModified = wire.LastModified.ToString(),
         };
 }

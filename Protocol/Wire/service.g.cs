@@ -1866,6 +1866,12 @@ public static class CrawlSpec
         /// <summary>Who started the crawl, as in commands for the queues. Set by the service.</summary>
         public uint Account => _raw.GetUInt32(6);
 
+        /// <summary>Whether fetch is set.</summary>
+        public bool HasFetch => _raw.HasPointer(4);
+
+        /// <summary>Null for the defaults.</summary>
+        public global::Wetware.Protocol.Wire.FetchSpec.Reader Fetch => _raw.GetPointer(4).Get<global::Wetware.Protocol.Wire.FetchSpec.Reader>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1996,14 +2002,32 @@ public static class CrawlSpec
             set => _raw.SetUInt32(6, value);
         }
 
+        /// <summary>Whether fetch is set.</summary>
+        public bool HasFetch => _raw.HasPointer(4);
+
+        /// <summary>Null for the defaults.</summary>
+        public global::Wetware.Protocol.Wire.FetchSpec.Builder Fetch => _raw.GetPointer(4).Get<global::Wetware.Protocol.Wire.FetchSpec.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetFetch(global::Wetware.Protocol.Wire.FetchSpec.Reader value) => _raw.GetPointer(4).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Wire.FetchSpec.Builder InitFetch() => _raw.GetPointer(4).Init<global::Wetware.Protocol.Wire.FetchSpec.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptFetch(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownFetch() => _raw.GetPointer(4).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CrawlSpec.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 4);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 5);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 4)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 5)));
     }
 }
 

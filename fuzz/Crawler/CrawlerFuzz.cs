@@ -21,6 +21,9 @@ internal static class CrawlerFuzz
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
+    private static readonly string[] Types = ["text/html", "text/html", "application/xhtml+xml", "text/css", ""];
+    private static readonly FetchSettings Everything = new() { Follow = ~LinkKinds.None };
+
     private static readonly string[] Pieces =
     [
         "<",
@@ -38,6 +41,23 @@ internal static class CrawlerFuzz
         "<meta charset=",
         "<meta http-equiv=refresh content='0;url=",
         "<title>",
+        "<svg>",
+        "</svg>",
+        "<template>",
+        "<![CDATA[",
+        "]]>",
+        "<urlset><loc>",
+        "<form>",
+        "<select name=a>",
+        "<option selected>",
+        "<input name=",
+        "<img srcset='",
+        "url(",
+        "file:",
+        "c|",
+        "0x",
+        ",",
+        ";",
         "</title>",
         "<script>",
         "</script>",
@@ -144,7 +164,7 @@ internal static class CrawlerFuzz
         var started = Stopwatch.GetTimestamp();
         Page(bytes, Pieces[prng.Below((ulong)Pieces.Length)]);
         Urls(text[..Math.Min(text.Length, CrawlerLimits.UrlCharactersMax + 1)]);
-        RobotsParser.Parse(bytes, "wetware").Allows(text);
+        RobotsParser.Parse(bytes, "wetware", (RobotsDialect)prng.Below(2)).Allows(text);
         Invariant.Check(!CrawlCodec.TryDecodeTask(bytes, out var task) || task.Url.Text.Length > 0);
         _ = PageItemCodec.TryDecode(bytes, out _);
         Invariant.Check(Stopwatch.GetElapsedTime(started) < Patience);
@@ -153,14 +173,31 @@ internal static class CrawlerFuzz
     private static void Page(byte[] bytes, string charset)
     {
         var at = CanonicalUrl.TryParse("http://site.example/a/b?c", out var url) ? url : throw new InvalidOperationException("no base");
-        var page = LinkExtractor.Extract(Charset.Decode(bytes, charset), at, "wetware");
-        Invariant.Check(page.Links.Count <= CrawlerLimits.LinksPerPageMax);
+        var type = Types[bytes.Length % Types.Length];
+        var page = PageReader.Read(
+            new Visit
+            {
+                FinalUrl = at,
+                Status = 200,
+                Body = bytes,
+                ContentType = $"{type}; charset={charset}",
+                Headers = Headers(bytes),
+            },
+            Everything
+        );
+        Invariant.Check(page.Links.Count <= Everything.LinksMax);
         Invariant.Check(page.Links.Distinct().Count() == page.Links.Count);
         Invariant.Check(page.Title.Length <= CrawlerLimits.TitleCharactersMax);
         foreach (var link in page.Links)
         {
             CheckCanonical(link);
         }
+    }
+
+    private static ResponseHeaders Headers(byte[] bytes)
+    {
+        var value = Encoding.Latin1.GetString(bytes);
+        return new ResponseHeaders([("Link", value), ("Refresh", "0;" + value), ("X-Robots-Tag", value)]);
     }
 
     private static void Urls(string text)

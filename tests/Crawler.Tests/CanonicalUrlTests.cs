@@ -1,5 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Wetware.Protocol.Crawls;
 using Property = Wetware.Testing.Property;
 
 namespace Wetware.Crawler.Tests;
@@ -90,14 +91,17 @@ public class CanonicalUrlTests
     [InlineData("http://example.org/a%2Fb", "http://example.org/a%2Fb")]
     [InlineData("http://example.org/100%", "http://example.org/100%25")]
     [InlineData("http://bücher.example/", "http://xn--bcher-kva.example/")]
-    [InlineData("http://example.org./", "http://example.org/")]
+    [InlineData("http://ПРИМЕР.РФ/", "http://xn--e1afmkfd.xn--p1ai/")]
+    [InlineData("http://bu\u0308cher。%65xample/", "http://xn--bcher-kva.example/")]
+    [InlineData("http://faß.de/", "http://xn--fa-hia.de/")]
+    [InlineData(@"http:\\0x7f.1\x", "http://127.0.0.1/x")]
     [InlineData("http://user:secret@example.org/", "http://example.org/")]
     [InlineData("  http://example.org/a\tb\n ", "http://example.org/ab")]
     [InlineData("http://[::1]:8080/", "http://[::1]:8080/")]
     public void Spellings_of_one_address_become_one(string text, string canonical)
     {
         Assert.True(CanonicalUrl.TryParse(text, out var url));
-        Assert.Equal(canonical, url.Text);
+        Assert.Equal(canonical, url.Key(UrlNormalization.Escapes | UrlNormalization.Query));
     }
 
     [Theory]
@@ -107,12 +111,25 @@ public class CanonicalUrlTests
     [InlineData("javascript:alert(1)")]
     [InlineData("ftp://example.org/")]
     [InlineData("http://")]
-    [InlineData("http:///x")]
+    [InlineData("http://a\u200db/")]
+    [InlineData("http://a\u05d0/")]
     [InlineData("file:///etc/passwd")]
     [InlineData("data:text/html,x")]
     [InlineData("http://\u202e.example.org/")]
     [InlineData("http://a.\u202e.example.org/")]
     public void Other_schemes_are_not_URLs_to_crawl(string text) => Assert.False(CanonicalUrl.TryParse(text, out _));
+
+    [Theory]
+    [InlineData("/a?b=1&a=2", "/a?a=2&b=1", UrlNormalization.Query)]
+    [InlineData("/a?", "/a", UrlNormalization.Query)]
+    [InlineData("/%7e", "/~", UrlNormalization.Escapes)]
+    [InlineData("/a?b&gclid=1&utm_source=x", "/a?b", UrlNormalization.Tracking)]
+    [InlineData("/a/?b", "/a?b", UrlNormalization.Slash)]
+    public void Urls_that_a_server_tells_apart_are_merged_only_on_request(string one, string other, UrlNormalization rule)
+    {
+        Assert.True(CanonicalUrl.TryParse("http://h" + one, out var url));
+        Assert.Equal(("http://h" + one, "http://h" + one, "http://h" + other), (url.Text, url.Key(~rule), url.Key(rule)));
+    }
 
     // RFC 3986, section 5.4.1, without fragments and other schemes.
     [Theory]
@@ -161,6 +178,8 @@ public class CanonicalUrlTests
                         Assert.Equal(found.Text, again.Text);
                         Assert.True(CanonicalUrl.TryResolve(from, found.Text, out var resolved));
                         Assert.Equal(found.Text, resolved.Text);
+                        Assert.True(CanonicalUrl.TryParse(found.Key(~UrlNormalization.None), out var key));
+                        Assert.Equal(key.Text, key.Key(~UrlNormalization.None));
                         Assert.True(found.Text.All(c => c is > ' ' and < '\x7f'));
                         Assert.Equal(found.Text, found.Origin + found.PathAndQuery.ToString());
                     }

@@ -13,13 +13,14 @@ internal sealed class Crawl : IAsyncDisposable
 
     public Crawl(CanonicalUrl seed, FetcherOptions? options = null, uint depthMax = 100, ulong pagesMax = 0, RetryPolicy? retry = null)
     {
-        _options = options ?? FetcherOptions.Default;
+        options ??= FetcherOptions.Default;
+        _options = options with { Settings = options.Settings.AllowingLoopbackOf([seed.Text]) };
         _fetcher = new HttpFetcher(_options);
         Observer = new Recorder();
         var urls = Queue.Execute(QueueCommand.CreateQueue("urls", CrawlPlan.UrlQueue(pagesMax))).Queue;
         var results = Queue.Execute(QueueCommand.CreateQueue("results", CrawlPlan.ResultsQueue)).Queue;
         var quick = retry ?? new RetryPolicy(AttemptsMax: 4, PauseMilliseconds: 10, PauseMillisecondsMax: 50);
-        Plan = new CrawlPlan(urls, results, new CrawlScope([seed], depthMax: depthMax), quick, _options.ProductToken);
+        Plan = new CrawlPlan(urls, results, new CrawlScope([seed], depthMax: depthMax), quick, _options.Settings);
         Assert.Equal(QueueStatus.Ok, Queue.Execute(CrawlStep.Seed(Plan, [seed])).Status);
     }
 

@@ -21,7 +21,7 @@ public class CrawlTests
                 }
 
                 return n < 64
-                    ? TestSite.Html(context, $"/{2 * n}", $"/x/../{2 * n}#part", $"{(2 * n) + 1}", $"/{(2 * n) + 1}?")
+                    ? TestSite.Html(context, $"/{2 * n}", $"/x/../{2 * n}#part", $"{(2 * n) + 1}", $"/{(2 * n) + 1}#")
                     : TestSite.Html(context, "/1", "/1#top");
             }
         );
@@ -174,7 +174,7 @@ public class CrawlTests
     }
 
     [Fact]
-    public async Task Bodies_of_other_types_and_sizes_are_not_kept()
+    public async Task Bodies_of_other_types_are_refused_and_long_ones_are_cut()
     {
         await using var site = await TestSite.StartAsync(
             async (context, _) =>
@@ -200,12 +200,12 @@ public class CrawlTests
                 }
             }
         );
-        await using var crawl = new Crawl(site.Url("/"), FetcherOptions.Default with { BodyBytesMax = 100_000 });
+        await using var crawl = new Crawl(site.Url("/"), FetcherOptions.Default with { Settings = new() { BodyBytesMax = 100_000 } });
         crawl.AddWorker();
         var results = await crawl.FinishAsync();
         Assert.Equal((PageOutcome.Refused, "content type not wanted"), (results["/data.bin"].Outcome, results["/data.bin"].Error));
-        Assert.Equal((PageOutcome.Refused, "larger than the limit"), (results["/big"].Outcome, results["/big"].Error));
-        Assert.Equal((PageOutcome.Refused, "larger than the limit"), (results["/stated"].Outcome, results["/stated"].Error));
+        Assert.Equal((100_000UL, true), (results["/big"].Length, results["/big"].IsBodyCut));
+        Assert.Equal((100_000UL, true), (results["/stated"].Length, results["/stated"].IsBodyCut));
         Assert.Equal(
             (PageOutcome.Page, "text/plain", 20UL),
             (results["/plain"].Outcome, results["/plain"].ContentType, results["/plain"].Length)

@@ -13,7 +13,7 @@ public class PolicyTests
         new QueueId(2),
         new CrawlScope([Url("/")], depthMax: 3),
         RetryPolicy.Default,
-        "wetware"
+        FetchSettings.Default
     );
 
     private static readonly LeasedMessage Lease = new(new LeaseToken(5, 1), Attempts: 1, Deadline: 0, default);
@@ -154,7 +154,12 @@ public class PolicyTests
     [Fact]
     public void A_tag_in_the_header_forbids_as_a_meta_element_does()
     {
-        var visit = Failed(200) with { ContentType = "text/html", Body = "<a href=b>"u8.ToArray(), RobotsTag = "noindex, nofollow" };
+        var visit = Failed(200) with
+        {
+            ContentType = "text/html",
+            Body = "<a href=b>"u8.ToArray(),
+            Headers = new([("X-Robots-Tag", "noindex, nofollow")]),
+        };
         var decision = CrawlStep.Decide(Plan, Lease, new UrlTask(Url("/page"), 0, ""), visit);
         Assert.Equal((0, true), (decision.Links, decision.Item!.NoIndex));
     }

@@ -137,16 +137,22 @@ internal sealed class CrawlBook(IQueueCommands commands, Func<ReadOnlyMemory<byt
     }
 
     /// <summary>Creates a crawl's queues and adds the seeds. Repeating it has no effect.</summary>
-    public async Task<CrawlPlan> PrepareAsync(ulong id, CrawlRequest request, string productToken, CancellationToken cancellationToken)
+    public async Task<CrawlPlan> PrepareAsync(ulong id, CrawlRequest request, CancellationToken cancellationToken)
     {
         var seeds = CrawlRequests.Seeds(request);
         var urls = await QueueAsync(CrawlNames.Urls(id), CrawlPlan.UrlQueue(request.PagesMax), cancellationToken).ConfigureAwait(false);
         var results = await QueueAsync(CrawlNames.Results(id), CrawlPlan.ResultsQueue, cancellationToken).ConfigureAwait(false);
         var enqueue = seeds
-            .Select(seed => QueueOperation.Enqueue(urls, Encoding.UTF8.GetBytes(seed.Text), CrawlCodec.Encode(new UrlTask(seed, 0, ""))))
+            .Select(seed =>
+                QueueOperation.Enqueue(
+                    urls,
+                    Encoding.UTF8.GetBytes(seed.Key(request.Fetch.Normalize)),
+                    CrawlCodec.Encode(new UrlTask(seed, 0, ""))
+                )
+            )
             .ToArray();
         Require(await commands.ExecuteAsync(QueueCommand.Transact(enqueue), cancellationToken).ConfigureAwait(false));
-        return new CrawlPlan(urls, results, new CrawlScope(seeds, request.Hosts, request.DepthMax), s_retry, productToken);
+        return new CrawlPlan(urls, results, new CrawlScope(seeds, request.Hosts, request.DepthMax), s_retry, request.Fetch);
     }
 
     /// <summary>The specifications of crawls, from a number on.</summary>

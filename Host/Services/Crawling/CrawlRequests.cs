@@ -1,4 +1,5 @@
 using Wetware.Crawler;
+using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Services.Crawling;
@@ -10,11 +11,13 @@ internal static class CrawlRequests
     /// <exception cref="ArgumentException">A URL cannot be crawled.</exception>
     public static IReadOnlyList<CanonicalUrl> Seeds(CrawlRequest request) =>
         [
-            .. request.Seeds.Select(seed =>
-                CanonicalUrl.TryParse(seed, out var url)
-                    ? url
-                    : throw new ArgumentException($"'{seed}' is not an http or https URL", nameof(request))
-            ),
+            .. request
+                .Seeds.Concat(request.Fetch.SitemapSources(request.Seeds))
+                .Select(seed =>
+                    CanonicalUrl.TryParse(seed, out var url)
+                        ? url
+                        : throw new ArgumentException($"'{seed}' is not an http or https URL", nameof(request))
+                ),
         ];
 
     /// <summary>Returns why a request is invalid; null if it is valid.</summary>
@@ -31,6 +34,6 @@ internal static class CrawlRequests
 
         return request.Seeds.Count is 0 or > Limits.CrawlSeedsMax ? $"a crawl has 1 to {Limits.CrawlSeedsMax} start pages"
             : request.WorkersPerNode is 0 or > Limits.CrawlWorkersMax ? $"a node fetches 1 to {Limits.CrawlWorkersMax} pages at a time"
-            : null;
+            : FetchRules.Reject(request.Fetch);
     }
 }

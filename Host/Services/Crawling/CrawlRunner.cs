@@ -167,11 +167,11 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, IQueueComm
                 IgnoreRobots = Request.IgnoreRobots,
                 DelayMilliseconds = (uint)Request.Delay.TotalMilliseconds,
                 ConcurrencyPerHostMax = (int)Request.WorkersPerNode,
-                UserAgent = "wetware/" + WetwareOptions.Version,
+                Settings = Request.Fetch,
             };
             try
             {
-                var plan = await PrepareAsync(id, options.ProductToken).ConfigureAwait(false);
+                var plan = await PrepareAsync(id).ConfigureAwait(false);
                 var processor = await _runner._roms.LoadAsync(Request).ConfigureAwait(false);
                 using var owned = processor as IDisposable;
                 using var fetcher = new HttpFetcher(options);
@@ -199,13 +199,13 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, IQueueComm
             }
         }
 
-        private async Task<CrawlPlan> PrepareAsync(ulong id, string productToken)
+        private async Task<CrawlPlan> PrepareAsync(ulong id)
         {
             while (true)
             {
                 try
                 {
-                    return await _runner._book.PrepareAsync(id, Request, productToken, _stop.Token).ConfigureAwait(false);
+                    return await _runner._book.PrepareAsync(id, Request, _stop.Token).ConfigureAwait(false);
                 }
                 catch (WetwareException failure)
                 {

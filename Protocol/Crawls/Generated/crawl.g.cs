@@ -206,6 +206,48 @@ internal static class PageItem
         /// <summary>Why the program created none.</summary>
         public global::Wetware.Capnp.TextReader ExtractError => _raw.GetPointer(8).GetText();
 
+        /// <summary>Whether the page asks crawlers not to follow its links.</summary>
+        public bool NoFollow => _raw.GetBool(81);
+
+        /// <summary>Whether the page asks not to be archived.</summary>
+        public bool NoArchive => _raw.GetBool(82);
+
+        /// <summary>Whether the body exceeded a limit. Then length, hash and links are those of its start.</summary>
+        public bool IsBodyCut => _raw.GetBool(83);
+
+        /// <summary>The number of links that were dropped because the page exceeded a limit.</summary>
+        public uint LinksCut => _raw.GetUInt32(10);
+
+        /// <summary>Whether canonical is set.</summary>
+        public bool HasCanonical => _raw.HasPointer(9);
+
+        /// <summary>The URL that the page names as its canonical one, or empty.</summary>
+        public global::Wetware.Capnp.TextReader Canonical => _raw.GetPointer(9).GetText();
+
+        /// <summary>Whether language is set.</summary>
+        public bool HasLanguage => _raw.HasPointer(10);
+
+        /// <summary>The language that the page declares, in lower case, or empty.</summary>
+        public global::Wetware.Capnp.TextReader Language => _raw.GetPointer(10).GetText();
+
+        /// <summary>Whether charset is set.</summary>
+        public bool HasCharset => _raw.HasPointer(11);
+
+        /// <summary>The encoding in which the page was read, or empty.</summary>
+        public global::Wetware.Capnp.TextReader Charset => _raw.GetPointer(11).GetText();
+
+        /// <summary>Whether eTag is set.</summary>
+        public bool HasETag => _raw.HasPointer(12);
+
+        /// <summary>The ETag header, or empty.</summary>
+        public global::Wetware.Capnp.TextReader ETag => _raw.GetPointer(12).GetText();
+
+        /// <summary>Whether lastModified is set.</summary>
+        public bool HasLastModified => _raw.HasPointer(13);
+
+        /// <summary>The Last-Modified header, or empty.</summary>
+        public global::Wetware.Capnp.TextReader LastModified => _raw.GetPointer(13).GetText();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -454,14 +496,132 @@ internal static class PageItem
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownExtractError() => _raw.GetPointer(8).Disown();
 
+        /// <summary>Whether the page asks crawlers not to follow its links.</summary>
+        public bool NoFollow
+        {
+            get => _raw.GetBool(81);
+            set => _raw.SetBool(81, value);
+        }
+
+        /// <summary>Whether the page asks not to be archived.</summary>
+        public bool NoArchive
+        {
+            get => _raw.GetBool(82);
+            set => _raw.SetBool(82, value);
+        }
+
+        /// <summary>Whether the body exceeded a limit. Then length, hash and links are those of its start.</summary>
+        public bool IsBodyCut
+        {
+            get => _raw.GetBool(83);
+            set => _raw.SetBool(83, value);
+        }
+
+        /// <summary>The number of links that were dropped because the page exceeded a limit.</summary>
+        public uint LinksCut
+        {
+            get => _raw.GetUInt32(10);
+            set => _raw.SetUInt32(10, value);
+        }
+
+        /// <summary>Whether canonical is set.</summary>
+        public bool HasCanonical => _raw.HasPointer(9);
+
+        /// <summary>The URL that the page names as its canonical one, or empty.</summary>
+        public global::Wetware.Capnp.TextBuilder Canonical => _raw.GetPointer(9).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetCanonical(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(9).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetCanonical(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(9).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptCanonical(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(9).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownCanonical() => _raw.GetPointer(9).Disown();
+
+        /// <summary>Whether language is set.</summary>
+        public bool HasLanguage => _raw.HasPointer(10);
+
+        /// <summary>The language that the page declares, in lower case, or empty.</summary>
+        public global::Wetware.Capnp.TextBuilder Language => _raw.GetPointer(10).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetLanguage(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(10).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetLanguage(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(10).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptLanguage(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(10).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownLanguage() => _raw.GetPointer(10).Disown();
+
+        /// <summary>Whether charset is set.</summary>
+        public bool HasCharset => _raw.HasPointer(11);
+
+        /// <summary>The encoding in which the page was read, or empty.</summary>
+        public global::Wetware.Capnp.TextBuilder Charset => _raw.GetPointer(11).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetCharset(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(11).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetCharset(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(11).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptCharset(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(11).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownCharset() => _raw.GetPointer(11).Disown();
+
+        /// <summary>Whether eTag is set.</summary>
+        public bool HasETag => _raw.HasPointer(12);
+
+        /// <summary>The ETag header, or empty.</summary>
+        public global::Wetware.Capnp.TextBuilder ETag => _raw.GetPointer(12).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetETag(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(12).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetETag(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(12).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptETag(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(12).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownETag() => _raw.GetPointer(12).Disown();
+
+        /// <summary>Whether lastModified is set.</summary>
+        public bool HasLastModified => _raw.HasPointer(13);
+
+        /// <summary>The Last-Modified header, or empty.</summary>
+        public global::Wetware.Capnp.TextBuilder LastModified => _raw.GetPointer(13).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetLastModified(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(13).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetLastModified(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(13).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptLastModified(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(13).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownLastModified() => _raw.GetPointer(13).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.PageItem.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 9);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 14);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 9)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 14)));
     }
 
     /// <summary>The enum Outcome.</summary>

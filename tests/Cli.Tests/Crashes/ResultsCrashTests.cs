@@ -121,7 +121,11 @@ public sealed class ResultsCrashTests
 
         // Its only page cannot be fetched, and the crawl ends long before the next attempt.
         var id = await client.Session.Crawls.StartAsync(
-            new CrawlRequest(["http://127.0.0.1:1/"]) { Delay = TimeSpan.FromHours(1) },
+            new CrawlRequest(["http://127.0.0.1:1/"])
+            {
+                Delay = TimeSpan.FromHours(1),
+                Fetch = new() { AllowedNetworks = ["loopback"] },
+            },
             TestContext.Current.CancellationToken
         );
         Assert.Equal(1ul, id);

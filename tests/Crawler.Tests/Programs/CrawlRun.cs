@@ -24,7 +24,7 @@ internal class CrawlRun : IDisposable
             _queue.Execute(QueueCommand.CreateQueue("results", CrawlPlan.ResultsQueue)).Queue,
             new CrawlScope([Site.Url(0)]),
             new RetryPolicy(AttemptsMax: 4, PauseMilliseconds: 10, PauseMillisecondsMax: 50),
-            "wetware"
+            FetchSettings.Default
         );
         Seed();
     }

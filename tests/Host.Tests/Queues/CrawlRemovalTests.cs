@@ -13,7 +13,10 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
         var crawls = shared.Node.Session.Crawls;
         // No URL can be fetched, so all of them are retried later.
         var seeds = Enumerable.Range(0, 50).Select(static i => $"http://127.0.0.1:1/{i}").ToArray();
-        var id = await crawls.StartAsync(new CrawlRequest(seeds), cancellationToken: Limit);
+        var id = await crawls.StartAsync(
+            new CrawlRequest(seeds) { Fetch = new() { AllowedNetworks = ["loopback"] } },
+            cancellationToken: Limit
+        );
         await WhenAsync(id, static status => status.Found == 50);
 
         await crawls.CancelAsync(id, Limit);

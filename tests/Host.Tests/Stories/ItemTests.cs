@@ -93,7 +93,16 @@ public sealed class ItemTests : IDisposable
         var rom = Roms.Padded(Roms.Extract, 300 << 10);
         for (var i = 0; i < 2; i++)
         {
-            crawls.Add(await node.Session.Crawls.StartAsync(new CrawlRequest([root + "/endless/0"]) { Rom = rom }, Limit));
+            crawls.Add(
+                await node.Session.Crawls.StartAsync(
+                    new CrawlRequest([root + "/endless/0"])
+                    {
+                        Rom = rom,
+                        Fetch = new() { AllowedNetworks = ["loopback"] },
+                    },
+                    Limit
+                )
+            );
         }
 
         // Each program has two keys, and each cancelled crawl has one.
@@ -135,7 +144,14 @@ public sealed class ItemTests : IDisposable
 
     private static async Task<Dictionary<string, PageItem>> CrawlAsync(WetwareNode starter, WetwareNode reader, string root, byte[] rom)
     {
-        var id = await starter.Session.Crawls.StartAsync(new CrawlRequest([root + "/"]) { Rom = rom }, Limit);
+        var id = await starter.Session.Crawls.StartAsync(
+            new CrawlRequest([root + "/"])
+            {
+                Rom = rom,
+                Fetch = new() { AllowedNetworks = ["loopback"] },
+            },
+            Limit
+        );
         while (true)
         {
             var changed = starter.GroupsChanged;

@@ -34,7 +34,10 @@ public sealed class NodeTests : IDisposable
         await UntilAsync(nodes, () => Task.FromResult(nodes.All(node => node.Groups[0].Voters.Length == 3)));
 
         var crawls = two.Session.Crawls;
-        var id = await crawls.StartAsync(new CrawlRequest([site.Urls.First() + "/0"]), Limit);
+        var id = await crawls.StartAsync(
+            new CrawlRequest([site.Urls.First() + "/0"]) { Fetch = new() { AllowedNetworks = ["loopback"] } },
+            Limit
+        );
         await UntilAsync([two], async () => (await crawls.StatusAsync(id, Limit)).State == CrawlState.Done);
         var urls = await three
             .Session.Crawls.ResultsAsync(id, cancellationToken: Limit)

@@ -1,24 +1,11 @@
 using Wetware.Core;
 
-namespace Wetware.Crawler;
+namespace Wetware.Crawler.Pages;
 
 /// <summary>Finds the end of elements whose content is text, not tags (WHATWG HTML, sections 13.2.5.2 to 13.2.5.31).</summary>
 internal static class RawText
 {
-    private static readonly string[] Names = ["script", "style", "title", "textarea", "xmp", "iframe", "noembed", "noframes", "plaintext"];
-
-    public static bool IsOne(ReadOnlySpan<char> name)
-    {
-        foreach (var known in Names)
-        {
-            if (name.Equals(known, StringComparison.OrdinalIgnoreCase))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    public static readonly string[] Names = ["script", "style", "title", "textarea", "xmp", "iframe", "noembed", "noframes", "plaintext"];
 
     /// <summary>The length of the content of an element of this name that begins at the start of <paramref name="text"/>.</summary>
     public static int EndOf(ReadOnlySpan<char> text, ReadOnlySpan<char> name)

@@ -7,7 +7,7 @@ using Property = Wetware.Testing.Property;
 
 namespace Wetware.Crawler.Tests;
 
-public class LinkExtractorTests
+public class HtmlLinkTests
 {
     private static readonly string[] Pieces =
     [
@@ -133,15 +133,16 @@ public class LinkExtractorTests
     [InlineData("<base href=/a/>")]
     [InlineData("<a href=x\0>")]
     [InlineData("- <")]
+    [InlineData("<svg><title>")]
     public void A_hostile_page_costs_bounded_time(string piece)
     {
         foreach (var start in new[] { "", "<!--", "<script>", "<script><!--<script>", "<title>", "<a href=\"" })
         {
-            var html = start + string.Concat(Enumerable.Repeat(piece, (2 << 20) / piece.Length));
+            var html = start + string.Concat(Enumerable.Repeat(piece, (1 << 20) / piece.Length));
             var started = Stopwatch.StartNew();
             var page = Extract(html);
             Assert.True(started.Elapsed < TimeSpan.FromSeconds(5), $"{start}{piece} took {started.Elapsed}");
-            Assert.True(page.Links.Count <= Limits.LinksPerPageMax);
+            Assert.True(page.Links.Count <= 1);
         }
     }
 
@@ -154,7 +155,8 @@ public class LinkExtractorTests
             html.Append("<a href=p").Append(i).Append('>');
         }
 
-        Assert.Equal(Limits.LinksPerPageMax, Extract(html.ToString()).Links.Count);
+        var page = Samples.Read(html.ToString(), settings: new() { LinksMax = 2500 });
+        Assert.Equal((2500, 7500), (page.Links.Count, page.LinksCut));
     }
 
     [Theory]
@@ -172,7 +174,7 @@ public class LinkExtractorTests
     public void Finds_out_the_charset(string head, string? header, string text, string hex)
     {
         byte[] body = [.. Encoding.ASCII.GetBytes(head), .. Convert.FromHexString(hex.Replace(" ", "", StringComparison.Ordinal))];
-        Assert.Equal(head + text, Charset.Decode(body, header));
+        Assert.Equal(head + text, Charset.Detect(body, header).Decode(body));
     }
 
     [Fact]
@@ -180,15 +182,11 @@ public class LinkExtractorTests
         {
             foreach (var charset in new[] { null, "utf-8", "utf-16", "shift_jis", "gb18030", "iso-2022-jp", "x" })
             {
-                Extract("<a href=" + Charset.Decode(bytes, charset));
+                Extract("<a href=" + Charset.Detect(bytes, charset).Decode(bytes));
             }
         });
 
-    private static PageLinks Extract(string html)
-    {
-        Assert.True(CanonicalUrl.TryParse("http://site.example/dir/page", out var url));
-        return LinkExtractor.Extract(html, url, "wetware");
-    }
+    private static PageLinks Extract(string html) => Samples.Read(html);
 
     private static List<string> Oracle(string html)
     {

@@ -1,0 +1,91 @@
+using System.IO.Compression;
+using Wetware.Core;
+using ZstdSharp;
+using ZstdSharp.Unsafe;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>The bytes of a response, up to a limit.</summary>
+/// <param name="Bytes">The bytes.</param>
+/// <param name="IsCut">Whether there were more.</param>
+internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
+{
+    /// <summary>RFC 9659: a decoder of the content coding zstd needs a window of at most 8 MiB.</summary>
+    private const int ZstdWindowBits = 23;
+
+    public bool IsGzip => Bytes.AsSpan() is [0x1F, 0x8B, ..];
+
+    /// <summary>Reads a stream. The buffer grows with the bytes that arrive, not with those that a server announces.</summary>
+    public static async ValueTask<Body> ReadAsync(Stream stream, long? expected, int bytesMax, CancellationToken cancellationToken)
+    {
+        var buffer = GC.AllocateUninitializedArray<byte>((int)Math.Min(expected ?? (16 << 10), Math.Min(bytesMax, 256 << 10)) + 1);
+        var count = 0;
+        while (
+            count <= bytesMax && await stream.ReadAsync(buffer.AsMemory(count), cancellationToken).ConfigureAwait(false) is > 0 and var read
+        )
+        {
+            count += read;
+            if (count == buffer.Length)
+            {
+                Array.Resize(ref buffer, count * 2 < bytesMax ? count * 2 : bytesMax + 1);
+            }
+        }
+
+        Invariant.Check(count <= bytesMax + 1);
+        return new Body(new ArraySegment<byte>(buffer, 0, Math.Min(count, bytesMax)), count > bytesMax);
+    }
+
+    /// <summary>Undoes content codings, the last one first (RFC 9110, section 8.4). Returns null if the bytes do not match them.</summary>
+    public async ValueTask<Body?> DecodeAsync(string codings, int bytesMax, CancellationToken cancellationToken)
+    {
+        var names = codings.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var most = (int)Math.Min(bytesMax, Math.Max((long)Bytes.Count * Limits.DecompressionRatioMax, Limits.DecompressedBytesMin));
+        var body = this;
+        try
+        {
+            for (var at = names.Length - 1; at >= 0 && body.Bytes.Count > 0; at--)
+            {
+                using var decoder = body.Open(names[at]);
+
+                // Some servers put a charset or "none" in the header, and send plain text.
+                if (at >= Limits.CodingsMax || (decoder is null && names[at] != "identity" && ContentType.IsBinary(body.Bytes)))
+                {
+                    return null;
+                }
+
+                var decoded = decoder is null
+                    ? body
+                    : await ReadAsync(decoder, body.Bytes.Count * 5L, most, cancellationToken).ConfigureAwait(false);
+                body = decoded with { IsCut = body.IsCut || decoded.IsCut };
+            }
+        }
+        catch (Exception failure) when (failure is InvalidDataException or InvalidOperationException or IOException or ZstdException)
+        {
+            return null;
+        }
+
+        return body;
+    }
+
+    private Stream? Open(string coding)
+    {
+        var source = new MemoryStream(Bytes.Array!, Bytes.Offset, Bytes.Count);
+        switch (coding)
+        {
+            case "gzip" or "x-gzip":
+                return new GZipStream(source, CompressionMode.Decompress);
+            case "deflate" when Bytes.AsSpan() is [var method, var flags, ..] && (method & 15) == 8 && ((method << 8) | flags) % 31 == 0:
+                return new ZLibStream(source, CompressionMode.Decompress);
+            case "deflate":
+                return new DeflateStream(source, CompressionMode.Decompress);
+            case "br":
+                return new BrotliStream(source, CompressionMode.Decompress);
+            case "zstd":
+                var zstd = new DecompressionStream(source, checkEndOfStream: !IsCut);
+                zstd.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, ZstdWindowBits);
+                return zstd;
+            default:
+                return null;
+        }
+    }
+}

@@ -1,0 +1,7 @@
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>Carries a problem from the fetcher's callbacks through the HTTP stack.</summary>
+internal sealed class FetchException(FetchProblem problem) : IOException(problem.ToString())
+{
+    public FetchProblem Problem => problem;
+}

@@ -1,0 +1,47 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>Sets up the base library's HTTP client for servers that cannot be trusted.</summary>
+internal static class HttpStack
+{
+    public static SocketsHttpHandler Create(FetcherOptions options, Dialer dialer) =>
+        new()
+        {
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            UseProxy = options.Settings.Proxy.Length > 0,
+            Proxy = FetchRules.ProxyOf(options.Settings) is { } proxy ? Through(proxy) : null,
+            ConnectCallback = (context, cancellationToken) => dialer.ConnectAsync(context.DnsEndPoint, cancellationToken),
+            ConnectTimeout = options.ConnectTimeout,
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+            PooledConnectionIdleTimeout = TimeSpan.FromSeconds(15),
+            MaxResponseDrainSize = 64 << 10,
+            MaxResponseHeadersLength = Limits.HeaderBytesMax >> 10,
+            RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
+            ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
+            SslOptions = { CertificateChainPolicy = Trust(options.Settings) },
+            // Other sites receive no trace headers. This also turns off the base library's own spans of requests.
+            ActivityHeadersPropagator = null,
+        };
+
+    private static WebProxy Through(Uri proxy) =>
+        new($"{proxy.Scheme}://{proxy.Authority}")
+        {
+            Credentials = Array.ConvertAll(proxy.UserInfo.Split(':', 2), Uri.UnescapeDataString) is [not "" and var user, .. var password]
+                ? new NetworkCredential(user, string.Concat(password))
+                : null,
+        };
+
+    private static X509ChainPolicy Trust(FetchSettings settings)
+    {
+        // A certificate names URLs of issuers and revocation lists. Their download would not pass the address guard.
+        var policy = new X509ChainPolicy { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.AddRange(FetchRules.RootsOf(settings));
+        policy.TrustMode = policy.CustomTrustStore.Count > 0 ? X509ChainTrustMode.CustomRootTrust : X509ChainTrustMode.System;
+        return policy;
+    }
+}

@@ -1,0 +1,104 @@
+using System.Net.Http.Headers;
+using Wetware.Core;
+using Wetware.Crawler.Urls;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>Reads the headers of a response, and its body if the crawl wants it.</summary>
+internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
+{
+    public async ValueTask<FetchResponse> ReadAsync(
+        CanonicalUrl url,
+        HttpResponseMessage message,
+        FetchPurpose purpose,
+        CancellationToken cancellationToken
+    )
+    {
+        var head = ReadHead(message);
+        if (head.Problem != FetchProblem.None || head.Status is < 200 or >= 300)
+        {
+            return head;
+        }
+
+        var isRobots = purpose == FetchPurpose.Robots;
+        var type = ContentType.MediaTypeOf(head.ContentType);
+        var isSitemap = !isRobots && MayBeSitemapFile(url, type);
+        if (!isRobots && !isSitemap && !IsWanted(type))
+        {
+            return head with { Problem = FetchProblem.ContentTypeUnwanted };
+        }
+
+        // The parser of robots.txt needs one more byte to see that the last line is incomplete.
+        var most = isRobots ? Limits.RobotsBytesMax + 1 : settings.BodyBytesMax;
+        var stream = await message.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+        var sent = await Body.ReadAsync(stream, message.Content.Headers.ContentLength, most, cancellationToken).ConfigureAwait(false);
+        var decoded = await sent.DecodeAsync(head.Headers.Joined("Content-Encoding"), most, cancellationToken).ConfigureAwait(false);
+        if (isSitemap && decoded is { IsGzip: true } file)
+        {
+            decoded = await file.DecodeAsync("gzip", most, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (decoded is not { } body)
+        {
+            return head with { Problem = FetchProblem.CodingBroken };
+        }
+
+        Invariant.Check(body.Bytes.Count <= most);
+        head = isSitemap && !ContentType.IsXml(type) ? head with { ContentType = ContentType.Sniff(null, body.Bytes) } : head;
+        type = isSitemap || type.Length == 0 ? ContentType.Sniff(head.ContentType, body.Bytes, head.Headers.ForbidsSniffing) : type;
+        return isRobots || IsWanted(type)
+            ? head with
+            {
+                Body = body.Bytes,
+                IsCut = body.IsCut,
+            }
+            : head with
+            {
+                Problem = FetchProblem.ContentTypeUnwanted,
+            };
+    }
+
+    /// <summary>Sitemaps are often files that gzip has packed, and only their names tell them from other archives.</summary>
+    private static bool MayBeSitemapFile(CanonicalUrl url, string type) =>
+        url.Path.EndsWith(".xml.gz")
+        || url.Path.EndsWith(".txt.gz")
+        || (
+            (url.Path.EndsWith(".gz") || type is "application/gzip" or "application/x-gzip" or "application/octet-stream")
+            && url.PathAndQuery.Contains("sitemap", StringComparison.OrdinalIgnoreCase)
+        );
+
+    private bool IsWanted(string type) =>
+        type.Length == 0 || settings.Wants(type) || (settings.Sitemaps && type is "text/plain" or "text/xml" or "application/xml");
+
+    private FetchResponse ReadHead(HttpResponseMessage message)
+    {
+        var lines = new List<(string, string)>(8);
+        foreach (var (name, values) in message.Headers.NonValidated.Concat(message.Content.Headers.NonValidated))
+        {
+            foreach (var value in values)
+            {
+                lines.Add((name, value));
+            }
+        }
+
+        var headers = new ResponseHeaders(lines);
+        return lines.Count > Limits.HeadersMax
+            ? new FetchResponse { Status = (int)message.StatusCode, Problem = FetchProblem.TooLarge }
+            : new FetchResponse
+            {
+                Status = (int)message.StatusCode,
+                Headers = headers,
+                Location = headers["Location"] is { } location ? Percent.EncodeOctets(location) : null,
+                ContentType = headers.Joined("Content-Type"),
+                RetryAfterMilliseconds = RetryAfter(message.Headers),
+            };
+    }
+
+    /// <summary>A date counts from the server's own Date, because its clock may be wrong.</summary>
+    private ulong RetryAfter(HttpResponseHeaders headers)
+    {
+        var wait = headers.RetryAfter is { Date: { } date } ? date - (headers.Date ?? time.GetUtcNow()) : headers.RetryAfter?.Delta;
+        return wait > TimeSpan.Zero ? (ulong)wait.Value.TotalMilliseconds : 0;
+    }
+}

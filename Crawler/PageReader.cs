@@ -1,0 +1,89 @@
+using Wetware.Core;
+using Wetware.Crawler.Pages;
+using Wetware.Crawler.Urls;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Crawler;
+
+/// <summary>Finds the links of a response, and what it asks of crawlers: in its headers, and in HTML, sitemaps, feeds and CSS.</summary>
+public static class PageReader
+{
+    /// <summary>Reads the outcome of a visit. The cost is linear in the size of the body.</summary>
+    public static PageLinks Read(Visit visit, FetchSettings settings)
+    {
+        ArgumentNullException.ThrowIfNull(visit);
+        ArgumentNullException.ThrowIfNull(settings);
+        var page = new PageDraft(visit.FinalUrl, settings);
+        if (settings.Sitemaps && visit.FinalUrl.PathAndQuery is "/robots.txt")
+        {
+            foreach (var sitemap in RobotsParser.Sitemaps(visit.Body.Span).DefaultIfEmpty("/sitemap.xml"))
+            {
+                page.Add(LinkKinds.Pages, sitemap);
+            }
+
+            return page.Finish();
+        }
+
+        foreach (var directives in visit.Headers.All("X-Robots-Tag"))
+        {
+            page.Obey(directives);
+        }
+
+        if (visit.IsPage)
+        {
+            ReadHeaders(visit.Headers, page);
+            ReadBody(visit, page);
+            page.Language ??= visit.Headers["Content-Language"];
+        }
+
+        return page.Finish();
+    }
+
+    /// <summary>Reads Refresh and Link (RFC 8288). The body's base and encoding do not apply to them.</summary>
+    private static void ReadHeaders(ResponseHeaders headers, PageDraft page)
+    {
+        Invariant.Check(page.Encoding is null);
+        page.Add(LinkKinds.Pages, MetaRefresh.Target(headers["Refresh"]) is { Length: > 0 } next ? Percent.EncodeOctets(next) : null);
+        var links = headers.Joined("Link").AsSpan();
+        while (links.IndexOf('<') is >= 0 and var start && links[start..].IndexOf('>') is > 0 and var length)
+        {
+            var reference = Percent.EncodeOctets(links.Slice(start + 1, length - 1).ToString());
+            links = links[(start + length + 1)..];
+            page.AddRelated(HeaderText.Parameter(HeaderText.Next(ref links, ','), "rel"), reference);
+        }
+    }
+
+    private static void ReadBody(Visit visit, PageDraft page)
+    {
+        var type = visit.MediaType;
+        if (type is not ("text/html" or "text/plain" or "text/css") && !ContentType.IsXml(type))
+        {
+            return;
+        }
+
+        page.Encoding = Charset.Detect(visit.Body.Span, ContentType.CharsetOf(visit.ContentType), type == "text/html");
+        var text = page.Encoding.Decode(visit.Body.Span).AsSpan();
+
+        // Half a URL at the end of a cut body is not a link.
+        text = visit.IsCut ? text[..(text.LastIndexOfAny('>', '\n') + 1)] : text;
+
+        // Many servers give sitemaps and feeds a wrong type.
+        if (ListLinks.TryReadXml(text, page))
+        {
+            return;
+        }
+
+        if (type == "text/plain")
+        {
+            ListLinks.ReadText(text, page);
+        }
+        else if (type == "text/css")
+        {
+            StyleLinks.Read(text.ToString(), page);
+        }
+        else if (ContentType.IsHtml(type) || type == "image/svg+xml" || text.IndexOf("http://www.w3.org/1999/xhtml") >= 0)
+        {
+            HtmlLinks.Read(text, type == "text/html" ? Markup.Html : Markup.Xml, page);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Wetware.Core;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Crawler;
+
+/// <summary>Makes the result of a URL.</summary>
+public static class PageReport
+{
+    /// <summary>The result of a URL's last visit.</summary>
+    /// <param name="task">The URL.</param>
+    /// <param name="visit">The visit.</param>
+    /// <param name="page">What <see cref="PageReader"/> found.</param>
+    /// <param name="attempts">The number of visits.</param>
+    /// <param name="links">The number of the page's links that the crawl follows.</param>
+    /// <param name="linksCut">The number of further links for which the crawl had no room.</param>
+    public static PageItem Describe(UrlTask task, Visit visit, PageLinks page, uint attempts, int links, int linksCut)
+    {
+        Invariant.Check(links >= 0 && linksCut >= 0);
+        var outcome = OutcomeOf(visit);
+        return new PageItem
+        {
+            Url = task.Url.Text,
+            FinalUrl = visit.FinalUrl.Text,
+            Outcome = outcome,
+            Status = visit.Status,
+            Depth = task.Depth,
+            Redirects = visit.Redirects,
+            Attempts = attempts,
+            Title = page.Title,
+            ContentType = visit.MediaType,
+            Length = (ulong)visit.Body.Length,
+            ContentHash = visit.IsPage ? SHA256.HashData(visit.Body.Span) : default,
+            Links = (uint)links,
+            FetchedAt = visit.FetchedAt,
+            ElapsedMilliseconds = visit.ElapsedMilliseconds,
+            Error =
+                visit.Problem == FetchProblem.None && outcome == PageOutcome.Failed
+                    ? string.Create(CultureInfo.InvariantCulture, $"status {visit.Status}")
+                    : Explain(visit.Problem),
+            Referrer = task.Referrer,
+            NoIndex = page.NoIndex,
+            NoFollow = page.NoFollow,
+            NoArchive = page.NoArchive,
+            IsBodyCut = visit.IsCut,
+            LinksCut = (uint)(page.LinksCut + linksCut),
+            Canonical = page.Canonical,
+            Language = page.Language,
+            Charset = page.Charset,
+            ETag = Validator(visit.Headers["ETag"]),
+            LastModified = Validator(visit.Headers["Last-Modified"]),
+            Extracted = visit.Extract.Item,
+            ExtractError = TextCut.At(visit.Extract.Error, Limits.TextCharactersMax),
+        };
+    }
+
+    /// <summary>The text for a problem in a result.</summary>
+    public static string Explain(FetchProblem problem) =>
+        problem switch
+        {
+            FetchProblem.None => "",
+            FetchProblem.RobotsDisallow => "robots.txt forbids it",
+            FetchProblem.RobotsUnreachable => "robots.txt is unreachable",
+            FetchProblem.OutOfScope => "redirected out of scope",
+            FetchProblem.RedirectLoop => "redirects in a circle",
+            FetchProblem.RedirectsTooMany => "too many redirects",
+            FetchProblem.RedirectBroken => "redirected to no URL",
+            FetchProblem.ContentTypeUnwanted => "content type not wanted",
+            FetchProblem.TooLarge => "headers larger than the limit",
+            FetchProblem.Timeout => "timed out",
+            FetchProblem.ConnectFailed => "no connection",
+            FetchProblem.NameUnknown => "host name unknown",
+            FetchProblem.TlsFailed => "TLS failed",
+            FetchProblem.ProtocolBroken => "the connection broke",
+            FetchProblem.AddressForbidden => "the address is not public; allow it with --allow-network",
+            FetchProblem.CodingBroken => "the body does not match its Content-Encoding",
+            FetchProblem.ProxyFailed => "the proxy is unreachable or refused the request",
+            _ => "not a URL task",
+        };
+
+    private static string Validator(string? header) =>
+        header is { Length: <= Limits.TextCharactersMax } && !header.Any(char.IsControl) ? header : "";
+
+    private static PageOutcome OutcomeOf(Visit visit) =>
+        visit.Problem switch
+        {
+            FetchProblem.None => visit.IsPage ? PageOutcome.Page : PageOutcome.Failed,
+            FetchProblem.RobotsDisallow
+            or FetchProblem.OutOfScope
+            or FetchProblem.ContentTypeUnwanted
+            or FetchProblem.TooLarge
+            or FetchProblem.AddressForbidden
+            or FetchProblem.RedirectsTooMany => PageOutcome.Refused,
+            _ => PageOutcome.Failed,
+        };
+}

@@ -1,0 +1,90 @@
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Crawler.Pages;
+
+/// <summary>Reads the links, title, language and robots directives of HTML and XHTML.</summary>
+internal static class HtmlLinks
+{
+    public static void Read(ReadOnlySpan<char> html, Markup markup, PageDraft page)
+    {
+        ReadBase(html, markup, page);
+        var forms = page.Follows(LinkKinds.Forms) ? new FormLinks(page) : null;
+        var scanner = new HtmlScanner(html, markup);
+        Span<char> buffer = stackalloc char[8];
+        while (scanner.MoveNext())
+        {
+            var name = scanner.Tag.LowerName(buffer);
+            ReadElement(name, scanner, page);
+            forms?.Read(name, scanner);
+            if (page.Follows(LinkKinds.Assets))
+            {
+                ReadAssets(name, scanner, page);
+            }
+        }
+
+        forms?.Submit();
+    }
+
+    /// <summary>The first base element also applies to the links before it.</summary>
+    private static void ReadBase(ReadOnlySpan<char> html, Markup markup, PageDraft page)
+    {
+        var scanner = new HtmlScanner(html.Contains("<base", StringComparison.OrdinalIgnoreCase) ? html : [], markup);
+        while (scanner.MoveNext())
+        {
+            if (scanner.Tag.Is("base") && !scanner.IsForeign && scanner.Tag["href"] is { } reference)
+            {
+                page.Base = page.Resolve(reference) is { Scheme: not ("data" or "javascript") } url ? url : page.Base;
+                return;
+            }
+        }
+    }
+
+    private static void ReadElement(ReadOnlySpan<char> name, in HtmlScanner scanner, PageDraft page)
+    {
+        var tag = scanner.Tag;
+        switch (name)
+        {
+            case "a" or "area" when !HtmlText.Words(tag["rel"]?.ToLowerInvariant()).Contains("nofollow"):
+                page.Add(LinkKinds.Pages, tag["href"] ?? tag["xlink:href"]);
+                break;
+            case "frame" or "iframe":
+                page.Add(LinkKinds.Pages, tag["src"]);
+                break;
+            case "link":
+                page.AddRelated(tag["rel"], tag["href"]);
+                break;
+            case "meta" when page.IsOurName(tag["name"].AsSpan().Trim()):
+                page.Obey(tag["content"]);
+                break;
+            case "meta" when tag.Has("http-equiv", "refresh") && MetaRefresh.Target(tag["content"]) is { Length: > 0 } target:
+                page.Add(LinkKinds.Pages, target);
+                break;
+            case "title" when !scanner.IsForeign:
+                page.Title ??= scanner.Text();
+                break;
+            case "html":
+                page.Language ??= tag["lang"] ?? tag["xml:lang"];
+                break;
+        }
+    }
+
+    private static void ReadAssets(ReadOnlySpan<char> name, in HtmlScanner scanner, PageDraft page)
+    {
+        var tag = scanner.Tag;
+        StyleLinks.Read(name is "style" ? scanner.Text() : tag["style"], page);
+        string?[] references = name switch
+        {
+            "img" or "source" => [tag["src"], .. SourceSet.References(tag["srcset"])],
+            "link" => [.. SourceSet.References(tag["imagesrcset"])],
+            "script" or "audio" or "track" or "embed" or "input" => [tag["src"]],
+            "video" => [tag["src"], tag["poster"]],
+            "object" => [tag["data"]],
+            "image" or "use" => [tag["href"] ?? tag["xlink:href"] ?? tag["src"]],
+            _ => [],
+        };
+        foreach (var reference in references)
+        {
+            page.Add(LinkKinds.Assets, reference is "" ? null : reference);
+        }
+    }
+}

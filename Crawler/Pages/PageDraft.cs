@@ -1,0 +1,121 @@
+using Wetware.Core;
+using Wetware.Crawler.Encodings;
+using Wetware.Crawler.Urls;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Crawler.Pages;
+
+/// <summary>
+/// Collects what the headers and the body of one page say.
+/// Invariant: the links are distinct, and within the limits of their number and their characters.
+/// </summary>
+internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
+{
+    private readonly List<CanonicalUrl> _links = [];
+    private readonly HashSet<CanonicalUrl> _known = [];
+    private int _room = Limits.LinkCharactersPerPageMax;
+    private int _cut;
+    private string? _canonical;
+    private bool _noIndex;
+    private bool _noFollow;
+    private bool _noArchive;
+
+    public CanonicalUrl Url => url;
+
+    /// <summary>The URL against which the next references are resolved.</summary>
+    public WebUrl Base { get; set; } = url.Parts;
+
+    public WebEncoding? Encoding { get; set; }
+
+    public string? Title { get; set; }
+
+    public string? Language { get; set; }
+
+    public bool Follows(LinkKinds kind) => (settings.Follow & kind) != 0;
+
+    public bool IsOurName(ReadOnlySpan<char> name) =>
+        name.Equals("robots", StringComparison.OrdinalIgnoreCase) || name.Equals(settings.ProductToken, StringComparison.OrdinalIgnoreCase);
+
+    public WebUrl? Resolve(string? reference) =>
+        reference is { Length: <= Limits.ReferenceCharactersMax } ? UrlParser.Parse(reference, Base, Encoding) : null;
+
+    public void Add(LinkKinds kind, string? reference)
+    {
+        if (reference is null || !Follows(kind))
+        {
+            return;
+        }
+
+        // Every reference is charged, so that short references to a long base cannot multiply the page's cost.
+        var link = _room > 0 ? CanonicalUrl.Of(Resolve(reference)) : null;
+        _room = Math.Max(_room - (link?.Text.Length ?? (Base.Path.Length + (Base.Query?.Length ?? 0))), 0);
+        if (_room == 0 || (link is not null && _links.Count == settings.LinksMax && !_known.Contains(link)))
+        {
+            _cut++;
+        }
+        else if (link is not null && _known.Add(link))
+        {
+            _links.Add(link);
+        }
+    }
+
+    /// <summary>Takes a link element or an entry of a Link header.</summary>
+    public void AddRelated(string? relations, string? reference)
+    {
+        var words = HtmlText.Words(relations?.ToLowerInvariant());
+        var kinds = words.Aggregate(LinkKinds.None, (all, word) => all | KindOf(word));
+        if (words.Contains("canonical"))
+        {
+            _canonical ??= CanonicalUrl.Of(Resolve(reference))?.Text;
+        }
+
+        Add(
+            words.Contains("nofollow") ? LinkKinds.None
+                : kinds.HasFlag(LinkKinds.Assets) ? LinkKinds.Assets
+                : kinds,
+            reference
+        );
+    }
+
+    /// <summary>Takes an X-Robots-Tag header or a robots meta element. "name:" limits the directives after it to one crawler.</summary>
+    public void Obey(string? directives)
+    {
+        var isForUs = true;
+        foreach (var item in (directives ?? "").ToLowerInvariant().Split(',', ';'))
+        {
+            var parts = item.Split(':', StringSplitOptions.TrimEntries);
+            var namesCrawler =
+                parts is [not ("unavailable_after" or ['m', 'a', 'x', '-', ..]) and var name, _, ..] && HeaderText.IsToken(name);
+            isForUs = namesCrawler ? parts[0] == "*" || IsOurName(parts[0]) : isForUs;
+            foreach (var word in isForUs ? HtmlText.Words(parts[namesCrawler ? 1 : 0]) : [])
+            {
+                _noIndex |= word is "noindex" or "none";
+                _noFollow |= word is "nofollow" or "none";
+                _noArchive |= word is "noarchive";
+            }
+        }
+    }
+
+    public PageLinks Finish()
+    {
+        Invariant.Check(_links.Count == _known.Count && _links.Count <= settings.LinksMax);
+        var title = TextCut.At(string.Join(' ', HtmlText.Words(Title)), Limits.TitleCharactersMax);
+        return new PageLinks(_noFollow ? [] : _links, title, _noIndex, _noFollow)
+        {
+            NoArchive = _noArchive,
+            LinksCut = _noFollow ? 0 : _cut,
+            Canonical = _canonical ?? "",
+            Language = TextCut.At(Language?.Trim().ToLowerInvariant() ?? "", Limits.TextCharactersMax),
+            Charset = Encoding?.Name ?? "",
+        };
+    }
+
+    private static LinkKinds KindOf(string relation) =>
+        relation switch
+        {
+            "canonical" or "next" or "prev" or "previous" => LinkKinds.Pages,
+            "alternate" or "feed" or "sitemap" => LinkKinds.Alternates,
+            "stylesheet" or "icon" or "apple-touch-icon" or "manifest" or "preload" or "modulepreload" or "enclosure" => LinkKinds.Assets,
+            _ => LinkKinds.None,
+        };
+}
