@@ -34,4 +34,34 @@ public static class Crc32C
 
         return ~crc;
     }
+
+    /// <summary>The checksum of two sequences of bytes one after another, from the checksum of each.</summary>
+    /// <param name="first">The checksum of the first sequence.</param>
+    /// <param name="second">The checksum of the second one.</param>
+    /// <param name="secondBytes">The length of the second one.</param>
+    public static uint Combine(uint first, uint second, long secondBytes)
+    {
+        Invariant.Check(secondBytes >= 0);
+        // Each further byte multiplies the first checksum by x^8. The highest bit stands for x^0.
+        for (var power = 1u << 23; secondBytes > 0; secondBytes >>= 1, power = Multiply(power, power))
+        {
+            first = (secondBytes & 1) == 0 ? first : Multiply(first, power);
+        }
+
+        return first ^ second;
+    }
+
+    /// <summary>Multiplies two polynomials modulo that of the checksum.</summary>
+    private static uint Multiply(uint left, uint right)
+    {
+        const uint polynomial = 0x82F6_3B78;
+        var product = 0u;
+        for (; left != 0; left <<= 1)
+        {
+            product ^= (left >> 31) * right;
+            right = (right >> 1) ^ ((right & 1) * polynomial);
+        }
+
+        return product;
+    }
 }

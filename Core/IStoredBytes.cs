@@ -9,4 +9,8 @@ public interface IStoredBytes : IDisposable
     /// <summary>Reads exactly as many bytes as <paramref name="destination"/> has room for.</summary>
     /// <exception cref="IOException">They cannot be read, or are damaged.</exception>
     void Read(long position, Span<byte> destination);
+
+    /// <summary>Opens the part that starts at a position, if an <see cref="IPartWriter"/> has stored it on its own.</summary>
+    /// <returns>The part, which stays until the caller disposes of it; null if no part starts there.</returns>
+    IStoredBytes? OpenPart(long position) => null;
 }

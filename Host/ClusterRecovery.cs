@@ -27,6 +27,7 @@ public sealed class ClusterRecovery : IDisposable
 
     private readonly DataFolder _folder;
     private readonly string _namespace;
+    private readonly WriteAheadLog _log;
     private readonly QueueStateMachine _machine;
     private readonly MemberDirectory _directory = new();
 
@@ -34,7 +35,8 @@ public sealed class ClusterRecovery : IDisposable
     {
         (_folder, Peer, _namespace) = (folder, peer, ns);
         var cacheBytes = WetwareOptions.Default.PayloadCacheBytes;
-        _machine = new QueueStateMachine(PayloadFolder.Prepare(folder.PayloadFolder, cacheBytes, NullLogger.Instance));
+        _log = ConsensusStore.Open(folder.LogFolder, peer, ns, NullLogger.Instance);
+        _machine = new QueueStateMachine(PayloadFiles.Beside(_log, cacheBytes, NullLogger.Instance));
     }
 
     /// <summary>The peer that owns the folder.</summary>
@@ -70,16 +72,17 @@ public sealed class ClusterRecovery : IDisposable
         }
 
         var folder = DataFolder.Open(dataFolder);
+        ClusterRecovery? recovery = null;
         try
         {
             using var key = IdentityFile.Load(identityFile ?? folder.IdentityFile);
-            var recovery = new ClusterRecovery(folder, key.Peer, ns);
+            recovery = new ClusterRecovery(folder, key.Peer, ns);
             recovery.Read();
             return recovery;
         }
         catch
         {
-            folder.Dispose();
+            ((IDisposable?)recovery ?? folder).Dispose();
             throw;
         }
     }
@@ -98,6 +101,7 @@ public sealed class ClusterRecovery : IDisposable
             ConsensusStore.Continue(fresh, fresh.Group(ConsensusStack.QueueGroup), self, _machine, Last, Term.Next, _directory);
         }
 
+        _log.Dispose();
         KeptFolder = log + ".before-" + DateTime.UtcNow.ToString("yyyyMMddTHHmmssZ", CultureInfo.InvariantCulture);
         Directory.Move(log + Begun, log + ConsensusStore.Recovered);
         Directory.Move(log, KeptFolder);
@@ -109,6 +113,11 @@ public sealed class ClusterRecovery : IDisposable
     public void Dispose()
     {
         _machine.Dispose();
+        if (KeptFolder is null)
+        {
+            _log.Dispose();
+        }
+
         _folder.Dispose();
     }
 
@@ -122,8 +131,7 @@ public sealed class ClusterRecovery : IDisposable
 
     private void Read()
     {
-        using var log = ConsensusStore.Open(_folder.LogFolder, Peer, _namespace, NullLogger.Instance);
-        var stored = log.Group(ConsensusStack.QueueGroup);
+        var stored = _log.Group(ConsensusStack.QueueGroup);
         if (stored.LatestSnapshot is not { } snapshot)
         {
             throw new StorageException(
@@ -131,7 +139,7 @@ public sealed class ClusterRecovery : IDisposable
             );
         }
 
-        var bytes = new StoredState(log.Snapshots.Open(stored.Id, snapshot), NullLogger.Instance);
+        var bytes = new StoredState(_log.Snapshots.Open(stored.Id, snapshot), NullLogger.Instance);
         _directory.Load(MemberDirectory.Cut(bytes, out var state));
         var place = state.Length == 0 ? state.Dispose : _machine.Load(state);
         place();

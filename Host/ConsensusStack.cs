@@ -6,6 +6,7 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Founding;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
+using Wetware.Host.Repair;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Storage;
 using Wetware.Raft;
@@ -60,6 +61,9 @@ internal sealed class ConsensusStack : IDisposable
     public QueueStateMachine Machine { get; }
 
     public SnapshotStore Snapshots => _log.Snapshots;
+
+    /// <summary>Provides copies of the state.</summary>
+    public required Backups Backups { get; init; }
 
     /// <summary>The connections to other members.</summary>
     public RaftLinks Links { get; }
@@ -116,13 +120,14 @@ internal sealed class ConsensusStack : IDisposable
 
     /// <summary>Opens the log, recovers the group, and starts the loop.</summary>
     /// <param name="options">The options of the node.</param>
-    /// <param name="data">The folder for the log and for payloads that do not fit in memory.</param>
+    /// <param name="data">The folder for the log.</param>
     /// <param name="peer">This node.</param>
     /// <param name="addresses">The addresses of this node for other nodes.</param>
     /// <param name="server">The id of this run of the node.</param>
     /// <param name="pool">The connections to other nodes.</param>
     /// <param name="find">Finds a member's peer and addresses.</param>
     /// <param name="zoneOf">The zone of a peer.</param>
+    /// <param name="repair">Learns of damage to the stored state.</param>
     /// <param name="logger">The logger of the node.</param>
     public static ConsensusStack Start(
         WetwareOptions options,
@@ -133,6 +138,7 @@ internal sealed class ConsensusStack : IDisposable
         PeerPool pool,
         Func<NodeId, MemberDirectory, (PeerId, IReadOnlyList<Multiaddr>)?> find,
         Func<PeerId, string> zoneOf,
+        StateRepair repair,
         ILogger logger
     )
     {
@@ -143,7 +149,9 @@ internal sealed class ConsensusStack : IDisposable
             var self = new MemberInfo(MemberInfo.NodeOf(peer, log.Identity.Incarnation), peer, [.. addresses], options.Votes);
             var stored = log.Group(QueueGroup);
             ConsensusStore.Mend(log, stored, folder);
-            var machine = new QueueStateMachine(PayloadFolder.Prepare(data.PayloadFolder, options.PayloadCacheBytes, logger));
+            repair.Watch(log);
+            data.RemoveScratch();
+            var machine = new QueueStateMachine(PayloadFiles.Beside(log, options.PayloadCacheBytes, logger));
             Log.Recovered(
                 logger,
                 stored.StoredLast - stored.FirstIndex.Previous,
@@ -153,7 +161,8 @@ internal sealed class ConsensusStack : IDisposable
             );
             return Assemble(options, log, stored, machine, self, server, pool, find, zoneOf, logger);
         }
-        catch (InvalidDataException failure)
+        catch (Exception failure)
+            when (failure is InvalidDataException or LogFormatException or IOException { InnerException: LogFormatException })
         {
             log.Dispose();
             throw new StorageException(
@@ -176,8 +185,8 @@ internal sealed class ConsensusStack : IDisposable
     {
         Loop.Dispose();
         _thread.Dispose();
-        _log.Dispose();
         Machine.Dispose();
+        _log.Dispose();
     }
 
     private static ConsensusStack Assemble(
@@ -231,7 +240,12 @@ internal sealed class ConsensusStack : IDisposable
             Heap.Compact();
         }
 
-        return new ConsensusStack(log, loop, group, founding, machine, thread, election, self, links, isFresh) { LastAtStart = last };
+        var backups = new Backups(loop, log.Snapshots, options.ProposalTimeout, options.SnapshotBytesPerSecond);
+        return new ConsensusStack(log, loop, group, founding, machine, thread, election, self, links, isFresh)
+        {
+            LastAtStart = last,
+            Backups = backups,
+        };
     }
 
     private static GroupSettings NewSettings(WetwareOptions options, RaftLoop loop, Func<PeerId, string> zoneOf) =>

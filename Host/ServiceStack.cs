@@ -147,14 +147,11 @@ internal sealed class ServiceStack : IAsyncDisposable
             isLinear ? proposer.QueryAsync(query, consensus.Machine) : proposer.QueryLocalAsync(query, consensus.Machine);
     }
 
-    private MemberAdminService NewMemberAdmin(MemberDesk desk, ConsensusStack consensus)
-    {
-        var backups = new Backups(consensus.Loop, consensus.Snapshots, _options.ProposalTimeout, _options.SnapshotBytesPerSecond);
-        return new MemberAdminService(
-            new MemberAdminServer(desk, consensus.Loop, backups, _admission, Revocations),
+    private MemberAdminService NewMemberAdmin(MemberDesk desk, ConsensusStack consensus) =>
+        new(
+            new MemberAdminServer(desk, consensus.Loop, consensus.Backups, _admission, Revocations),
             new PolicyDesk(_admission.Rules, _policy, Policies)
         );
-    }
 
     private ConsensusServer NewConsensusServer(ConsensusStack consensus, MemberDesk desk, KnownSenders known, PeerId peer, Route? route) =>
         new(
@@ -163,6 +160,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             route,
             consensus.Loop,
             consensus.Snapshots,
+            consensus.Backups,
             consensus.Self.Node,
             desk,
             _admission,

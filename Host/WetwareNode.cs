@@ -12,6 +12,7 @@ using Wetware.Host.Admission;
 using Wetware.Host.Founding;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
+using Wetware.Host.Repair;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Storage;
 using Wetware.Raft.Log;
@@ -229,17 +230,8 @@ public sealed class WetwareNode : IAsyncDisposable
 
         _membership.Listen();
         _membership.Start(_key, Server, _pool, _services.Deliver);
-        _consensus = ConsensusStack.Start(
-            _options,
-            _folder,
-            Peer,
-            Addresses,
-            Server,
-            _pool,
-            _membership.Find,
-            new GossipedHosts(_membership.Gossip.Table).ZoneOf,
-            _logger
-        );
+        var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
+        _consensus = await repair.StartAsync(() => StartConsensus(repair), cancellationToken).ConfigureAwait(false);
         _services.Open(Peer, Server, _consensus, _membership, _pool);
         Log.Started(_logger, Peer.ToString(), Server.ToString(), _folder.FullPath);
         ConnectionServer[] servers =
@@ -258,10 +250,17 @@ public sealed class WetwareNode : IAsyncDisposable
         [
             WatchDiskAsync(_consensus.Loop.Ended),
             _consensus.Links.Refused,
+            repair.RestartAsync(_consensus.Group),
             _membership.Gossip.Ended,
             _membership.Gossip.Yielded,
         ];
         Array.ForEach(ends, end => _ = WatchAsync(end));
+    }
+
+    private ConsensusStack StartConsensus(StateRepair repair)
+    {
+        var hosts = new GossipedHosts(_membership.Gossip.Table);
+        return ConsensusStack.Start(_options, _folder, Peer, Addresses, Server, _pool, _membership.Find, hosts.ZoneOf, repair, _logger);
     }
 
     private NodeReadings Readings(ConsensusStack consensus, ConnectionServer[] servers) =>

@@ -1,3 +1,5 @@
+using Wetware.Core;
+
 namespace Wetware.Queue;
 
 /// <summary>
@@ -14,11 +16,17 @@ internal sealed class Chunk(int number)
     /// <summary>The content, if it is in memory.</summary>
     public byte[]? Bytes;
 
-    /// <summary>The file with the content; 0 if there is none.</summary>
-    public long File;
+    /// <summary>The file with the content; null if there is none.</summary>
+    public IStoredBytes? File;
 
-    /// <summary>Whether <see cref="File"/> is still being written.</summary>
-    public bool IsWriting;
+    /// <summary>The number of the write that is in progress; 0 if there is none.</summary>
+    public long Write;
+
+    /// <summary>Whether a frozen copy reads <see cref="Bytes"/>, so that this memory cannot be used again.</summary>
+    public bool IsShared;
+
+    /// <summary>Whether compaction could not read it, and leaves it alone.</summary>
+    public bool IsUnreadable;
 
     /// <summary>Bytes of all its records.</summary>
     public int Used;
@@ -33,5 +41,7 @@ internal sealed class Chunk(int number)
     public long LastUse;
 
     /// <summary>Whether the content can be read from a disk.</summary>
-    public bool IsStored => SnapshotPlace >= 0 || (File != 0 && !IsWriting);
+    public bool IsStored => SnapshotPlace >= 0 || File is not null;
+
+    public bool IsWriting => Write != 0;
 }

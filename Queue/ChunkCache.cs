@@ -15,17 +15,15 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     private readonly List<Chunk> _writing = [];
     private readonly Stack<byte[]> _spare = new(SpareMax);
     private long _writingBytes;
-    private long _lastFile;
+    private long _lastWrite;
     private long _uses;
+    private bool _isFailing;
 
     /// <summary>The files; null if everything stays in memory.</summary>
     public IPayloadFiles? Files { get; } = options.Open?.Invoke();
 
     /// <summary>The snapshot from which the machine was loaded; null if no chunk is there.</summary>
     public IStoredBytes? Snapshot { get; set; }
-
-    /// <summary>Whether another thread can read the chunks in memory, so that their memory cannot be used again.</summary>
-    public bool IsShared { get; set; }
 
     /// <summary>Bytes of memory that the chunks take.</summary>
     public long BytesHeld { get; private set; }
@@ -38,11 +36,27 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     }
 
     /// <summary>Gives an unused chunk memory of its own.</summary>
-    public void Begin(Chunk chunk, int bytes)
+    public void Begin(Chunk chunk, int bytes, Chunk? filling)
     {
         Invariant.Check(chunk is { Bytes: null, IsStored: false, Used: 0, Live: 0 });
-        Hold(chunk, bytes);
-        Shrink(chunk);
+        Hold(chunk, TakeMemory(bytes));
+        Shrink(chunk, filling);
+    }
+
+    /// <summary>Writes full chunks before their memory is needed, so that a snapshot finds most of them in files.</summary>
+    public void WriteEarly(Chunk begun, Chunk? filling)
+    {
+        for (var i = 0; i < _inMemory.Count && Files is not null && _writing.Count < (_isFailing ? 1 : Limits.EarlyWritesMax); i++)
+        {
+            if (
+                _inMemory[i] is { IsStored: false, IsWriting: false, IsShared: false, Live: > 0 } chunk
+                && chunk != begun
+                && chunk != filling
+            )
+            {
+                BeginWriting(chunk);
+            }
+        }
     }
 
     public void Use(Chunk chunk) => chunk.LastUse = _uses;
@@ -54,20 +68,21 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     public void Load(Chunk chunk, Chunk? filling)
     {
         Invariant.Check(chunk is { Bytes: null, IsStored: true });
-        Hold(chunk, chunk.Used);
-        var bytes = chunk.Bytes.AsSpan(0, chunk.Used);
-        if (chunk.SnapshotPlace >= 0)
+        var bytes = TakeMemory(chunk.Used);
+        var (source, position) = chunk.File is null ? (Snapshot!, chunk.SnapshotPlace) : (chunk.File, 0);
+        if (Files is null)
         {
-            Snapshot!.Read(chunk.SnapshotPlace, bytes);
+            source.Read(position, bytes.AsSpan(0, chunk.Used));
         }
         else
         {
-            Files!.Read(chunk.File, 0, bytes);
+            Files.Read(source, position, bytes.AsMemory(0, chunk.Used));
         }
 
-        if (chunk.Next is { Bytes: null, SnapshotPlace: < 0, IsStored: true } next)
+        Hold(chunk, bytes);
+        if (chunk.Next is { Bytes: null, File: { } next })
         {
-            Files!.Expect(next.File);
+            Files?.Expect(next);
         }
 
         Shrink(chunk, filling);
@@ -76,11 +91,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>Releases the memory and the file of a chunk.</summary>
     public void Forget(Chunk chunk)
     {
-        if (chunk.File != 0)
-        {
-            Files!.Delete(chunk.File);
-        }
-
+        chunk.File?.Dispose();
         if (chunk.Bytes is not null)
         {
             Leave(chunk);
@@ -91,16 +102,38 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
             EndWriting(chunk);
         }
 
-        (chunk.File, chunk.SnapshotPlace, chunk.Used, chunk.Next) = (0, -1, 0, null);
+        (chunk.File, chunk.SnapshotPlace, chunk.Used, chunk.Next, chunk.IsUnreadable) = (null, -1, 0, null, false);
     }
 
-    private void Hold(Chunk chunk, int bytes)
+    /// <summary>Gives the chunks their files, as far as these are written.</summary>
+    public void EndWrites()
     {
-        var isStandard = bytes <= options.ChunkBytes;
-        chunk.Bytes =
-            isStandard && _spare.TryPop(out var spare)
-                ? spare
-                : GC.AllocateUninitializedArray<byte>(isStandard ? options.ChunkBytes : bytes);
+        while (Files is not null && Files.TryEnd(out var write, out var file))
+        {
+            _isFailing = file is null;
+            // The chunk may have been freed in the meantime, or have got a file from a snapshot.
+            var chunk = FindWriting(write);
+            if (chunk is not null)
+            {
+                EndWriting(chunk);
+                chunk.File ??= file;
+            }
+
+            if (chunk?.File != file)
+            {
+                file?.Dispose();
+            }
+        }
+    }
+
+    private byte[] TakeMemory(int bytes) =>
+        bytes <= options.ChunkBytes && _spare.TryPop(out var spare)
+            ? spare
+            : GC.AllocateUninitializedArray<byte>(Math.Max(options.ChunkBytes, bytes));
+
+    private void Hold(Chunk chunk, byte[] bytes)
+    {
+        chunk.Bytes = bytes;
         chunk.LastUse = ++_uses;
         BytesHeld += chunk.Bytes.Length;
         _inMemory.Add(chunk);
@@ -110,7 +143,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     {
         var bytes = chunk.Bytes!;
         BytesHeld -= bytes.Length;
-        if (bytes.Length == options.ChunkBytes && _spare.Count < SpareMax && !IsShared && !chunk.IsWriting)
+        if (bytes.Length == options.ChunkBytes && _spare.Count < SpareMax && !chunk.IsShared && !chunk.IsWriting)
         {
             _spare.Push(bytes);
         }
@@ -121,29 +154,31 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         _inMemory.RemoveAt(_inMemory.Count - 1);
     }
 
+    private void BeginWriting(Chunk chunk)
+    {
+        Invariant.Check(chunk is { IsStored: false, IsWriting: false, Used: > 0 });
+        chunk.Write = ++_lastWrite;
+        _writing.Add(chunk);
+        _writingBytes += chunk.Used;
+        Files!.Write(chunk.Write, chunk.Bytes.AsMemory(0, chunk.Used));
+    }
+
     private void EndWriting(Chunk chunk)
     {
-        chunk.IsWriting = false;
+        chunk.Write = 0;
         _writingBytes -= chunk.Used;
         Invariant.Check(_writing.Remove(chunk) && _writingBytes >= 0);
     }
 
     /// <summary>Removes chunks from memory until the rest fits. Those without a file are written first, and removed later.</summary>
-    private void Shrink(Chunk kept, Chunk? alsoKept = null)
+    private void Shrink(Chunk kept, Chunk? alsoKept)
     {
+        EndWrites();
         // If the disk is full, one attempt for each new chunk is enough.
-        var writesMax = Files is null ? 0 : int.MaxValue;
-        while (Files is not null && Files.TryEnd(out var file, out var isWritten))
-        {
-            // Files that were deleted in the meantime are unknown.
-            if (FindWriting(file) is { } written)
-            {
-                EndWriting(written);
-                written.File = isWritten ? file : 0;
-                writesMax = isWritten ? writesMax : 1;
-            }
-        }
-
+        var writesMax =
+            Files is null ? 0
+            : _isFailing ? 1
+            : int.MaxValue;
         while (BytesHeld - _writingBytes > options.CacheBytes && Coldest(kept, alsoKept) is { } coldest)
         {
             if (coldest.IsStored)
@@ -156,19 +191,16 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
             }
             else
             {
-                (coldest.File, coldest.IsWriting) = (++_lastFile, true);
-                _writing.Add(coldest);
-                _writingBytes += coldest.Used;
-                Files!.Write(coldest.File, coldest.Bytes.AsMemory(0, coldest.Used));
+                BeginWriting(coldest);
             }
         }
     }
 
-    private Chunk? FindWriting(long file)
+    private Chunk? FindWriting(long write)
     {
         foreach (var chunk in _writing)
         {
-            if (chunk.File == file)
+            if (chunk.Write == write)
             {
                 return chunk;
             }

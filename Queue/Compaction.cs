@@ -6,24 +6,58 @@ namespace Wetware.Queue;
 internal static class Compaction
 {
     /// <summary>Moves the payloads of one chunk to the newest one, if much room is unused. Takes about a millisecond.</summary>
-    /// <exception cref="IOException">The chunk cannot be read.</exception>
-    public static void Run(QueueState state)
+    /// <returns>Whether there was such a chunk.</returns>
+    public static bool Run(QueueState state)
     {
         if (state.Payloads.FindSparse() is not { } chunk)
         {
-            return;
+            return false;
         }
 
-        for (var start = 0; chunk.Live > 0; )
+        try
+        {
+            Read(state, chunk, isMoved: true);
+        }
+        catch (IOException)
+        {
+            // The file reports its damage. The machine can continue until a command needs one of these payloads.
+            chunk.IsUnreadable = true;
+        }
+
+        return true;
+    }
+
+    /// <summary>Reads and verifies all payloads. Each chunk is read once, however many queues share it.</summary>
+    /// <param name="state">The state.</param>
+    /// <param name="areMoved">Whether they are copied to new chunks, so that their files and snapshot are not needed any more.</param>
+    /// <exception cref="IOException">One is damaged, or cannot be read.</exception>
+    public static void ReadAll(QueueState state, bool areMoved)
+    {
+        foreach (var chunk in state.Payloads.Chunks.Where(static chunk => chunk.IsStored).ToArray())
+        {
+            Read(state, chunk, areMoved);
+        }
+    }
+
+    private static void Read(QueueState state, Chunk chunk, bool isMoved)
+    {
+        for (var (start, left) = (0, chunk.Live); left > 0; )
         {
             var (queue, offset, bytes) = state.Payloads.ReadHeader(chunk, start);
             var slot = state.Queues.Find(new QueueId((uint)queue))?.Index.Find(offset) ?? 0;
             if (slot != 0 && state.Messages.Read(slot).Payload.IsAt(chunk.Number, start))
             {
-                state.MovePayload(slot, state.ReadPayload(slot));
+                var payload = state.ReadPayload(slot);
+                left -= bytes;
+                if (isMoved)
+                {
+                    state.MovePayload(slot, payload);
+                }
             }
 
             start += bytes;
         }
+
+        Core.Invariant.Check(!isMoved || chunk.Live == 0);
     }
 }

@@ -1,27 +1,28 @@
+using Wetware.Core;
+
 namespace Wetware.Queue;
 
 /// <summary>
-/// Files for payloads that do not fit in the memory of a machine. They are scratch space: after a crash, log and snapshot contain all of
-/// them, so nothing is synced. A file is written once. Reads can run on any thread, all other methods on the machine's thread.
+/// Writes and reads the files with a machine's payloads. A file is written once, and snapshots can refer to it. All methods are called on
+/// the machine's thread.
 /// </summary>
 public interface IPayloadFiles : IDisposable
 {
     /// <summary>Starts to write a file. Can wait for a moment while the disk is slower than the machine.</summary>
-    /// <param name="file">The number of the file, which is new.</param>
-    /// <param name="bytes">The content. It must not change until the file has ended, and is not used after that.</param>
-    void Write(long file, ReadOnlyMemory<byte> bytes);
+    /// <param name="write">A new number for this write.</param>
+    /// <param name="bytes">The content. It must not change until the write has ended, and is not used after that.</param>
+    void Write(long write, ReadOnlyMemory<byte> bytes);
 
-    /// <summary>Returns a file whose write has ended, and whether it succeeded. A file that was not written does not exist.</summary>
+    /// <summary>Returns a write that has ended.</summary>
+    /// <param name="write">Its number.</param>
+    /// <param name="file">Its file, which the caller disposes of; null if it failed.</param>
     /// <returns>False if no other write has ended.</returns>
-    bool TryEnd(out long file, out bool isWritten);
+    bool TryEnd(out long write, out IStoredBytes? file);
 
-    /// <summary>Reads a part of a written file.</summary>
-    /// <exception cref="IOException">It cannot be read.</exception>
-    void Read(long file, int start, Span<byte> destination);
+    /// <summary>Reads from a file or snapshot, and gives up if the disk does not answer.</summary>
+    /// <exception cref="IOException">It cannot be read. The destination can still change later, and must not be used again.</exception>
+    void Read(IStoredBytes file, long position, Memory<byte> destination);
 
     /// <summary>Announces that a file will be read soon, so that the read is fast.</summary>
-    void Expect(long file);
-
-    /// <summary>Deletes a file, also one that is still being written.</summary>
-    void Delete(long file);
+    void Expect(IStoredBytes file);
 }

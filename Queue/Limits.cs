@@ -17,14 +17,17 @@ internal static class Limits
     /// <summary>Bytes of payloads that are written to a file and read from it together: a few milliseconds of a disk's time.</summary>
     internal const int PayloadChunkBytes = 1 << 20;
 
-    /// <summary>Chunks of payloads, so that the place of a payload needs eight bytes. It is more than any disk contains.</summary>
-    internal const int PayloadChunksMax = 1 << 26;
+    /// <summary>Chunks of payloads, so that the place of a payload needs eight bytes. They hold four times the limit of payloads.</summary>
+    internal const int PayloadChunksMax = 1 << 22;
 
     /// <summary>Chunks that can be unused besides a third of the others, because a queue in order leaves parts of a few chunks.</summary>
     internal const int SparseChunks = 16;
 
-    /// <summary>Payload bytes of a snapshot that are read and verified when it is loaded. This takes less than a second.</summary>
-    internal const long PayloadBytesVerified = 64 << 20;
+    /// <summary>Payload bytes that a snapshot copies, and that are verified when it is loaded. Both take less than a second.</summary>
+    internal const long PayloadBytesCopied = 64 << 20;
+
+    /// <summary>Chunks that are written at once before their memory is needed: few enough that the machine does not wait.</summary>
+    internal const int EarlyWritesMax = 8;
 
     /// <summary>Checks the relations between the limits once, when the first machine is made.</summary>
     internal static void Check()

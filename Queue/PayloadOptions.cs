@@ -10,4 +10,7 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
 
     /// <summary>Bytes of a chunk, the unit that is written and read. Larger payloads have a chunk of their own.</summary>
     public int ChunkBytes { get; init; } = Limits.PayloadChunkBytes;
+
+    /// <summary>Bytes of payloads up to which a snapshot contains a copy of each. Beyond it, a snapshot refers to their files.</summary>
+    public long CopiedBytesMax { get; init; } = Limits.PayloadBytesCopied;
 }

@@ -5,7 +5,7 @@ namespace Wetware.Queue;
 /// <summary>Where a payload is stored, in eight bytes. The default value is that of the empty payload.</summary>
 internal readonly struct PayloadPlace
 {
-    private const int LengthBits = 19;
+    private const int LengthBits = 24;
     private const int StartBits = 17;
     private const ulong HeadersBit = 1UL << 63;
 

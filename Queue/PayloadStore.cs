@@ -16,7 +16,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     private Chunk? _filling;
     private Chunk? _attached;
     private int _snapshotChunks;
-    private bool _isFrozen;
+    private FrozenPayloads? _frozen;
     private bool _isDisposed;
 
     /// <summary>The bytes of all payloads.</summary>
@@ -31,19 +31,55 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>Bytes of memory that the payloads take.</summary>
     public long BytesHeld => _cache.BytesHeld;
 
-    /// <summary>Deletes the files, as soon as no frozen copy needs them.</summary>
+    /// <summary>Whether snapshots refer to the files of the chunks, instead of copying each payload.</summary>
+    public bool IsLarge => BytesStored > options.CopiedBytesMax;
+
+    /// <summary>All chunks, also unused ones.</summary>
+    public IReadOnlyList<Chunk> Chunks => _chunks;
+
+    private bool IsFrozen => _frozen is not null;
+
+    /// <summary>Releases the files, as soon as no frozen copy needs them.</summary>
     public void Dispose()
     {
         _isDisposed = true;
-        if (!_isFrozen)
+        if (!IsFrozen)
         {
+            _chunks.ForEach(static chunk => chunk.File?.Dispose());
             _cache.Dispose();
         }
     }
 
+    /// <inheritdoc cref="ChunkCache.EndWrites"/>
+    public void EndWrites() => _cache.EndWrites();
+
     /// <summary>Makes a snapshot available to <see cref="AddStored"/>. Its payloads stay on the disk until they are used.</summary>
     /// <param name="snapshot">Disposed of when none of its payloads is left, or with this.</param>
     public void Attach(IStoredBytes snapshot) => _cache.Snapshot = snapshot;
+
+    /// <summary>Adds a whole chunk of the attached snapshot. Its records count as freed until <see cref="Claim"/>.</summary>
+    public Chunk AddChunk(long position, int bytes)
+    {
+        Invariant.Check(bytes > 0 && _attached is null);
+        var chunk = TakeChunk();
+        (chunk.File, chunk.Used) = (_cache.Snapshot!.OpenPart(position), bytes);
+        _recordBytes += bytes;
+        if (chunk.File is null)
+        {
+            chunk.SnapshotPlace = position;
+            _snapshotChunks++;
+        }
+
+        return chunk;
+    }
+
+    /// <summary>Adds a payload whose record is in a chunk from <see cref="AddChunk"/>.</summary>
+    public PayloadPlace Claim(Chunk chunk, int start, int length, bool hasHeaders)
+    {
+        Invariant.Check(start + PayloadRecord.Bytes(length) <= chunk.Used);
+        Count(chunk, PayloadRecord.Bytes(length), length);
+        return new PayloadPlace(chunk.Number, start, length, hasHeaders);
+    }
 
     /// <summary>Adds a payload whose record is in the attached snapshot, after the records that were added before.</summary>
     /// <param name="position">The position of its record in the snapshot.</param>
@@ -93,12 +129,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         }
 
         var bytes = PayloadRecord.Bytes(payload.Length);
-        if (_filling is null || _filling.Used + bytes > _filling.Bytes!.Length)
-        {
-            BeginChunk(bytes);
-        }
-
-        var chunk = _filling!;
+        var chunk = _filling is not null && _filling.Used + bytes <= options.ChunkBytes ? _filling : BeginChunk(bytes);
         var place = new PayloadPlace(chunk.Number, chunk.Used, payload.Length, hasHeaders);
         PayloadRecord.Write(chunk.Bytes.AsSpan(chunk.Used, bytes), queue, offset, payload);
         chunk.Used += bytes;
@@ -130,10 +161,19 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             : chunk.Bytes.AsSpan(place.Start + PayloadRecord.HeaderBytes, place.Length);
     }
 
-    /// <summary>Finds the chunk with most freed bytes, if a third of all records is freed. Null while a frozen copy exists.</summary>
+    /// <summary>
+    /// Finds a chunk whose payloads should move: one of a few that keep a snapshot on the disk, or the one with most freed bytes if a third
+    /// of all records is freed. Null while a frozen copy exists.
+    /// </summary>
     public Chunk? FindSparse()
     {
-        if (_isFrozen || _recordBytes <= (BytesStored * 3 / 2) + (Limits.SparseChunks * (long)options.ChunkBytes))
+        var areFewLeft = _snapshotChunks > 0 && (!IsLarge || _snapshotChunks <= Limits.SparseChunks);
+        if (!IsFrozen && areFewLeft && _chunks.Find(static chunk => chunk is { SnapshotPlace: >= 0, IsUnreadable: false }) is { } left)
+        {
+            return left;
+        }
+
+        if (IsFrozen || _recordBytes <= (BytesStored * 3 / 2) + (Limits.SparseChunks * (long)options.ChunkBytes))
         {
             return null;
         }
@@ -141,7 +181,11 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         Chunk? sparsest = null;
         foreach (var chunk in _chunks)
         {
-            if (chunk != _filling && chunk.Live > 0 && chunk.Used - chunk.Live > ((sparsest?.Used - sparsest?.Live) ?? 0))
+            if (
+                chunk != _filling
+                && chunk is { Live: > 0, IsUnreadable: false }
+                && chunk.Used - chunk.Live > ((sparsest?.Used - sparsest?.Live) ?? 0)
+            )
             {
                 sparsest = chunk;
             }
@@ -186,19 +230,30 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// </summary>
     public FrozenPayloads Freeze()
     {
-        Invariant.Check(!_isFrozen);
-        _cache.IsShared = _isFrozen = true;
-        return new(_chunks, _cache);
+        Invariant.Check(!IsFrozen);
+        _cache.EndWrites();
+        return _frozen = new(_chunks, _filling, _cache.Snapshot, IsLarge);
     }
 
     /// <summary>Ends the use of the frozen copy.</summary>
     public void Release()
     {
-        Invariant.Check(_isFrozen);
-        _cache.IsShared = _isFrozen = false;
+        Invariant.Check(_frozen is not null);
+        foreach (var (number, file) in _frozen.Written)
+        {
+            var chunk = _chunks[number];
+            Invariant.Check(chunk != _filling && chunk.Used == file.Length);
+            chunk.File?.Dispose();
+            _snapshotChunks -= chunk.SnapshotPlace < 0 ? 0 : 1;
+            (chunk.File, chunk.SnapshotPlace) = (file, -1);
+        }
+
+        _frozen = null;
+        _chunks.ForEach(static chunk => chunk.IsShared = false);
+        DetachUnused();
         if (_isDisposed)
         {
-            _cache.Dispose();
+            Dispose();
             return;
         }
 
@@ -214,19 +269,27 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         _retired.Clear();
     }
 
-    private void BeginChunk(int bytes)
+    private Chunk BeginChunk(int bytes)
     {
-        var before = _filling;
-        _filling = TakeChunk();
-        _cache.Begin(_filling, bytes);
-        if (before is { Live: > 0 })
+        var (before, chunk) = (_filling, TakeChunk());
+        // A large payload has a chunk of its own. So every full chunk is at least half used.
+        if (bytes <= options.ChunkBytes / 2)
         {
-            before.Next = _filling;
+            _filling = chunk;
+            before?.Next = chunk;
+            if (before is { Live: 0 })
+            {
+                Retire(before);
+            }
         }
-        else if (before is not null)
+
+        _cache.Begin(chunk, bytes, _filling);
+        if (IsLarge)
         {
-            Retire(before);
+            _cache.WriteEarly(chunk, _filling);
         }
+
+        return chunk;
     }
 
     private Chunk TakeChunk()
@@ -251,7 +314,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 
     private void Retire(Chunk chunk)
     {
-        if (_isFrozen)
+        if (IsFrozen)
         {
             _retired.Add(chunk);
         }

@@ -48,6 +48,9 @@ public sealed class QueueMachine : IDisposable
     /// <summary>About how many bytes a snapshot of the state takes.</summary>
     public long SnapshotBytes => QueueSnapshot.Measure(_state, _sessions);
 
+    /// <summary>The part of <see cref="SnapshotBytes"/> that an <see cref="IPartWriter"/> refers to, and does not write again.</summary>
+    public long SharedBytes => _state.Payloads.IsLarge ? _state.Payloads.BytesStored : 0;
+
     /// <summary>
     /// Bytes of memory that the machine uses for messages and replies, including free blocks. The machine never returns memory. A machine
     /// that is restored from a snapshot uses only what its state needs.
@@ -206,7 +209,15 @@ public sealed class QueueMachine : IDisposable
 
     /// <summary>Reads the payloads of all messages, also those that are still in the snapshot.</summary>
     /// <exception cref="IOException">One is damaged, or cannot be read.</exception>
-    public void VerifyPayloads() => SnapshotLoader.ReadPayloads(_state, areTaken: false);
+    public void VerifyPayloads() => Compaction.ReadAll(_state, areMoved: false);
+
+    /// <summary>Frees some memory and disk, as each command does. Call it while no commands come. It changes no replicated state.</summary>
+    /// <returns>Whether another call can free more.</returns>
+    public bool Compact()
+    {
+        _state.Payloads.EndWrites();
+        return Compaction.Run(_state);
+    }
 
     private bool TryOpen(ReadOnlySpan<byte> command, out CommandReader reader)
     {

@@ -6,13 +6,14 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue;
 
 /// <summary>
-/// Writes the machine's replicated state: first the payloads of all messages as records, queue by queue in the order of their offsets. Then
-/// follow clock, queues with their keys and messages, keys with values, sessions with their replies, the position where this part starts,
-/// and its checksum. So a machine can be loaded without its payloads.
+/// Writes the machine's replicated state: first the full chunks of a large state, which are parts of the snapshot, and then all other
+/// payloads as records, queue by queue in the order of their offsets. Then follow the lengths of those chunks, clock, queues with their
+/// keys and messages, keys with values, sessions with their replies, the position where these fields start, and their checksum. So a
+/// machine can be loaded without its payloads.
 /// </summary>
 internal static class QueueSnapshot
 {
-    public const uint Magic = 0x3551_5757; // "WWQ5"
+    public const uint Magic = 0x3651_5757; // "WWQ6"
     public const int QueueBytesMin = 80;
     public const int SpanBytes = 24;
 
@@ -25,15 +26,26 @@ internal static class QueueSnapshot
     public static void Save(LogIndex applied, FrozenState state, FrozenSessions sessions, ulong digest, IBufferWriter<byte> output)
     {
         var writer = new SnapshotWriter(output);
-        var start = SavePayloads(writer, state);
+        Span<byte> magic = stackalloc byte[sizeof(uint)];
+        System.Buffers.Binary.BinaryPrimitives.WriteUInt32LittleEndian(magic, Magic);
+        writer.Unchecked(magic);
+        var lengths = new List<int>();
+        var chunks = state.Payloads.WriteChunks(output as IPartWriter, lengths);
+        var start = magic.Length + lengths.Sum(static length => (long)length) + SaveRecords(writer, state, chunks);
         writer.UInt64(applied.Value);
         writer.UInt64(digest);
+        writer.UInt32((uint)lengths.Count);
+        foreach (var length in lengths)
+        {
+            writer.UInt32((uint)length);
+        }
+
         writer.UInt64(state.Clock);
         writer.UInt32((uint)state.LastNumber);
         writer.UInt32((uint)state.Queues.Length);
         foreach (var queue in state.Queues)
         {
-            SaveQueue(ref writer, state, queue);
+            SaveQueue(ref writer, state, queue, chunks);
         }
 
         SaveKeys(ref writer, state);
@@ -48,7 +60,7 @@ internal static class QueueSnapshot
         var bytes =
             state.Payloads.BytesStored
             + state.KeyBytes.BytesUsed
-            + ((long)state.Messages.Count * SavedMessageFormat.BytesMin)
+            + ((long)state.Messages.Count * SavedMessageFormat.BytesUsual)
             + ((long)state.Keys.Count * KeyBytesMin);
         foreach (var queue in state.Queues.All)
         {
@@ -58,22 +70,22 @@ internal static class QueueSnapshot
         return bytes + sessions.Bytes + ((long)sessions.Count * SessionBytesMin);
     }
 
-    /// <summary>Returns the number of written bytes.</summary>
-    private static long SavePayloads(SnapshotWriter writer, FrozenState state)
+    /// <summary>Copies the payloads that are not in whole chunks. Returns the number of written bytes.</summary>
+    private static long SaveRecords(SnapshotWriter writer, FrozenState state, int[] chunks)
     {
-        Span<byte> magic = stackalloc byte[sizeof(uint)];
-        System.Buffers.Binary.BinaryPrimitives.WriteUInt32LittleEndian(magic, Magic);
-        writer.Unchecked(magic);
-        var written = (long)magic.Length;
+        var written = 0L;
         foreach (var queue in state.Queues)
         {
             foreach (var number in queue.Pages)
             {
                 for (var (page, i) = Open(state, number); i >= 0; i = page!.FindFrom(i + 1))
                 {
-                    var record = state.Payloads.Read(page![i], queue.Number, page.First + (uint)i);
-                    writer.Unchecked(record);
-                    written += record.Length;
+                    if (Locate(page![i].Payload, chunks).Chunk == 0)
+                    {
+                        var record = state.Payloads.Read(page[i], queue.Number, page.First + (uint)i);
+                        writer.Unchecked(record);
+                        written += record.Length;
+                    }
                 }
             }
         }
@@ -81,7 +93,12 @@ internal static class QueueSnapshot
         return written;
     }
 
-    private static void SaveQueue(ref SnapshotWriter writer, FrozenState state, FrozenQueue queue)
+    private static RecordPlace Locate(PayloadPlace place, int[] chunks) =>
+        place.Length > 0 && chunks[place.Chunk] is > 0 and var number
+            ? new((uint)number, (uint)place.Start, (uint)place.Length)
+            : new(0, 0, (uint)place.Length);
+
+    private static void SaveQueue(ref SnapshotWriter writer, FrozenState state, FrozenQueue queue, int[] chunks)
     {
         writer.UInt32((uint)queue.Number);
         writer.UInt32(queue.Account);
@@ -114,6 +131,12 @@ internal static class QueueSnapshot
             SaveKeys(ref writer, set < queue.Keys.Length ? queue.Keys[set] : null);
         }
 
+        SaveMessages(ref writer, state, queue, chunks);
+    }
+
+    private static void SaveMessages(ref SnapshotWriter writer, FrozenState state, FrozenQueue queue, int[] chunks)
+    {
+        var format = default(SavedMessageFormat);
         writer.UInt32(queue.Live);
         foreach (var number in queue.Pages)
         {
@@ -135,7 +158,7 @@ internal static class QueueSnapshot
                     message.Payload.HasHeaders,
                     isDelivered ? delivery.Group : 0
                 );
-                writer.Message(saved, message.Payload.Length);
+                writer.Message(ref format, saved, Locate(message.Payload, chunks));
             }
         }
     }

@@ -13,27 +13,22 @@ namespace Wetware.Queue;
 /// <param name="cacheBytes">Bytes of payloads that fit in memory.</param>
 internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, SessionTable sessions, long cacheBytes)
 {
-    // The older formats are still read, so that older data folders stay usable.
-    private const uint MagicFourth = 0x3451_5757; // "WWQ4", without retention, priorities and headers
-
-    /// <summary>The formats with payloads beside their messages.</summary>
-    private const uint MagicThird = 0x3351_5757; // "WWQ3"
-    private const uint MagicSecond = 0x3251_5757; // "WWQ2", also without accounts
-    private const uint MagicFirst = 0x3151_5757; // "WWQ1", also without keys and numbers of queues
     private const int OldMessageBytesMin = 41;
 
-    /// <summary>Where the payload of the next message is.</summary>
-    private long _position = sizeof(uint);
-    private SnapshotReader _reader = new(bytes, bytes.Length);
-    private uint _magic;
-
     private readonly StateBuilder _builder = new(state);
+    private readonly PayloadLoader _payloads = new(state);
+    private SnapshotReader _reader = new(bytes, bytes.Length);
 
-    private bool IsCurrent => _magic == QueueSnapshot.Magic;
+    /// <summary>The digit of the magic number. The older formats are still read, so that older data folders stay usable.</summary>
+    private int _format;
 
-    private bool HasPayloadsFirst => IsCurrent || _magic == MagicFourth;
+    private bool HasChunks => _format >= 6;
 
-    private bool HasAccounts => HasPayloadsFirst || _magic == MagicThird;
+    private bool HasRetention => _format >= 5;
+
+    private bool HasPayloadsFirst => _format >= 4;
+
+    private bool HasAccounts => _format >= 3;
 
     /// <summary>Loads the snapshot.</summary>
     /// <returns>The index of the last command, and the expected digest; null for the older formats, which had another digest.</returns>
@@ -43,10 +38,15 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         var start = Begin();
         var applied = new LogIndex(_reader.UInt64());
         ulong? digest = HasPayloadsFirst ? _reader.UInt64() : null;
+        if (HasChunks)
+        {
+            _payloads.LoadChunks(_reader);
+        }
+
         var clock = _reader.UInt64();
         SnapshotReader.Require(clock <= QueueLimits.TimeMillisecondsMax, "the snapshot's clock is out of range");
         state.RestoreClock(clock);
-        var isFirst = _magic == MagicFirst;
+        var isFirst = _format == 1;
         var lastNumber = isFirst ? QueueLimits.QueuesMax : _reader.UInt32();
         SnapshotReader.Require(lastNumber <= int.MaxValue, "the snapshot's queue numbers are out of range");
         var queues = _reader.Count(QueueLimits.QueuesMax, QueueSnapshot.QueueBytesMin);
@@ -73,25 +73,6 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         return (applied, digest);
     }
 
-    /// <summary>Reads and verifies all payloads.</summary>
-    /// <param name="state">The loaded state.</param>
-    /// <param name="areTaken">Whether they are copied, so that the snapshot is not needed any more.</param>
-    /// <exception cref="IOException">One is damaged, or cannot be read.</exception>
-    public static void ReadPayloads(QueueState state, bool areTaken)
-    {
-        foreach (var queue in state.Queues.All)
-        {
-            for (var slot = queue.Index.FindFrom(0); slot != 0; slot = queue.Index.FindFrom(state.Messages.OffsetOf(slot) + 1))
-            {
-                var payload = state.ReadPayload(slot);
-                if (areTaken)
-                {
-                    state.MovePayload(slot, payload);
-                }
-            }
-        }
-    }
-
     /// <summary>Finds the part with the fields.</summary>
     /// <returns>The position of this part.</returns>
     private long Begin()
@@ -100,9 +81,9 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         var magic = field[..sizeof(uint)];
         SnapshotReader.Require(bytes.Length >= 2 * sizeof(ulong), "the snapshot is truncated");
         bytes.Read(0, magic);
-        _magic = System.Buffers.Binary.BinaryPrimitives.ReadUInt32LittleEndian(magic);
+        _format = magic[^1] - '0';
         SnapshotReader.Require(
-            HasPayloadsFirst || _magic is MagicFirst or MagicSecond or MagicThird,
+            magic.StartsWith("WWQ"u8) && _format > 0 && magic[^1] <= QueueSnapshot.Magic >> 24,
             "this is not a queue snapshot of a known version"
         );
         if (!HasPayloadsFirst)
@@ -130,20 +111,9 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
             return;
         }
 
-        SnapshotReader.Require(_reader.UInt64() == (ulong)start && _position == start, "the snapshot lacks payloads");
+        SnapshotReader.Require(_reader.UInt64() == (ulong)start, "the snapshot lacks payloads");
         _reader.End();
-        var isSmall = state.Payloads.BytesUsed <= cacheBytes;
-        if (isSmall || state.Payloads.BytesUsed <= Limits.PayloadBytesVerified)
-        {
-            try
-            {
-                ReadPayloads(state, isSmall);
-            }
-            catch (IOException damage)
-            {
-                throw new QueueSnapshotException(damage.Message);
-            }
-        }
+        _payloads.End(start, cacheBytes);
     }
 
     private uint ReadAccount() => HasAccounts ? _reader.UInt32() : 0;
@@ -176,7 +146,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
 
     private void LoadKeys(LiveQueue queue)
     {
-        if (IsCurrent)
+        if (HasRetention)
         {
             var since = _reader.UInt64();
             SnapshotReader.Require(since <= state.Clock, "the snapshot's times are out of order");
@@ -184,7 +154,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         }
 
         LoadKeys(queue.Keys?.New);
-        if (IsCurrent)
+        if (HasRetention)
         {
             LoadKeys(queue.Keys?.Old);
         }
@@ -202,7 +172,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
 
     private QueueOptions ReadRetention(QueueOptions options)
     {
-        if (!IsCurrent)
+        if (!HasRetention)
         {
             return options;
         }
@@ -215,7 +185,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
 
     private void LoadTimeline(LiveQueue queue)
     {
-        if (!IsCurrent)
+        if (!HasRetention)
         {
             // The times are unknown, so the messages count as new.
             if (queue.NextOffset > 0)
@@ -249,12 +219,12 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
             QueueLimits.MessagesMax - state.Messages.Count,
             HasPayloadsFirst ? SavedMessageFormat.BytesMin : OldMessageBytesMin
         );
-        var ready = new List<int>(count);
+        var (ready, format) = (new List<int>(count), default(SavedMessageFormat));
         var (least, first, lastOrder, isInOrder) = (0UL, ulong.MaxValue, 0UL, true);
         for (var i = 0; i < count; i++)
         {
-            var payloadLength = 0u;
-            var saved = HasPayloadsFirst ? SavedMessageFormat.Read(_reader, IsCurrent, out payloadLength) : ReadOldMessage();
+            var place = default(RecordPlace);
+            var saved = HasPayloadsFirst ? format.Read(_reader, _format, out place) : ReadOldMessage();
             first = Math.Min(first, saved.Offset);
             SnapshotReader.Require(queue.Timeline.Covers(first), "the snapshot lacks the time of a message");
             SnapshotReader.Require(saved.Offset >= least && saved.Offset < queue.NextOffset, "the snapshot's messages are out of order");
@@ -262,7 +232,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
             SnapshotReader.Require(saved.IsConsistent(queue, state.Clock), "the snapshot contains a message in an impossible state");
             least = saved.Offset + 1;
             var slot = _builder.AddMessage(queue, saved);
-            LoadPayload(queue, slot, payloadLength, saved.HasHeaders);
+            LoadPayload(queue, slot, place, saved.HasHeaders);
             if (saved.State is MessageState.Ready or MessageState.Waiting)
             {
                 ready.Add(slot);
@@ -320,13 +290,11 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         return new SavedMessage(offset, messageState, order, at, _reader.UInt32(), _reader.UInt32(), PayloadHash: 0);
     }
 
-    private void LoadPayload(LiveQueue queue, int slot, uint length, bool hasHeaders)
+    private void LoadPayload(LiveQueue queue, int slot, RecordPlace place, bool hasHeaders)
     {
         if (HasPayloadsFirst)
         {
-            SnapshotReader.Require(length <= QueueLimits.PayloadBytesMax, "the snapshot exceeds a limit");
-            _builder.AddPayload(queue, slot, state.Payloads.AddStored(_position, (int)length, hasHeaders));
-            _position += PayloadRecord.Bytes((int)length);
+            _builder.AddPayload(queue, slot, _payloads.Add(place, hasHeaders));
         }
         else
         {

@@ -45,10 +45,10 @@ internal struct SnapshotWriter(IBufferWriter<byte> output)
     }
 
     /// <summary>Writes a message, without its payload. Fields that are 0 for most messages are left out.</summary>
-    public void Message(in SavedMessage message, int payloadLength)
+    public void Message(ref SavedMessageFormat format, in SavedMessage message, RecordPlace place)
     {
         var field = output.GetSpan(SavedMessageFormat.BytesMax);
-        field = field[..SavedMessageFormat.Write(field, message, payloadLength)];
+        field = field[..format.Write(field, message, place)];
         _crc = Crc32C.Append(_crc, field);
         output.Advance(field.Length);
     }

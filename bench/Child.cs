@@ -80,6 +80,9 @@ internal sealed class Child : IDisposable
         }
     }
 
+    /// <summary>The most memory that the process had until the last read of <see cref="Usage"/>.</summary>
+    public long PeakResidentBytes => _process.PeakWorkingSet64;
+
     /// <summary>Reads the next line that it prints.</summary>
     public async Task<string> LineAsync(CancellationToken cancellationToken) =>
         await Output.ReadLineAsync(cancellationToken) ?? throw new InvalidOperationException("a process that this one started has ended");

@@ -35,6 +35,10 @@ interface Consensus {
   reach @8 (addrs :List(Data)) -> (reached :Bool, note :Text);
   # Tries to connect to the caller at these addresses. The note says why it failed; empty while this is uncertain.
 
+  fetch @9 (group :UInt64, node :UInt64, from :UInt64) -> (message :Message, size :UInt64, crc :UInt32, data :Member.Backup);
+  # Opens a snapshot at or after an index for a member whose own one is damaged. Any member with a state answers, also without a leader.
+  # The message describes the snapshot. `data` returns its bytes as `Sink` would get them.
+
   interface Sink {
     write @0 (chunk :Data) -> stream;
     done @1 (crc :UInt32) -> ();

@@ -36,7 +36,17 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
 
     /// <summary>Opens a copy that includes everything committed before the call.</summary>
     /// <exception cref="WetwareException">No leader, disk space or such group, or clients already read many copies.</exception>
-    public Task<SnapshotReader> OpenAsync(GroupId id) => CountAsync(() => TakeAsync(id, Find(id)));
+    public Task<SnapshotReader> OpenAsync(GroupId id) =>
+        CountAsync(async () =>
+            await TakeAsync(id, Find(id), await loop.ReadAsync(id, timeout, null).ConfigureAwait(false)).ConfigureAwait(false)
+        );
+
+    /// <summary>Opens a copy at or after an index. This needs no leader.</summary>
+    /// <exception cref="WetwareException">This node has not applied the index, or cannot provide a copy.</exception>
+    public Task<SnapshotReader> OpenFromAsync(GroupId id, LogIndex from) =>
+        Find(id) is var group && group.Status.Applied >= from
+            ? CountAsync(() => TakeAsync(id, group, from))
+            : throw new WetwareException(FailureReason.Unavailable, $"this member has not applied entry {from} yet");
 
     /// <summary>Opens an existing copy again.</summary>
     /// <exception cref="WetwareException">The copy no longer exists, or clients already read many.</exception>
@@ -106,9 +116,8 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
         }
     }
 
-    private async Task<SnapshotReader> TakeAsync(GroupId id, RaftGroup group)
+    private async Task<SnapshotReader> TakeAsync(GroupId id, RaftGroup group, LogIndex from)
     {
-        var from = await loop.ReadAsync(id, timeout, null).ConfigureAwait(false);
         var opened = new TaskCompletionSource<SnapshotReader>(TaskCreationOptions.RunContinuationsAsynchronously);
         await loop.CallAsync(id, () =>
             {

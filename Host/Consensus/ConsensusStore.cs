@@ -186,17 +186,15 @@ internal static class ConsensusStore
     )
     {
         var directory = MemberDirectory.Found(self, former);
-        var state = new ArrayBufferWriter<byte>();
-        directory.Save(state);
-        using (var capture = machine.Capture())
-        {
-            capture.WriteTo(state);
-        }
-
         var metadata = new SnapshotMetadata(index, term, ConfState.OfVoters(self.Node));
         using (var writer = log.Snapshots.Begin(group.Id, metadata))
         {
-            writer.Write(state.WrittenSpan[(int)writer.Bytes..]);
+            Invariant.Check(writer.Bytes == 0);
+            var output = new SnapshotOutput(writer);
+            directory.Save(output);
+            using var capture = machine.Capture();
+            capture.WriteTo(output);
+            output.Flush();
             group.Install(writer.Complete());
         }
 

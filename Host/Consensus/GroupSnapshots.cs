@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Loops;
@@ -30,6 +29,7 @@ internal sealed class GroupSnapshots(
 
     private readonly SnapshotPolicy _policy = new(settings.SnapshotEntries, settings.LogBytesBeforeSnapshot);
     private readonly List<(LogIndex From, Action<Snapshot?> Then)> _wanted = [];
+    private readonly MemberNeeds _needs = new(node);
     private Snapshot? _stored;
     private LogIndex _applied;
     private bool _isRenewing;
@@ -37,6 +37,11 @@ internal sealed class GroupSnapshots(
     private LogIndex _latest;
     private long _latestBytes;
     private long _stateBytes;
+
+    // Bytes of the log that only members which catch up need. Another snapshot would not remove them.
+    private long _lentBytes;
+    private LogIndex _appliedAtTick;
+    private bool _isCompacting;
     private uint _ticks;
     private bool _isStoring;
     private int _pause;
@@ -44,6 +49,7 @@ internal sealed class GroupSnapshots(
     // The state has become smaller, but the machine still uses the old amount of memory.
     private bool IsSlack =>
         _policy.IsAtRest
+        && machine.SharedBytes == 0
         && _stateBytes <= Limits.TrimStateBytesMax
         && machine.BytesHeld > Math.Max((4 * _stateBytes) + Limits.StateBytesIdleMax, 2 * _renewedBytes);
 
@@ -53,11 +59,32 @@ internal sealed class GroupSnapshots(
     {
         _pause = Math.Max(0, _pause - 1);
         _policy.Tick(applied);
+        Compact(applied);
+        if (_policy.SharedBytes > 0)
+        {
+            _needs.Tick();
+        }
+
         if (++_ticks % MeasureTicks == 0)
         {
-            _stateBytes = machine.Bytes;
+            Measure();
+            _lentBytes = _lentBytes > 0 && NeededNext() is var needed && needed != LogIndex.Zero && needed <= _latest ? _lentBytes : 0;
             MaybeRenew(applied);
         }
+    }
+
+    private void Measure() => (_stateBytes, _policy.SharedBytes) = (machine.Bytes, machine.SharedBytes);
+
+    /// <summary>Lets the machine free memory and disk while it gets no commands, each of which would free some.</summary>
+    private void Compact(LogIndex applied)
+    {
+        _isCompacting = machine.Compact();
+        for (var step = 1; _isCompacting && applied == _appliedAtTick && step < Limits.CompactionsPerTick; step++)
+        {
+            _isCompacting = machine.Compact();
+        }
+
+        _appliedAtTick = applied;
     }
 
     /// <summary>Replaces the state by that of a snapshot, before the loop has started.</summary>
@@ -116,7 +143,8 @@ internal sealed class GroupSnapshots(
         {
             directory.Load(members);
             place();
-            (_latest, _latestBytes, _stateBytes) = (snapshot.Metadata.Index, bytes, machine.Bytes);
+            (_latest, _latestBytes) = (snapshot.Metadata.Index, bytes);
+            Measure();
             _stored = snapshot;
         };
     }
@@ -152,12 +180,12 @@ internal sealed class GroupSnapshots(
             return;
         }
 
-        // A new member needs a snapshot whose configuration contains it.
+        // A new member needs a snapshot whose configuration contains it. One that only frees disk waits until the state is compact.
         if (
             !node.NeedsNewerSnapshot
             && _wanted.Count == 0
             && !IsSlack
-            && !_policy.IsDue(applied - _latest, log.BytesOf(id), _stateBytes, _latestBytes)
+            && !_policy.IsDue(applied - _latest, log.BytesOf(id) - _lentBytes, _stateBytes, _isCompacting ? 0 : _latestBytes)
         )
         {
             return;
@@ -181,7 +209,9 @@ internal sealed class GroupSnapshots(
             _isStoring = false;
             if (stored is not null)
             {
-                _stored = log.Offer(id, stored, keep with { Needed = NeededNext() }) ? stored : _stored;
+                var needed = NeededNext();
+                _stored = log.Offer(id, stored, keep with { Needed = needed }) ? stored : _stored;
+                _lentBytes = needed != LogIndex.Zero && needed <= applied ? Math.Max(0, log.BytesOf(id) - keep.Bytes) : 0;
                 _latestBytes = SnapshotReference.TryDecode(stored.Data.Span, out var reference) ? reference.Bytes : 0;
             }
             else if (_latest == applied)
@@ -227,27 +257,7 @@ internal sealed class GroupSnapshots(
         });
     }
 
-    /// <summary>The first entry that a member will need after the snapshot that it is receiving.</summary>
-    private LogIndex NeededNext()
-    {
-        var needed = LogIndex.Zero;
-        foreach (var members in (ImmutableArray<NodeId>[])[node.ConfState.Voters, node.ConfState.Learners])
-        {
-            foreach (var member in members)
-            {
-                if (
-                    node.TryProgress(member, out var progress)
-                    && progress.NeedsSnapshot
-                    && (needed == LogIndex.Zero || progress.Next < needed)
-                )
-                {
-                    needed = progress.Next;
-                }
-            }
-        }
-
-        return needed;
-    }
+    private LogIndex NeededNext() => _needs.FindNext(isLarge: _policy.SharedBytes > Limits.LogBytesForSharedMax);
 
     /// <summary>Stores the members from a leader's snapshot for a witness.</summary>
     public void StoreBare(Message message)

@@ -15,6 +15,9 @@ internal interface IStateMachine
     /// <summary>The approximate size of the stored state in bytes.</summary>
     long Bytes { get; }
 
+    /// <summary>The part of <see cref="Bytes"/> that snapshots refer to, and do not write again.</summary>
+    long SharedBytes => 0;
+
     /// <summary>
     /// The approximate memory of the state in bytes. After a reduction of the state, it may be larger than necessary. Loading the state
     /// reduces it.
@@ -33,6 +36,10 @@ internal interface IStateMachine
 
     /// <summary>Answers a query on the current state, without changing it.</summary>
     void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer);
+
+    /// <summary>Frees some memory and disk, without changing the state. Takes a few milliseconds at most.</summary>
+    /// <returns>Whether another call can free more.</returns>
+    bool Compact() => false;
 
     /// <summary>
     /// Captures the whole state. This takes nearly constant time, because the state is written later on another thread. There can be one

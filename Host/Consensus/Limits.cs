@@ -51,6 +51,15 @@ internal static class Limits
     /// </summary>
     public const long LogBytesBeforeSnapshot = 64L << 20;
 
+    /// <summary>
+    /// Bytes of log that the payloads in shared files can justify. A snapshot does not write them again, and a start replays this much in
+    /// a second or two.
+    /// </summary>
+    public const long LogBytesForSharedMax = 128L << 20;
+
+    /// <summary>Steps in which an idle machine frees memory and disk at each tick: together, a part of a tick's time.</summary>
+    public const int CompactionsPerTick = 8;
+
     /// <summary>Bytes of memory that a state can use besides four times its size. Beyond it, an idle group reloads the state.</summary>
     public const long StateBytesIdleMax = 32L << 20;
 

@@ -10,18 +10,18 @@ namespace Wetware.Host.Consensus;
 /// <param name="Bytes">The maximum number of bytes to keep.</param>
 /// <param name="Needed">
 /// The next entry that a member needs while it receives a snapshot; zero if there is none. Entries from there on remain, unless they become
-/// many times larger than the rest. Otherwise, the next snapshot would make the current one useless before it has arrived.
+/// many times larger than the state. Otherwise, the next snapshot would make the current one useless before it has arrived.
 /// </param>
 internal readonly record struct LogKeep(ulong Entries, long Bytes, LogIndex Needed = default)
 {
-    /// <summary>How many times <see cref="Bytes"/> can remain for a member that receives a snapshot.</summary>
-    private const int NeededTimes = 16;
+    /// <summary>The maximum number of bytes that remain because of <see cref="Needed"/>.</summary>
+    public long NeededBytes { get; init; }
 
     /// <summary>The first entry of a group's log that remains.</summary>
     public LogIndex From(LogIndex snapshot, GroupLog log)
     {
         var from = log.FirstWithin(From(snapshot), snapshot, Bytes);
-        return Needed == LogIndex.Zero || Needed >= from ? from : log.FirstWithin(Needed, snapshot, Bytes * NeededTimes);
+        return Needed == LogIndex.Zero || Needed >= from ? from : log.FirstWithin(Needed, snapshot, NeededBytes);
     }
 
     /// <summary>The first entry that remains, considering only the number of entries.</summary>

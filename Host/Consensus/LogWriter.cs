@@ -276,7 +276,7 @@ internal sealed class LogWriter : ILogWriter
             var stored = writer.Complete();
             return () => then(stored);
         }
-        catch (Exception failure) when (failure is IOException or LogException)
+        catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
         {
             // The log is complete without it.
             Log.SnapshotFailed(_logger, failure.Message);

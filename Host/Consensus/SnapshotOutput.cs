@@ -1,11 +1,10 @@
-using System.Buffers;
 using Wetware.Core;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host.Consensus;
 
 /// <summary>Passes written data on to a stored snapshot, one chunk at a time, so that the state is not in memory twice.</summary>
-internal sealed class SnapshotOutput(SnapshotWriter writer) : IBufferWriter<byte>
+internal sealed class SnapshotOutput(SnapshotWriter writer) : IPartWriter
 {
     private byte[] _buffer = new byte[LogLimits.SnapshotChunkBytes];
     private int _filled;
@@ -31,6 +30,18 @@ internal sealed class SnapshotOutput(SnapshotWriter writer) : IBufferWriter<byte
     }
 
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    public bool TryRefer(IStoredBytes part)
+    {
+        Flush();
+        return writer.TryRefer(part);
+    }
+
+    public IStoredBytes WritePart(ReadOnlySpan<byte> bytes)
+    {
+        Flush();
+        return writer.WritePart(bytes);
+    }
 
     /// <summary>Writes the remaining data at the end.</summary>
     public void Flush()

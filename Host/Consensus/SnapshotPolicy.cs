@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// Decides when a snapshot is worth its cost. The log can grow to the size of the state, and at least to a size that is read quickly. An
-/// idle group keeps little besides its state. So the disk contains a small multiple of the live data, a restart reads no more than that,
-/// and a large state is not written again for a few small changes.
+/// Decides when a snapshot is worth its cost. The log can grow to about the size of what a snapshot writes, and at least to a size that is
+/// read quickly. An idle group keeps little besides its state. So the disk contains a small multiple of the live data, a restart reads
+/// little, and a large state is not written again for a few small changes.
 /// </summary>
 /// <param name="entriesMax">
 /// The number of entries from which on a snapshot is due, unless they are few in comparison with the state.
@@ -25,6 +25,9 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     /// <summary>Whether the group is nearly idle.</summary>
     public bool IsAtRest { get; private set; }
 
+    /// <inheritdoc cref="IStateMachine.SharedBytes"/>
+    public long SharedBytes { get; set; }
+
     public void Tick(LogIndex applied)
     {
         if (++_ticks >= WindowTicks)
@@ -42,11 +45,18 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     public bool IsDue(ulong entries, long logBytes, long stateBytes, long snapshotBytes) =>
         entries > 0
         && (
-            (entries >= entriesMax && logBytes >= stateBytes / 2)
-            || logBytes >= Math.Max(logBytesMin, stateBytes)
+            (entries >= entriesMax && logBytes >= Cost(stateBytes) / 2)
+            || logBytes >= Math.Max(logBytesMin, Cost(stateBytes))
             || (IsAtRest && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
         );
 
     /// <summary>The part of the log that remains before a snapshot: a quarter of its allowed size.</summary>
-    public LogKeep Keep(long stateBytes) => new(entriesMax / 4, (IsAtRest ? stateBytes : Math.Max(logBytesMin, stateBytes)) / 4);
+    public LogKeep Keep(long stateBytes)
+    {
+        var least = IsAtRest ? 0 : logBytesMin;
+        return new(entriesMax / 4, Math.Max(least, Cost(stateBytes)) / 4) { NeededBytes = Math.Max(least, stateBytes) * 4 };
+    }
+
+    /// <summary>Bytes of log that are worth a snapshot.</summary>
+    private long Cost(long stateBytes) => stateBytes - Math.Max(0, SharedBytes - Limits.LogBytesForSharedMax);
 }

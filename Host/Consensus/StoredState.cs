@@ -30,14 +30,7 @@ internal sealed class StoredState(SnapshotReader reader, ILogger logger) : IStor
         {
             try
             {
-                while (!destination.IsEmpty)
-                {
-                    var chunk = reader.ReadChunk(position);
-                    chunk = chunk[..Math.Min(chunk.Length, destination.Length)];
-                    chunk.CopyTo(destination);
-                    destination = destination[chunk.Length..];
-                    position += chunk.Length;
-                }
+                reader.Read(position, destination);
             }
             catch (LogException damage)
             {
@@ -51,6 +44,8 @@ internal sealed class StoredState(SnapshotReader reader, ILogger logger) : IStor
             }
         }
     }
+
+    public IStoredBytes? OpenPart(long position) => reader.OpenPart(position);
 
     public void Dispose()
     {

@@ -11,5 +11,7 @@ internal sealed class StoredTail(IStoredBytes all, long from) : IStoredBytes
 
     public void Read(long position, Span<byte> destination) => all.Read(from + position, destination);
 
+    public IStoredBytes? OpenPart(long position) => all.OpenPart(from + position);
+
     public void Dispose() => all.Dispose();
 }

@@ -41,9 +41,6 @@ internal sealed class DataFolder : IDisposable
 
     public string LogFolder => Path.Combine(FullPath, "log");
 
-    /// <summary>The folder for queued messages that do not fit in memory. The log and its snapshots contain them too.</summary>
-    public string PayloadFolder => Path.Combine(FullPath, "payloads");
-
     /// <summary>The default file for the node's key.</summary>
     public string IdentityFile => Path.Combine(FullPath, "identity.pem");
 
@@ -283,6 +280,13 @@ internal sealed class DataFolder : IDisposable
     }
 
     /// <summary>Removes as many entries as possible. Errors are ignored.</summary>
+    /// <summary>Deletes the scratch files in which earlier versions kept copies of payloads.</summary>
+    public void RemoveScratch()
+    {
+        var scratch = Path.Combine(FullPath, "payloads");
+        Remove(WasUsed && Directory.Exists(scratch) ? Directory.GetDirectories(scratch, "????????.???") : [], isWhole: true);
+    }
+
     private static void Remove(IEnumerable<string> entries, bool isWhole)
     {
         try

@@ -13,20 +13,21 @@ internal static class FileNames
     /// <summary>The suffix of incomplete files. They are deleted at the start.</summary>
     public const string Temporary = ".tmp";
 
+    /// <summary>An empty file that asks the next start to verify the snapshots.</summary>
+    public const string Suspect = "suspect";
+
+    private const string PartSuffix = ".part";
     private const string SegmentSuffix = ".log";
     private const string SnapshotSuffix = ".snapshot";
     private const string PartialSuffix = ".partial";
 
     public static string Segment(ulong number) => string.Create(CultureInfo.InvariantCulture, $"{number:x16}{SegmentSuffix}");
 
-    public static bool TrySegment(string name, out ulong number)
-    {
-        number = 0;
-        return name.Length == 16 + SegmentSuffix.Length
-            && name.EndsWith(SegmentSuffix, StringComparison.Ordinal)
-            && TryHex(name.AsSpan(0, 16), out number)
-            && number > 0;
-    }
+    public static bool TrySegment(string name, out ulong number) => TryNumbered(name, SegmentSuffix, out number);
+
+    public static string Part(ulong number) => string.Create(CultureInfo.InvariantCulture, $"{number:x16}{PartSuffix}");
+
+    public static bool TryPart(string name, out ulong number) => TryNumbered(name, PartSuffix, out number);
 
     public static string Snapshot(GroupId group, LogIndex index, Term term) =>
         string.Create(CultureInfo.InvariantCulture, $"{group.Value:x16}-{index.Value:x16}-{term.Value:x16}{SnapshotSuffix}");
@@ -53,6 +54,15 @@ internal static class FileNames
 
         (group, index, term) = (new(groupValue), new(indexValue), new(termValue));
         return true;
+    }
+
+    private static bool TryNumbered(string name, string suffix, out ulong number)
+    {
+        number = 0;
+        return name.Length == 16 + suffix.Length
+            && name.EndsWith(suffix, StringComparison.Ordinal)
+            && TryHex(name.AsSpan(0, 16), out number)
+            && number > 0;
     }
 
     private static bool TryHex(ReadOnlySpan<char> text, out ulong value) =>

@@ -65,6 +65,9 @@ public static class LogLimits
     /// <summary>Bytes of a snapshot's chunk. Each has one checksum, and an interrupted transfer repeats at most one.</summary>
     public const int SnapshotChunkBytes = 1 << 16;
 
+    /// <summary>Bytes of a part that snapshots share. A reader holds one in memory, because it has one checksum.</summary>
+    public const int PartBytesMax = 16 << 20;
+
     /// <summary>Members that a stored configuration may name, per role.</summary>
     public const int ConfStateNodesMax = 256;
 

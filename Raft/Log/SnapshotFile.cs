@@ -67,8 +67,9 @@ public static class SnapshotFile
     private static SnapshotReader Read(IFile file, string path)
     {
         var bytes = new byte[SnapshotHeader.Bytes];
-        return SnapshotHeader.TryRead(bytes.AsSpan(0, file.ReadAt(bytes, 0)), out var header) && header.IsComplete
-            ? new(file, path, new(header.DataBytes, header.DataChecksum)) { Metadata = header.Metadata }
+        return
+            SnapshotHeader.TryRead(bytes.AsSpan(0, file.ReadAt(bytes, 0)), out var header) && header is { IsComplete: true, PartCount: 0 }
+            ? new(file, path, header, store: null)
             : throw new LogFormatException($"{path} is not a backup");
     }
 }

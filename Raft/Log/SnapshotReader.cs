@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Raft.Log.Files;
 using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
@@ -11,26 +12,47 @@ public sealed class SnapshotReader : IDisposable
 {
     private readonly IFile _file;
     private readonly string _name;
-    private byte[]? _buffer;
+    private readonly SnapshotHeader _header;
+    private readonly SnapshotChunks _own;
+    private readonly PartTable _table;
+    private PartStore? _store;
+    private byte[]? _chunk;
+    private byte[] _part = [];
+    private ulong _partNumber;
 
-    internal SnapshotReader(IFile file, string name, SnapshotReference reference) => (_file, _name, Reference) = (file, name, reference);
+    internal SnapshotReader(IFile file, string name, in SnapshotHeader header, PartStore? store)
+    {
+        Invariant.Check(store is not null || header.PartCount == 0);
+        (_file, _name, _header, _store) = (file, name, header, store);
+        _own = new SnapshotChunks(file, name, header, store);
+        _table = _own.ReadTable();
+        store?.Hold(_table.Parts);
+    }
 
     /// <summary>The size of the data and their checksum.</summary>
-    public SnapshotReference Reference { get; }
+    public SnapshotReference Reference => new(_header.DataBytes, _header.DataChecksum);
 
     /// <summary>The metadata of the snapshot.</summary>
-    public SnapshotMetadata Metadata { get; init; }
+    public SnapshotMetadata Metadata => _header.Metadata;
 
-    /// <summary>
-    /// The size of its file in bytes: the data with their checksums. <see cref="SnapshotFile"/> can read a copy of the file.
-    /// </summary>
+    /// <summary>Bytes of a single file with all data and their checksums, which <see cref="SnapshotFile"/> can read.</summary>
     public long FileBytes => SnapshotHeader.Bytes + Reference.Bytes + (SnapshotChunk.HeaderBytes * ChunkCount);
 
     private long ChunkCount => (Reference.Bytes + LogLimits.SnapshotChunkBytes - 1) / LogLimits.SnapshotChunkBytes;
 
-    /// <summary>Reads bytes of the file unchanged.</summary>
+    /// <summary>Reads bytes of a single file that contains the whole snapshot, also its parts.</summary>
     /// <returns>The number of bytes read. Less than requested only at the end.</returns>
-    public int ReadFile(Span<byte> destination, long offset) => _file.ReadAt(destination, offset);
+    /// <exception cref="LogFormatException">The snapshot is damaged.</exception>
+    public int ReadFile(Span<byte> destination, long offset)
+    {
+        var total = (int)Math.Clamp(FileBytes - offset, 0, destination.Length);
+        for (var done = 0; done < total; )
+        {
+            done += Copy(FileFrom(offset + done), destination[done..total]);
+        }
+
+        return total;
+    }
 
     /// <summary>Reads the whole snapshot and compares the checksums.</summary>
     /// <param name="progress">Called with the number of bytes read so far.</param>
@@ -62,15 +84,68 @@ public sealed class SnapshotReader : IDisposable
             return default;
         }
 
-        var (chunk, skip) = Math.DivRem(offset, LogLimits.SnapshotChunkBytes);
-        var expected = (int)Math.Min(LogLimits.SnapshotChunkBytes, Reference.Bytes - (offset - skip));
-        var buffer = _buffer ??= new byte[SnapshotChunk.Stride];
-        var read = _file.ReadAt(buffer.AsSpan(0, SnapshotChunk.HeaderBytes + expected), SnapshotChunk.OffsetOf(chunk));
-        return SnapshotChunk.TryOpen(buffer.AsSpan(0, read), chunk, out var data) && data.Length == expected
-            ? data[(int)skip..]
-            : throw new LogFormatException($"snapshot {_name} is damaged in chunk {chunk}");
+        var bytes = (int)Math.Min(LogLimits.SnapshotChunkBytes - (offset % LogLimits.SnapshotChunkBytes), Reference.Bytes - offset);
+        var data = (_chunk ??= new byte[SnapshotChunk.Stride]).AsSpan(SnapshotChunk.HeaderBytes, bytes);
+        Read(offset, data);
+        return data;
     }
 
+    /// <summary>Reads exactly as many bytes of the data as <paramref name="destination"/> has room for.</summary>
+    /// <exception cref="LogFormatException">They are damaged.</exception>
+    public void Read(long position, Span<byte> destination)
+    {
+        Invariant.Check(position >= 0 && position + destination.Length <= Reference.Bytes);
+        for (var done = 0; done < destination.Length; )
+        {
+            var (part, at, bytes) = _table.Locate(position + done);
+            var source = part is { } shared ? ReadPart(shared)[(int)at..] : _own.Read(at);
+            done += Copy(source[..(int)Math.Min(bytes, source.Length)], destination[done..]);
+        }
+    }
+
+    /// <inheritdoc cref="IStoredBytes.OpenPart"/>
+    public IStoredBytes? OpenPart(long position) => _table.Locate(position) is ({ } part, 0, _) ? _store!.Open(part) : null;
+
     /// <inheritdoc/>
-    public void Dispose() => _file.Dispose();
+    public void Dispose()
+    {
+        _file.Dispose();
+        _store?.Release(_table.Parts);
+        _store = null;
+    }
+
+    private static int Copy(ReadOnlySpan<byte> source, Span<byte> destination)
+    {
+        var bytes = Math.Min(source.Length, destination.Length);
+        source[..bytes].CopyTo(destination);
+        return bytes;
+    }
+
+    /// <summary>The single file from an offset to the end of its header or chunk.</summary>
+    private ReadOnlySpan<byte> FileFrom(long offset)
+    {
+        if (offset < SnapshotHeader.Bytes)
+        {
+            return (_header with { PartCount = 0, PartBytes = 0 }).Encode().AsSpan((int)offset);
+        }
+
+        var (chunk, skip) = Math.DivRem(offset - SnapshotHeader.Bytes, SnapshotChunk.Stride);
+        var bytes = ReadChunk(chunk * LogLimits.SnapshotChunkBytes).Length;
+        SnapshotChunk.Seal(_chunk, chunk, bytes);
+        return _chunk.AsSpan((int)skip..(SnapshotChunk.HeaderBytes + bytes));
+    }
+
+    private ReadOnlySpan<byte> ReadPart(PartReference part)
+    {
+        ObjectDisposedException.ThrowIf(_store is null, this);
+        if (_partNumber != part.Number)
+        {
+            _part = _part.Length < part.Bytes ? new byte[System.Numerics.BitOperations.RoundUpToPowerOf2((uint)part.Bytes)] : _part;
+            _partNumber = 0;
+            _store.Read(part, 0, _part.AsSpan(0, part.Bytes));
+            _partNumber = part.Number;
+        }
+
+        return _part.AsSpan(0, part.Bytes);
+    }
 }

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Raft.Log.Files;
 using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
@@ -10,9 +11,13 @@ public sealed class SnapshotStore
 {
     private readonly IFileSystem _files;
     private readonly List<Stored> _stored = [];
-    private (GroupId, LogIndex) _held;
+    private (GroupId Group, LogIndex Index) _held;
+    private bool _isHeldOutdated;
 
-    internal SnapshotStore(IFileSystem files) => _files = files;
+    internal SnapshotStore(IFileSystem files) => (_files, Parts) = (files, new PartStore(files));
+
+    /// <summary>The files to which snapshots can refer. Safe for concurrent use.</summary>
+    public PartStore Parts { get; }
 
     private readonly record struct Stored(
         GroupId Group,
@@ -38,7 +43,7 @@ public sealed class SnapshotStore
         }
 
         var isPartial = at >= 0 && _stored[at].Writer is not { IsComplete: true };
-        var writer = new SnapshotWriter(_files, group, metadata, isPartial);
+        var writer = new SnapshotWriter(_files, Parts, group, metadata, isPartial);
         var stored = new Stored(group, index, term, IsPartial: true, null, writer);
         if (at >= 0)
         {
@@ -81,14 +86,34 @@ public sealed class SnapshotStore
 
         var name = FileNames.Snapshot(group, snapshot.Metadata.Index, snapshot.Metadata.Term);
         var file = _files.Open(name);
-        // The same snapshot may have been stored again from another sender, which may have encoded it differently.
-        var bytes = new byte[SnapshotHeader.Bytes];
-        var isNamed = SnapshotHeader.TryRead(bytes.AsSpan(0, file.ReadAt(bytes, 0)), out var header) && header.IsComplete;
-        return new(file, name, isNamed ? new(header.DataBytes, header.DataChecksum) : reference) { Metadata = snapshot.Metadata };
+        try
+        {
+            // The same snapshot may have been stored again from another sender, which may have encoded it differently.
+            var bytes = new byte[SnapshotHeader.Bytes];
+            var isNamed = SnapshotHeader.TryRead(bytes.AsSpan(0, file.ReadAt(bytes, 0)), out var header) && header.IsComplete;
+            return new(file, name, isNamed ? header : new(group, snapshot.Metadata, reference.Bytes, reference.Checksum, true), Parts);
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Keeps a snapshot from being deleted while it is copied. Replaces the previous hold. Index zero only ends that.</summary>
-    public void Hold(GroupId group, LogIndex index) => _held = (group, index);
+    public void Hold(GroupId group, LogIndex index)
+    {
+        if (_isHeldOutdated && _held != (group, index))
+        {
+            _isHeldOutdated = false;
+            if (Find(_held.Group, _held.Index) is { } outdated)
+            {
+                Drop(_held.Group, outdated);
+            }
+        }
+
+        _held = (group, index);
+    }
 
     /// <summary>Deletes the group's snapshots that are older than the one in use, and incomplete ones before it.</summary>
     public void Prune(GroupLog group)
@@ -99,6 +124,7 @@ public sealed class SnapshotStore
             return;
         }
 
+        _isHeldOutdated |= _held.Group == group.Id && _held.Index < latest.Metadata.Index;
         var old = _stored.FindAll(s =>
             s.Group == group.Id
             && (s.Group, s.Index) != _held
@@ -107,18 +133,20 @@ public sealed class SnapshotStore
         _stored.RemoveAll(old.Contains);
         foreach (var stored in old)
         {
-            _files.Delete(NameOf(stored));
+            // A writer may have completed a snapshot that never came into use.
+            var isUnused = stored.Writer is { IsComplete: true } && stored.Index < latest.Metadata.Index;
+            Delete(NameOf(isUnused ? stored with { IsPartial = false } : stored));
         }
     }
 
-    /// <summary>Deletes a complete snapshot whose content turned out to be unusable, before it is in use.</summary>
+    /// <summary>Deletes a complete snapshot that is not in use, for example because its content turned out to be unusable.</summary>
     public void Drop(GroupId group, Snapshot snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
         var (index, term, _) = snapshot.Metadata;
         if (_stored.RemoveAll(s => s.Group == group && s.Index == index && s.Term == term && s.Writer is not { IsOpen: true }) > 0)
         {
-            _files.Delete(FileNames.Snapshot(group, index, term));
+            Delete(FileNames.Snapshot(group, index, term));
         }
     }
 
@@ -135,6 +163,7 @@ public sealed class SnapshotStore
     internal void Load(IReadOnlyList<string> names, List<string> garbage)
     {
         var bytes = new byte[SnapshotHeader.Bytes];
+        var parts = new Dictionary<string, IReadOnlyList<PartReference>?>(StringComparer.Ordinal);
         foreach (var name in names)
         {
             if (!FileNames.TrySnapshot(name, out var group, out var index, out var term, out var isPartial))
@@ -160,12 +189,16 @@ public sealed class SnapshotStore
             {
                 var reference = new SnapshotReference(header.DataBytes, header.DataChecksum);
                 _stored.Add(new(group, index, term, isPartial, new(header.Metadata, reference.Encode())));
+                parts[name] = ReadParts(new SnapshotChunks(file, name, header, store: null));
             }
             else
             {
                 garbage.Add(name);
+                parts[name] = null;
             }
         }
+
+        garbage.AddRange(Parts.Load(names, parts));
     }
 
     /// <summary>The newest snapshot that agrees with the group's recovered log.</summary>
@@ -187,6 +220,25 @@ public sealed class SnapshotStore
         }
 
         return latest;
+    }
+
+    private static IReadOnlyList<PartReference>? ReadParts(SnapshotChunks chunks)
+    {
+        try
+        {
+            return chunks.ReadTable().Parts;
+        }
+        catch (LogFormatException)
+        {
+            // The damage is reported when the snapshot is opened.
+            return null;
+        }
+    }
+
+    private void Delete(string name)
+    {
+        _files.Delete(name);
+        Parts.ReleaseFor(name);
     }
 
     private static string NameOf(in Stored stored) =>

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Raft.Log.Files;
 using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
@@ -16,14 +17,15 @@ public sealed class SnapshotWriter : IDisposable
     private readonly SnapshotMetadata _metadata;
     private readonly IFile _file;
     private readonly byte[] _buffer = new byte[SnapshotChunk.Stride];
+    private readonly PartStore _store;
+    private readonly PartTable _table = new();
     private long _chunks;
     private int _filled;
-    private uint _checksum;
     private volatile bool _isDone;
 
-    internal SnapshotWriter(IFileSystem files, GroupId group, in SnapshotMetadata metadata, bool isPartial)
+    internal SnapshotWriter(IFileSystem files, PartStore store, GroupId group, in SnapshotMetadata metadata, bool isPartial)
     {
-        (_files, _group, _metadata) = (files, group, metadata);
+        (_files, _store, _group, _metadata) = (files, store, group, metadata);
         var name = FileNames.PartialSnapshot(group, metadata.Index, metadata.Term);
         if (isPartial)
         {
@@ -42,7 +44,7 @@ public sealed class SnapshotWriter : IDisposable
     }
 
     /// <summary>The number of stored bytes of data. A transfer continues from there.</summary>
-    public long Bytes => (_chunks * LogLimits.SnapshotChunkBytes) + _filled;
+    public long Bytes => (_chunks * LogLimits.SnapshotChunkBytes) + _filled + _table.Bytes;
 
     /// <summary>Whether this writer owns the file.</summary>
     internal bool IsOpen => !_isDone;
@@ -51,7 +53,7 @@ public sealed class SnapshotWriter : IDisposable
     internal bool IsComplete { get; private set; }
 
     /// <summary>CRC-32C over all data so far.</summary>
-    public uint Checksum => Crc32C.Append(_checksum, _buffer.AsSpan(SnapshotChunk.HeaderBytes, _filled));
+    public uint Checksum { get; private set; }
 
     /// <summary>Appends data.</summary>
     /// <exception cref="DiskFullException">There is no room. The stored part remains, and writing can continue later.</exception>
@@ -67,9 +69,33 @@ public sealed class SnapshotWriter : IDisposable
 
             var take = Math.Min(data.Length, LogLimits.SnapshotChunkBytes - _filled);
             data[..take].CopyTo(_buffer.AsSpan(SnapshotChunk.HeaderBytes + _filled));
+            Checksum = Crc32C.Append(Checksum, data[..take]);
             _filled += take;
             data = data[take..];
         }
+    }
+
+    /// <inheritdoc cref="IPartWriter.TryRefer"/>
+    public bool TryRefer(IStoredBytes part)
+    {
+        Invariant.Check(!_isDone);
+        if (_store.Find(part) is not { } found)
+        {
+            return false;
+        }
+
+        _store.Hold([found]);
+        _table.Add(Bytes, found);
+        Checksum = Crc32C.Combine(Checksum, found.Checksum, found.Bytes);
+        return true;
+    }
+
+    /// <inheritdoc cref="IPartWriter.WritePart"/>
+    public IStoredBytes WritePart(ReadOnlySpan<byte> bytes)
+    {
+        var part = _store.Write(bytes);
+        Invariant.Check(TryRefer(part));
+        return part;
     }
 
     /// <summary>
@@ -80,22 +106,33 @@ public sealed class SnapshotWriter : IDisposable
     public Snapshot Complete()
     {
         Invariant.Check(!_isDone);
-        var bytes = Bytes;
+        var header = new SnapshotHeader(_group, _metadata, Bytes, Checksum, IsComplete: true)
+        {
+            PartCount = _table.Parts.Count,
+            PartBytes = _table.Bytes,
+        };
+        if (header.PartCount > 0)
+        {
+            Write(_table.Encode());
+            // The names of the parts must be on disk before that of the snapshot.
+            _files.SyncFolder();
+        }
+
         if (_filled > 0)
         {
             WriteChunk();
         }
 
         _file.Sync();
-        _file.WriteAt(new SnapshotHeader(_group, _metadata, bytes, _checksum, IsComplete: true).Encode(), 0);
+        _file.WriteAt(header.Encode(), 0);
         _file.Sync();
         var name = FileNames.Snapshot(_group, _metadata.Index, _metadata.Term);
+        _store.HoldFor(name, _table.Parts);
         _files.Rename(FileNames.PartialSnapshot(_group, _metadata.Index, _metadata.Term), name);
         _files.SyncFolder();
         IsComplete = true;
-        _isDone = true;
-        _file.Dispose();
-        return new(_metadata, new SnapshotReference(bytes, _checksum).Encode());
+        Dispose();
+        return new(_metadata, new SnapshotReference(header.DataBytes, header.DataChecksum).Encode());
     }
 
     /// <summary>
@@ -115,6 +152,7 @@ public sealed class SnapshotWriter : IDisposable
         {
             _file.Dispose();
             _isDone = true;
+            _store.Release(_table.Parts);
         }
     }
 
@@ -122,7 +160,6 @@ public sealed class SnapshotWriter : IDisposable
     {
         SnapshotChunk.Seal(_buffer, _chunks, _filled);
         _file.WriteAt(_buffer.AsSpan(0, SnapshotChunk.HeaderBytes + _filled), SnapshotChunk.OffsetOf(_chunks));
-        _checksum = Crc32C.Append(_checksum, _buffer.AsSpan(SnapshotChunk.HeaderBytes, _filled));
         _chunks++;
         _filled = 0;
         if (_chunks % ChunksPerSync == 0)
@@ -155,7 +192,7 @@ public sealed class SnapshotWriter : IDisposable
 
             // The header is written again. After a failed sync, a file may show bytes that are not on disk, and that no later sync would
             // write.
-            _checksum = Crc32C.Append(_checksum, data);
+            Checksum = Crc32C.Append(Checksum, data);
             _file.WriteAt(_buffer, SnapshotChunk.OffsetOf(_chunks));
             _chunks++;
         }

@@ -177,6 +177,7 @@ public sealed class WriteAheadLog : IDisposable
     /// <summary>Stops background work, and closes all files and the lock. Data that was not flushed is lost.</summary>
     public void Dispose()
     {
+        Snapshots.Parts.Close();
         _maker.Stop();
         _segments.Close();
         _state.Dispose();

@@ -1,149 +1,184 @@
-using System.Buffers;
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
-using Microsoft.Extensions.Logging.Abstractions;
-using Wetware.Host;
-using Wetware.Host.Services.Queues;
+using Wetware.Bench.Brokers;
+using Wetware.Bench.Start;
+using Wetware.Client;
+using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
-using Wetware.Queue;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.Queue;
 
 /// <summary>
-/// Fills a queue with more messages than fit in the cache of payloads, stores a snapshot, loads it into another machine as after a restart,
-/// and works the messages off. Fails if one is missing or in the wrong order.
+/// Fills a queue of real nodes with default options, kills and restarts them, and works the messages off. Fails if one is missing, wrong
+/// or delivered twice.
 /// </summary>
-internal sealed class BacklogBench : IDisposable
+internal sealed class BacklogBench(int messages, CancellationToken stop) : IDisposable
 {
-    private const int Batch = 64;
+    private const int Batch = 250;
+    private const int Callers = 4;
+    private const int Tenths = 10;
     private const int PayloadBytes = 1000;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("ww-backlog").FullName;
-    private readonly ArrayBufferWriter<byte> _reply = new(1 << 20);
-    private readonly long _total;
-    private QueueMachine _machine;
+    private readonly TemporaryFolder _folder = new();
+    private readonly List<(string Folder, string Address)> _places = [];
+    private readonly List<Child> _nodes = [];
+    private readonly bool[] _seen = new bool[messages / (Tenths * Callers * Batch) * Tenths * Callers * Batch];
+    private int _published;
 
-    private BacklogBench(long messages)
-    {
-        _total = messages / Batch * Batch;
-        _machine = NewMachine();
-    }
+    private long DiskBytes =>
+        _places.Max(static place => Directory.EnumerateFiles(place.Folder, "*", SearchOption.AllDirectories).Sum(BytesOf));
 
     public static Command Command()
     {
-        var messages = new CountOption("--messages", 2_000_000, $"Messages of {PayloadBytes} bytes.", min: 10 * Batch);
-        var command = new Command("backlog", "A queue that does not fit in memory: memory, rates, restart and disk.") { messages };
-        command.SetAction(parsed =>
+        var messages = new CountOption("--messages", 1_000_000, $"Messages of {PayloadBytes} bytes.", min: Tenths * Callers * Batch);
+        var nodes = new CountOption("--nodes", 3, "Nodes, each of which stores all messages.", min: 1);
+        var joins = new Option<bool>("--join") { Description = "Lets one more node join the full cluster." };
+        var command = new Command("backlog", "A queue that does not fit in memory: memory, rates, restart and disk.")
         {
-            using var bench = new BacklogBench(parsed.GetValue(messages));
-            return bench.Run() ? 0 : 1;
-        });
+            messages,
+            nodes,
+            joins,
+        };
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                using var bench = new BacklogBench(parsed.GetValue(messages), cancellationToken);
+                await bench.FillAsync(parsed.GetValue(nodes));
+                await bench.RestartAsync(parsed.GetValue(joins));
+                return await bench.DrainAsync() ? 0 : 1;
+            }
+        );
         return command;
     }
 
     public void Dispose()
     {
-        _machine.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _nodes.ForEach(static node => node.Dispose());
+        _folder.Dispose();
     }
 
     private static void Print(FormattableString line) => Console.WriteLine(line.ToString(CultureInfo.InvariantCulture));
 
-    private QueueMachine NewMachine() =>
-        new(PayloadFolder.Prepare(Path.Combine(_folder, "payloads"), WetwareOptions.Default.PayloadCacheBytes, NullLogger.Instance));
+    private static long BytesOf(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 
-    private bool Run()
+    private Task<WetwareClient> ConnectAsync() =>
+        WetwareClient.ConnectAsync([.. _places.Select(static place => place.Address)], WetwareClientOptions.Default, stop);
+
+    /// <summary>Starts a node, and waits until it says that it is ready.</summary>
+    private async Task StartAsync((string Folder, string Address) place)
     {
-        Apply(QueueCommand.CreateQueue("backlog", default));
-        var queue = QueueCodec.DecodeReply(_reply.WrittenMemory).Queue;
-        var publish = Encode(QueueCommand.Transact([.. Enumerable.Repeat(QueueOperation.Enqueue(queue, new byte[PayloadBytes]), Batch)]));
-        var part = Math.Max(1, _total / Batch / 10);
-        var (first, rest) = (Publish(publish, part), Publish(publish, (_total / Batch) - (2 * part)));
-        var last = Publish(publish, part);
-        Print($"publish: {first:0} messages/s to an empty queue, then {rest:0}, and {last:0} for the last tenth ({last / first:0.00})");
-        Report("filled");
-        var file = Path.Combine(_folder, "snapshot");
-        var watch = Stopwatch.StartNew();
-        using (var output = new FileOutput(file))
+        string[] join = place == _places[0] ? [] : ["--join", _places[0].Address];
+        var node = new WwProgram(WwProgram.Built).Start(["start", "--listen", place.Address, "--data-folder", place.Folder, .. join]);
+        _nodes.Add(node);
+        while (await node.LineAsync(stop) != "ready") { }
+    }
+
+    private async Task AddAsync()
+    {
+        _places.Add((_folder.Take(), $"/ip4/127.0.0.1/tcp/{Servers.FreePorts(1)[0]}"));
+        await StartAsync(_places[^1]);
+        await using var client = await ConnectAsync();
+        while (
+            (await client.Session.Members.ListAsync(stop)).Count(static member => member.Role == MemberRole.Voter)
+            < _places.Count - 1 + (_places.Count % 2)
+        )
         {
-            _machine.Snapshot(output);
+            await Task.Delay(50, stop);
+        }
+    }
+
+    private async Task FillAsync(int nodes)
+    {
+        while (_places.Count < nodes)
+        {
+            await AddAsync();
         }
 
-        Print($"snapshot: {new FileInfo(file).Length >> 20} MiB in {watch.Elapsed.TotalSeconds:0.0} s");
-        var digest = _machine.Digest;
-        _machine.Dispose();
-        _machine = NewMachine();
-        watch.Restart();
-        _machine.Restore(new FileBytes(file));
-        var isRight = _machine.Digest == digest;
-        Print($"restart: the state was loaded in {watch.Elapsed.TotalSeconds:0.00} s");
-        Report("loaded");
-        isRight &= Drain(queue);
+        await using var client = await ConnectAsync();
+        var queue = await client.Session.Queues.OpenAsync("backlog", cancellationToken: stop);
+        var rates = new List<long>();
+        while (rates.Count < Tenths)
+        {
+            var watch = Stopwatch.StartNew();
+            await Task.WhenAll(Enumerable.Range(0, Callers).Select(_ => PublishAsync(client, queue.Id)));
+            rates.Add((long)(_seen.Length / watch.Elapsed.TotalSeconds / Tenths));
+        }
+
+        Print($"publish: {string.Join(", ", rates)} messages/s in each tenth");
+        Report("filled");
+    }
+
+    private async Task PublishAsync(WetwareClient client, QueueId queue)
+    {
+        var payloads = Enumerable.Range(0, Batch).Select(static _ => new byte[PayloadBytes]).ToList();
+        var command = QueueCommand.Transact([.. payloads.Select(payload => QueueOperation.Enqueue(queue, payload))]);
+        for (var i = 0; i < _seen.Length / (Tenths * Callers * Batch); i++)
+        {
+            payloads.ForEach(payload => BitConverter.TryWriteBytes(payload, Interlocked.Increment(ref _published) - 1));
+            await client.Session.Queues.Commands.ExecuteAsync(command, stop);
+        }
+    }
+
+    private async Task RestartAsync(bool joins)
+    {
+        _nodes.ForEach(static node => node.Dispose());
+        _nodes.Clear();
+        var watch = Stopwatch.StartNew();
+        await Task.WhenAll(_places.Select(StartAsync));
+        var processor = _nodes.Max(static node => node.Usage.Processor.TotalSeconds);
+        Print($"restart: all were ready {watch.Elapsed.TotalSeconds:0.0} s after SIGKILL, with {processor:0.0} s of processor time each");
+        Report("restarted");
+        if (joins)
+        {
+            watch.Restart();
+            await AddAsync();
+            Print($"join: {(double)_seen.Length * PayloadBytes / (1 << 20) / watch.Elapsed.TotalSeconds:0} MiB/s");
+            Report("joined");
+        }
+    }
+
+    private async Task<bool> DrainAsync()
+    {
+        await using var client = await ConnectAsync();
+        var queue = await client.Session.Queues.OpenAsync("backlog", cancellationToken: stop);
+        var watch = Stopwatch.StartNew();
+        var counts = await Task.WhenAll(Enumerable.Range(0, Callers).Select(_ => ConsumeAsync(client, queue.Id)));
+        Print($"lease and ack: {_seen.Length / watch.Elapsed.TotalSeconds:0} messages/s");
         Report("drained");
-        Print($"{(isRight ? "all messages arrived in order" : "WRONG RESULT")}");
+        const long emptyBytes = 160 << 20;
+        for (watch.Restart(); DiskBytes > emptyBytes && watch.Elapsed < TimeSpan.FromMinutes(1); )
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), stop);
+        }
+
+        Report($"{(int)watch.Elapsed.TotalSeconds} s later");
+        var isRight = counts.Sum() == _seen.Length && !_seen.Contains(false);
+        Print($"{(isRight ? "each message arrived once" : "WRONG RESULT")}");
         return isRight;
     }
 
-    private double Publish(byte[] command, long times)
+    private async Task<int> ConsumeAsync(WetwareClient client, QueueId queue)
     {
-        var watch = Stopwatch.StartNew();
-        for (var i = 0L; i < times; i++)
+        var (commands, count) = (client.Session.Queues.Commands, 0);
+        while ((await commands.ExecuteAsync(QueueCommand.Lease(queue, Batch, 600_000), stop)).Messages is { Count: > 0 } leased)
         {
-            Apply(command);
-        }
-
-        return times * Batch / watch.Elapsed.TotalSeconds;
-    }
-
-    private bool Drain(QueueId queue)
-    {
-        var (lease, watch, next) = (Encode(QueueCommand.Lease(queue, Batch, 60_000)), new Stopwatch(), 0UL);
-        for (var isEmpty = false; !isEmpty; )
-        {
-            watch.Start();
-            Apply(lease);
-            watch.Stop();
-            var messages = QueueCodec.DecodeReply(_reply.WrittenMemory).Messages;
-            if (messages.Any(message => message.Token.Offset != next++ || message.Payload.Length != PayloadBytes))
+            foreach (var message in leased)
             {
-                return false;
+                _seen[BitConverter.ToInt32(message.Payload.Span)] = message.Payload.Length == PayloadBytes;
             }
 
-            isEmpty = messages.Count == 0;
-            var ack = Encode(QueueCommand.Transact([.. messages.Select(message => QueueOperation.Ack(queue, message.Token))]));
-            watch.Start();
-            Apply(ack);
-            watch.Stop();
+            count += leased.Count;
+            await commands.ExecuteAsync(QueueCommand.Transact([.. leased.Select(one => QueueOperation.Ack(queue, one.Token))]), stop);
         }
 
-        Print($"lease and ack: {next / watch.Elapsed.TotalSeconds:0} messages/s");
-        return next == (ulong)_total;
+        return count;
     }
 
     private void Report(string when)
     {
-        GC.Collect();
-        var payloads = new DirectoryInfo(Path.Combine(_folder, "payloads"));
-        var disk = payloads.Exists ? payloads.EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Length) : 0;
-        var live = _machine.SnapshotBytes;
-        var (memory, held) = (Environment.WorkingSet >> 20, _machine.BytesHeld >> 20);
-        Print($"{when}: {memory} MiB of memory, {held} for the queue; {disk >> 20} MiB in files for {live >> 20} MiB of state");
-    }
-
-    private void Apply(QueueCommand command) => Apply(Encode(command));
-
-    private void Apply(byte[] command)
-    {
-        _reply.ResetWrittenCount();
-        _machine.Apply(_machine.Applied.Next, 1, command, _reply);
-    }
-
-    private static byte[] Encode(QueueCommand command)
-    {
-        var bytes = new ArrayBufferWriter<byte>();
-        QueueCodec.Encode(command, 0, 0, bytes);
-        return bytes.WrittenSpan.ToArray();
+        var (memory, peak) = (_nodes.Max(static node => node.Usage.ResidentBytes), _nodes.Max(static node => node.PeakResidentBytes));
+        Print($"{when}: a node has up to {memory >> 20} MiB of memory (peak {peak >> 20}) and {DiskBytes >> 20} MiB of files");
     }
 }

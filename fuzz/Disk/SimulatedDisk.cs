@@ -39,6 +39,9 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>Whether the next possible write is written to another position of its file. Applies only once.</summary>
     public bool IsNextAstray { get; set; }
 
+    /// <summary>Whether background work always runs at once.</summary>
+    public bool IsPrompt { get; init; }
+
     /// <summary>The simulated time of all syncs.</summary>
     public long Ticks { get; private set; }
 
@@ -103,7 +106,7 @@ internal sealed class SimulatedDisk : IFileSystem
     public IBackgroundWork Start(Action work)
     {
         var life = _life;
-        return new SimulatedWork(work, () => life == _life, _prng.Chance(0.5));
+        return new SimulatedWork(work, () => life == _life, IsPrompt || _prng.Chance(0.5));
     }
 
     /// <summary>The power fails: unsynced writes are lost, torn or kept, and all open files become invalid.</summary>

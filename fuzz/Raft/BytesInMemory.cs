@@ -5,7 +5,7 @@ namespace Wetware.Fuzz.Raft;
 /// <summary>Stored bytes that are in memory. They must not be read after they were disposed of.</summary>
 internal sealed class BytesInMemory(ReadOnlyMemory<byte> bytes) : IStoredBytes
 {
-    private bool _isDisposed;
+    public bool IsDisposed { get; private set; }
 
     /// <summary>Reads everything, and disposes of the source.</summary>
     public static byte[] ReadAll(IStoredBytes source)
@@ -20,9 +20,9 @@ internal sealed class BytesInMemory(ReadOnlyMemory<byte> bytes) : IStoredBytes
 
     public void Read(long position, Span<byte> destination)
     {
-        Invariant.Check(!_isDisposed);
+        Invariant.Check(!IsDisposed);
         bytes.Span.Slice((int)position, destination.Length).CopyTo(destination);
     }
 
-    public void Dispose() => _isDisposed = true;
+    public void Dispose() => IsDisposed = true;
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Queue;
 
@@ -11,50 +10,44 @@ internal sealed class MemoryPayloadFiles : IPayloadFiles
 {
     private const long FailsEvery = 7;
 
-    private readonly ConcurrentDictionary<long, byte[]> _files = new();
-    private readonly Queue<(long File, ReadOnlyMemory<byte> Bytes)> _writing = new();
+    private readonly List<BytesInMemory> _files = [];
+    private readonly Queue<(long Write, ReadOnlyMemory<byte> Bytes, byte[] Copy)> _writing = new();
     private bool _isDisposed;
 
     /// <summary>Options with which nearly every payload goes through a file.</summary>
     public static PayloadOptions Tiny { get; } = new(0, static () => new MemoryPayloadFiles()) { ChunkBytes = 256 };
 
     /// <summary>The bytes of all files.</summary>
-    public long Bytes => _files.Values.Sum(static file => (long)file.Length);
+    public long Bytes => _files.Sum(static file => file.IsDisposed ? 0 : file.Length);
 
-    public void Write(long file, ReadOnlyMemory<byte> bytes)
-    {
-        Invariant.Check(!_isDisposed && _files.TryAdd(file, bytes.ToArray()));
-        _writing.Enqueue((file, bytes));
-    }
-
-    public bool TryEnd(out long file, out bool isWritten)
-    {
-        (file, isWritten) = (0, false);
-        if (!_writing.TryDequeue(out var ended))
-        {
-            return false;
-        }
-
-        file = ended.File;
-        isWritten = file % FailsEvery != 0 && _files.TryGetValue(file, out var written) && ended.Bytes.Span.SequenceEqual(written);
-        Invariant.Check(isWritten || file % FailsEvery == 0 || !_files.ContainsKey(file));
-        if (!isWritten)
-        {
-            _files.TryRemove(file, out _);
-        }
-
-        return true;
-    }
-
-    public void Read(long file, int start, Span<byte> destination)
+    public void Write(long write, ReadOnlyMemory<byte> bytes)
     {
         Invariant.Check(!_isDisposed);
-        _files[file].AsSpan(start, destination.Length).CopyTo(destination);
+        _writing.Enqueue((write, bytes, bytes.ToArray()));
     }
 
-    public void Expect(long file) => Invariant.Check(_files.ContainsKey(file));
+    public bool TryEnd(out long write, out IStoredBytes? file)
+    {
+        var hasEnded = _writing.TryDequeue(out var ended);
+        (write, file) = (ended.Write, null);
+        if (hasEnded && write % FailsEvery != 0)
+        {
+            Invariant.Check(ended.Bytes.Span.SequenceEqual(ended.Copy));
+            if (_files.Count == _files.Capacity)
+            {
+                _files.RemoveAll(static old => old.IsDisposed);
+            }
 
-    public void Delete(long file) => _files.TryRemove(file, out _);
+            _files.Add(new BytesInMemory(ended.Copy));
+            file = _files[^1];
+        }
+
+        return hasEnded;
+    }
+
+    public void Read(IStoredBytes file, long position, Memory<byte> destination) => file.Read(position, destination.Span);
+
+    public void Expect(IStoredBytes file) => Invariant.Check(file is not BytesInMemory { IsDisposed: true });
 
     public void Dispose() => _isDisposed = true;
 }

@@ -121,15 +121,17 @@ public sealed class PayloadStoreTests
     {
         private readonly Queue<long> _ended = new();
 
-        public void Write(long file, ReadOnlyMemory<byte> bytes) => _ended.Enqueue(file);
+        public void Write(long write, ReadOnlyMemory<byte> bytes) => _ended.Enqueue(write);
 
-        public bool TryEnd(out long file, out bool isWritten) => isWritten = _ended.TryDequeue(out file);
+        public bool TryEnd(out long write, out IStoredBytes? file)
+        {
+            file = new BytesInMemory(default);
+            return _ended.TryDequeue(out write);
+        }
 
-        public void Read(long file, int start, Span<byte> destination) => destination.Fill(7);
+        public void Read(IStoredBytes file, long position, Memory<byte> destination) => destination.Span.Fill(7);
 
-        public void Expect(long file) { }
-
-        public void Delete(long file) { }
+        public void Expect(IStoredBytes file) { }
 
         public void Dispose() { }
     }

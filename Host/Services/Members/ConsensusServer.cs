@@ -23,6 +23,7 @@ namespace Wetware.Host.Services.Members;
 /// <param name="route">The route to that member over the same connection; null if the member has to offer it.</param>
 /// <param name="loop">The loop.</param>
 /// <param name="snapshots">Stores the snapshots from leaders.</param>
+/// <param name="backups">Provides the snapshots that members fetch.</param>
 /// <param name="self">This member.</param>
 /// <param name="desk">Handles orders about the members.</param>
 /// <param name="admission">Decides which nodes may become members.</param>
@@ -35,6 +36,7 @@ internal sealed class ConsensusServer(
     Route? route,
     RaftLoop loop,
     SnapshotStore snapshots,
+    Backups backups,
     NodeId self,
     MemberDesk desk,
     IAdmission admission,
@@ -127,6 +129,29 @@ internal sealed class ConsensusServer(
         using var client = Wire.Consensus.Sink.Client.Serve(new SnapshotSink(loop, snapshots, group, message, intake));
         call.Results.SetSink(client);
         call.Results.From = (ulong)intake.From;
+    }
+
+    public async ValueTask FetchAsync(CallContext<Wire.Consensus.FetchParams.Reader, Wire.Consensus.FetchResults.Builder> call)
+    {
+        var (group, node) = (new GroupId(call.Params.Group), new NodeId(call.Params.Node));
+        RequireOwn(node);
+        if (loop.Find(group)?.Directory.Find(node) is null)
+        {
+            throw new WetwareException(FailureReason.Denied, $"member {node} of group {group} is unknown here");
+        }
+
+        var reader = await backups.OpenFromAsync(group, new LogIndex(call.Params.From)).ConfigureAwait(false);
+        using var data = Wire.Backup.Client.Serve(new BackupServer(backups, group, reader) { IsBare = true });
+        var message = new Message
+        {
+            Type = MessageType.MsgSnap,
+            From = self,
+            To = node,
+            Snapshot = new Snapshot(reader.Metadata, default),
+        };
+        MessageCodec.Write(call.Results.InitMessage(), group, message);
+        (call.Results.Size, call.Results.Crc) = ((ulong)reader.Reference.Bytes, reader.Reference.Checksum);
+        call.Results.SetData(data);
     }
 
     public async ValueTask ProposeAsync(CallContext<Wire.Consensus.ProposeParams.Reader, Wire.Consensus.ProposeResults.Builder> call)

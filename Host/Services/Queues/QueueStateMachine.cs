@@ -26,6 +26,8 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public long Bytes => _machine.SnapshotBytes;
 
+    public long SharedBytes => _machine.SharedBytes;
+
     public long BytesHeld => _machine.BytesHeld;
 
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
@@ -35,6 +37,8 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
     }
 
     public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
+
+    public bool Compact() => _machine.Compact();
 
     public IStateCapture Capture() => new QueueStateCapture(_machine.Capture());
 

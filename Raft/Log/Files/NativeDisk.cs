@@ -22,6 +22,9 @@ internal static partial class NativeDisk
     private const int DiskFullWindows = unchecked((int)0x80070070);
     private const int HandleDiskFullWindows = unchecked((int)0x80070027);
 
+    /// <summary>Whether the disk cannot read a sector: EIO, or ERROR_CRC of Windows.</summary>
+    public static bool IsUnreadable(IOException failure) => failure.HResult is 5 or unchecked((int)0x80070017);
+
     public static bool IsFull(IOException failure) =>
         failure.HResult is DiskFullWindows or HandleDiskFullWindows
         || (!OperatingSystem.IsWindows() && failure.HResult is NoSpace or QuotaLinux or QuotaMac);

@@ -17,7 +17,7 @@ public sealed class OverlayFileSystem : IFileSystem, IDisposable
         {
             if (Path.GetFileName(path) != FileNames.Lock)
             {
-                _files.Add(Path.GetFileName(path), new OverlayFile(DiskFileSystem.OpenToRead(path)));
+                _files.Add(Path.GetFileName(path), new OverlayFile(path));
             }
         }
     }
@@ -77,7 +77,7 @@ public sealed class OverlayFileSystem : IFileSystem, IDisposable
     {
         foreach (var file in _files.Values)
         {
-            file.Close();
+            file.Dispose();
         }
     }
 
@@ -91,13 +91,17 @@ public sealed class OverlayFileSystem : IFileSystem, IDisposable
         }
     }
 
-    private sealed class OverlayFile(IFile? below) : IFile
+    private sealed class OverlayFile(string? path) : IFile
     {
         private const int PageBytes = 1 << 16;
 
         private readonly Dictionary<long, byte[]> _pages = [];
+        private IFile? _below;
 
-        public long Length { get; private set; } = below?.Length ?? 0;
+        public long Length { get; private set; } = path is null ? 0 : new FileInfo(path).Length;
+
+        // Open only while it is used, because a folder can have more files than a process has descriptors.
+        private IFile? Below => _below ??= path is null ? null : DiskFileSystem.OpenToRead(path);
 
         public int ReadAt(Span<byte> destination, long offset)
         {
@@ -112,7 +116,7 @@ public sealed class OverlayFileSystem : IFileSystem, IDisposable
                 }
                 else
                 {
-                    part[(below?.ReadAt(part, offset + done) ?? 0)..].Clear();
+                    part[(Below?.ReadAt(part, offset + done) ?? 0)..].Clear();
                 }
 
                 done += part.Length;
@@ -128,10 +132,10 @@ public sealed class OverlayFileSystem : IFileSystem, IDisposable
             {
                 var (page, skip) = Math.DivRem(offset + done, PageBytes);
                 var part = source.Slice(done, (int)Math.Min(PageBytes - skip, source.Length - done));
-                if (!_pages.TryGetValue(page, out var written) && (below is not null || part.ContainsAnyExcept((byte)0)))
+                if (!_pages.TryGetValue(page, out var written) && (path is not null || part.ContainsAnyExcept((byte)0)))
                 {
                     written = new byte[PageBytes];
-                    _ = below?.ReadAt(written, page * PageBytes);
+                    _ = Below?.ReadAt(written, page * PageBytes);
                     _pages.Add(page, written);
                 }
 
@@ -151,9 +155,8 @@ public sealed class OverlayFileSystem : IFileSystem, IDisposable
 
         public void Dispose()
         {
-            // The same file may be opened again. The file system closes it.
+            _below?.Dispose();
+            _below = null;
         }
-
-        public void Close() => below?.Dispose();
     }
 }

@@ -7,7 +7,8 @@ namespace Wetware.Raft.Log.Format;
 /// <summary>
 /// The start of a snapshot's file, written twice, so that one damaged sector does not destroy the configuration. Little-endian: magic 8,
 /// checksum 4, version 4, group 8, index 8, term 8, data bytes 8, data checksum 4, is complete 1, auto leave 1, five counts of 2, then the
-/// nodes of each role, 8 each. The checksum covers everything after it, to the end of the copy.
+/// nodes of each role, 8 each. The checksum covers everything after it, to the end of the copy. The copy ends with the bytes of
+/// the data that are in parts 8, and the number of parts 4.
 /// </summary>
 internal readonly record struct SnapshotHeader(GroupId Group, SnapshotMetadata Metadata, long DataBytes, uint DataChecksum, bool IsComplete)
 {
@@ -16,17 +17,28 @@ internal readonly record struct SnapshotHeader(GroupId Group, SnapshotMetadata M
 
     public const int Version = 1;
 
+    /// <summary>The version of snapshots with parts, which programs that know no parts must refuse.</summary>
+    private const int VersionWithParts = 2;
+
     private const int CopyBytes = 1 << 14;
     private const int NodesAt = 64;
     private const int Roles = 5;
     private const ulong Magic = 0x5041_4e53_5757_5757;
+
+    /// <summary>The number of rows of the <see cref="PartTable"/>.</summary>
+    public int PartCount { get; init; }
+
+    /// <summary>Bytes of the data that are in parts.</summary>
+    public long PartBytes { get; init; }
 
     public byte[] Encode()
     {
         var bytes = new byte[Bytes];
         var copy = bytes.AsSpan(0, CopyBytes);
         BinaryPrimitives.WriteUInt64LittleEndian(copy, Magic);
-        BinaryPrimitives.WriteInt32LittleEndian(copy[12..], Version);
+        BinaryPrimitives.WriteInt32LittleEndian(copy[12..], PartCount == 0 ? Version : VersionWithParts);
+        BinaryPrimitives.WriteInt64LittleEndian(copy[^12..], PartBytes);
+        BinaryPrimitives.WriteInt32LittleEndian(copy[^4..], PartCount);
         BinaryPrimitives.WriteUInt64LittleEndian(copy[16..], Group.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(copy[24..], Metadata.Index.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(copy[32..], Metadata.Term.Value);
@@ -70,9 +82,9 @@ internal readonly record struct SnapshotHeader(GroupId Group, SnapshotMetadata M
             }
 
             var version = BinaryPrimitives.ReadInt32LittleEndian(copy[12..]);
-            if (version != Version)
+            if (version is not (Version or VersionWithParts))
             {
-                throw new LogVersionException($"a snapshot has format {version}; this program reads format {Version} only");
+                throw new LogVersionException($"a snapshot has format {version}; this program reads formats up to {VersionWithParts} only");
             }
 
             return TryReadCopy(copy, out header);
@@ -121,7 +133,13 @@ internal readonly record struct SnapshotHeader(GroupId Group, SnapshotMetadata M
             BinaryPrimitives.ReadInt64LittleEndian(copy[40..]),
             BinaryPrimitives.ReadUInt32LittleEndian(copy[48..]),
             copy[52] != 0
-        );
-        return header.DataBytes >= 0;
+        )
+        {
+            PartBytes = BinaryPrimitives.ReadInt64LittleEndian(copy[^12..]),
+            PartCount = BinaryPrimitives.ReadInt32LittleEndian(copy[^4..]),
+        };
+        return header is { PartCount: >= 0 and <= int.MaxValue / PartTable.RowBytes, PartBytes: >= 0 }
+            && header.PartCount == 0 == (header.PartBytes == 0)
+            && header.DataBytes >= header.PartBytes;
     }
 }

@@ -34,7 +34,7 @@ public class LimitsTests
         const long state = QueueLimits.PayloadBytesTotalMax + (QueueLimits.MessagesMax * 64L) + (QueueLimits.KeysMax * 16L);
         Assert.True(LogLimits.SnapshotChunkBytes < Rpc.Limits.FrameBytesMax, "a piece of it is a message");
         var policy = new SnapshotPolicy(WetwareOptions.Default.SnapshotEntries, ConsensusLimits.LogBytesBeforeSnapshot);
-        Assert.True(policy.Keep(state).Bytes >= state / 4, "as much as is written while a quarter of it is sent");
+        Assert.True(policy.Keep(state).NeededBytes >= state, "as much as is written while it is sent");
     }
 
     [Fact]

@@ -51,4 +51,13 @@ public class SnapshotPolicyTests
             Assert.False(policy.IsDue(1, policy.Keep(state).Bytes, state, state));
         }
     }
+
+    [Fact]
+    public void The_log_does_not_grow_with_payloads_that_snapshots_share()
+    {
+        const long state = 10_100 * Mebi;
+        var policy = new SnapshotPolicy(entriesMax: 100_000, logBytesMin: 64 * Mebi) { SharedBytes = 10_000 * Mebi };
+        Assert.True(policy.IsDue(1, 256 * Mebi, state, state));
+        Assert.False(policy.IsDue(100_000, policy.Keep(state).Bytes, state, state));
+    }
 }

@@ -1,0 +1,179 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Services.Queues;
+using Wetware.Queue;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Repair;
+
+/// <summary>The snapshot of a group that does not run, which may be damaged.</summary>
+/// <param name="log">The log.</param>
+/// <param name="group">The group in the log. It has a snapshot.</param>
+/// <param name="self">This member.</param>
+/// <param name="logger">Learns of damage and of the progress.</param>
+internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId self, ILogger logger)
+{
+    private const int PieceBytes = Consensus.Limits.BackupPieceBytesMax;
+
+    /// <summary>How long a member can take for an answer. It may have to store a snapshot first.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_progressEvery = TimeSpan.FromSeconds(5);
+
+    private readonly Snapshot _own = group.LatestSnapshot!;
+    private long _told = Stopwatch.GetTimestamp();
+
+    /// <summary>Reads the snapshot with all its parts, and returns whether it is sound.</summary>
+    public bool Verify(CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var reader = log.Snapshots.Open(group.Id, _own);
+            reader.Verify(done =>
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                Tell("verifying", done, reader.Reference.Bytes);
+            });
+            return true;
+        }
+        catch (Exception damage) when (damage is LogFormatException or IOException)
+        {
+            Log.Damaged(logger, damage.Message);
+            return false;
+        }
+    }
+
+    /// <summary>The other members that the snapshot and the log name, the newest first.</summary>
+    /// <param name="directory">Receives their addresses, as far as they can be read.</param>
+    public List<NodeId> FindOthers(MemberDirectory directory)
+    {
+        try
+        {
+            using var state = new StoredState(log.Snapshots.Open(group.Id, _own), logger);
+            directory.Load(MemberDirectory.Cut(state, out _));
+        }
+        catch (Exception damage) when (damage is LogFormatException or IOException or InvalidDataException)
+        {
+            // Gossip knows the addresses too.
+        }
+
+        var (conf, entries) = (_own.Metadata.ConfState, new EntryBuffer());
+        List<NodeId> members = [.. conf.Voters, .. conf.Learners];
+        for (var next = _own.Metadata.Index.Next; next <= group.LastIndex; next = entries.Span[^1].Index.Next)
+        {
+            entries.Clear();
+            if (group.Entries(next, group.LastIndex.Next, PieceBytes, entries) != LogRead.Ok || entries.Count == 0)
+            {
+                break;
+            }
+
+            foreach (ref readonly var entry in entries.Span)
+            {
+                if (
+                    entry.IsConfChange
+                    && ConfChangeV2.TryDecode(entry, out var change)
+                    && MemberInfo.Decode(change.Context.Span) is { } named
+                )
+                {
+                    directory.Set(named);
+                    members.Insert(0, named.Node);
+                }
+            }
+        }
+
+        return [.. members.Except([self, .. conf.Witnesses])];
+    }
+
+    /// <summary>Fetches a member's snapshot that is at least as new, and puts it in use.</summary>
+    /// <returns>Its index.</returns>
+    /// <exception cref="InvalidDataException">It cannot be used.</exception>
+    public async Task<LogIndex> ReplaceAsync(RemoteNode member, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(s_patience);
+        using var answer = member.Consensus.Fetch(group.Id.Value, self.Value, _own.Metadata.Index.Value, limit.Token);
+        var results = await answer;
+        var (size, data) = ((long)results.Size, results.Data);
+        if (MessageCodec.Read(results.Message).Snapshot is not { Metadata: var metadata } || metadata.Index < _own.Metadata.Index)
+        {
+            throw new InvalidDataException("its snapshot is too old");
+        }
+
+        using var intake = new SnapshotIntake(log.Snapshots.Begin(group.Id, metadata), size);
+        for (var at = intake.From; at < size; at += PieceBytes)
+        {
+            limit.CancelAfter(s_patience);
+            using var piece = data.Read((ulong)at, PieceBytes, limit.Token);
+            Require(intake.Take((await piece).Bytes.Span));
+            Tell("fetching", at, size);
+        }
+
+        Require(intake.End(results.Crc, out var fetched));
+        Check(fetched!);
+        Use(fetched!);
+        return metadata.Index;
+    }
+
+    private static void Require(string? trouble)
+    {
+        if (trouble is not null)
+        {
+            throw new InvalidDataException(trouble);
+        }
+    }
+
+    /// <summary>Loads the snapshot as a start will. The sender has computed its checksum, which says nothing about its content.</summary>
+    private void Check(Snapshot fetched)
+    {
+        try
+        {
+            using var state = new StoredState(log.Snapshots.Open(group.Id, fetched), logger);
+            using var machine = new QueueStateMachine(new PayloadOptions(CacheBytes: 0, Open: null));
+            new MemberDirectory().Load(MemberDirectory.Cut(state, out var rest));
+            machine.Check(rest);
+        }
+        catch (InvalidDataException) when (fetched.Metadata.Index > _own.Metadata.Index)
+        {
+            log.Snapshots.Drop(group.Id, fetched);
+            throw;
+        }
+    }
+
+    /// <summary>Does what a follower does with a leader's snapshot (section 7 of the Raft paper): entries that follow it stay.</summary>
+    private void Use(Snapshot fetched)
+    {
+        var (index, term, _) = fetched.Metadata;
+        Invariant.Check(index >= _own.Metadata.Index);
+        if (group.HardState.Term < term)
+        {
+            group.SetHardState(group.HardState with { Term = term, Vote = NodeId.None });
+            log.Commit();
+        }
+
+        if (index > group.StoredLast || (group.Term(index, out var own) == LogRead.Ok && own != term))
+        {
+            group.Install(fetched);
+            group.SetHardState(group.HardState with { Commit = index });
+            log.Commit();
+        }
+        else if (index <= group.LastIndex)
+        {
+            group.Offer(fetched);
+        }
+
+        // Otherwise its entry is damaged, and the next start finds the snapshot.
+        log.Snapshots.Prune(group);
+    }
+
+    private void Tell(string work, long done, long total)
+    {
+        if (Stopwatch.GetElapsedTime(_told) > s_progressEvery)
+        {
+            _told = Stopwatch.GetTimestamp();
+            Log.Progress(logger, work, done >> 20, total >> 20);
+        }
+    }
+}

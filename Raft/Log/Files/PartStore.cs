@@ -1,0 +1,300 @@
+using Wetware.Core;
+
+namespace Wetware.Raft.Log.Files;
+
+/// <summary>
+/// The parts in a log's folder: files that never change, and that state machines and their snapshots share. A file is deleted in the
+/// background when its last user has released it. A start deletes those to which no snapshot refers. Safe for concurrent use.
+/// </summary>
+public sealed class PartStore
+{
+    private readonly IFileSystem _files;
+
+    // Never held while the disk is awaited, because the consensus loop takes it.
+    private readonly Lock _gate = new();
+
+    // Held while a file is created or deleted, so that neither happens after the folder has passed to the next log.
+    private readonly Lock _names = new();
+    private readonly Dictionary<ulong, int> _users = [];
+    private readonly Dictionary<string, List<PartReference>> _snapshots = new(StringComparer.Ordinal);
+    private readonly Queue<ulong> _unused = new();
+    private ulong _last;
+    private bool _isDeleting;
+    private bool _isClosed;
+
+    internal PartStore(IFileSystem files) => _files = files;
+
+    /// <summary>
+    /// Called on any thread with the reason, when a part or a snapshot turns out to be damaged. If it is set, damage also sets
+    /// <see cref="IsSuspect"/> for the next start.
+    /// </summary>
+    public Action<string>? Damaged { get; set; }
+
+    /// <summary>Whether a part was missing at the start, or an earlier run has found damage. Then snapshots should be verified.</summary>
+    public bool IsSuspect { get; private set; }
+
+    /// <summary>Writes and syncs a new part. A read of the whole part verifies its checksum.</summary>
+    /// <param name="bytes">At least one byte, and at most <see cref="LogLimits.PartBytesMax"/>.</param>
+    /// <returns>The part. It stays until it is disposed of and no snapshot refers to it.</returns>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="DiskFullException">There is no room.</exception>
+    public IStoredBytes Write(ReadOnlySpan<byte> bytes)
+    {
+        Invariant.Check(bytes.Length is > 0 and <= LogLimits.PartBytesMax);
+        var reference = new PartReference(Interlocked.Increment(ref _last), bytes.Length, Crc32C.Of(bytes));
+        lock (_gate)
+        {
+            _users.Add(reference.Number, 1);
+        }
+
+        try
+        {
+            using var file = Create(FileNames.Part(reference.Number));
+            file.WriteAt(bytes, 0);
+            file.Sync();
+            return new Part(this, reference);
+        }
+        catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
+        {
+            Release([reference]);
+            throw;
+        }
+    }
+
+    /// <summary>Ends the suspicion, after the snapshots in use were verified or replaced.</summary>
+    public void Trust()
+    {
+        IsSuspect = false;
+        _files.Delete(FileNames.Suspect);
+    }
+
+    /// <summary>Learns the files of the folder, and which snapshots refer to them.</summary>
+    /// <param name="names">All files.</param>
+    /// <param name="snapshots">The parts of each snapshot; null if damage hides them.</param>
+    /// <returns>The files that can be deleted.</returns>
+    internal List<string> Load(IReadOnlyList<string> names, Dictionary<string, IReadOnlyList<PartReference>?> snapshots)
+    {
+        var present = names.Select(static name => FileNames.TryPart(name, out var number) ? number : 0).Where(static n => n > 0).ToList();
+        var unnamed = present.Except(snapshots.Values.SelectMany(static parts => parts ?? []).Select(static part => part.Number)).ToList();
+        foreach (var (name, parts) in snapshots)
+        {
+            // A damaged snapshot may refer to any file.
+            _snapshots[name] = [.. parts ?? unnamed.Select(static number => new PartReference(number, 0, 0))];
+            _snapshots[name].ForEach(part => _users[part.Number] = _users.GetValueOrDefault(part.Number) + 1);
+        }
+
+        _last = present.Concat(_users.Keys).Append(0UL).Max();
+        IsSuspect = names.Contains(FileNames.Suspect) || _users.Keys.Except(present).Any();
+        return [.. present.Except(_users.Keys).Select(FileNames.Part)];
+    }
+
+    /// <summary>The reference of a part of this store; null for other bytes.</summary>
+    internal PartReference? Find(IStoredBytes bytes) => bytes is Part part && part.Store == this ? part.Reference : null;
+
+    /// <summary>Opens a part that the caller holds.</summary>
+    internal IStoredBytes Open(PartReference part)
+    {
+        Hold([part]);
+        return new Part(this, part);
+    }
+
+    /// <summary>Keeps parts until <see cref="Release"/>.</summary>
+    /// <exception cref="IOException">One is not there any more. Then no part is held.</exception>
+    internal void Hold(IReadOnlyList<PartReference> parts)
+    {
+        lock (_gate)
+        {
+            if (!parts.All(part => _users.ContainsKey(part.Number)))
+            {
+                throw new IOException("a newer snapshot has replaced this one");
+            }
+
+            foreach (var part in parts)
+            {
+                _users[part.Number]++;
+            }
+        }
+    }
+
+    internal void Release(IReadOnlyList<PartReference> parts)
+    {
+        lock (_gate)
+        {
+            foreach (var (number, _, _) in parts)
+            {
+                Invariant.Check(_users.ContainsKey(number));
+                if (--_users[number] == 0)
+                {
+                    _users.Remove(number);
+                    _unused.Enqueue(number);
+                }
+            }
+
+            if (_isDeleting || _unused.Count == 0)
+            {
+                return;
+            }
+
+            _isDeleting = true;
+        }
+
+        _ = _files.Start(DeleteUnused);
+    }
+
+    /// <summary>
+    /// Keeps parts until a snapshot's file is deleted. If the file replaces another one, the parts of both stay: a crash can leave either.
+    /// </summary>
+    internal void HoldFor(string snapshot, IReadOnlyList<PartReference> parts)
+    {
+        Hold(parts);
+        lock (_gate)
+        {
+            _snapshots[snapshot] = [.. _snapshots.GetValueOrDefault(snapshot) ?? [], .. parts];
+        }
+    }
+
+    /// <summary>Called when a snapshot's file is gone.</summary>
+    internal void ReleaseFor(string snapshot)
+    {
+        List<PartReference>? parts;
+        lock (_gate)
+        {
+            _snapshots.Remove(snapshot, out parts);
+        }
+
+        Release(parts ?? []);
+    }
+
+    /// <summary>Reads from a part that the caller holds. A read of the whole part verifies it.</summary>
+    /// <exception cref="LogFormatException">It is damaged or missing.</exception>
+    internal void Read(PartReference part, long position, Span<byte> destination)
+    {
+        Invariant.Check(position >= 0 && position + destination.Length <= part.Bytes);
+        var (name, trouble) = (FileNames.Part(part.Number), "is damaged");
+        try
+        {
+            using var file = _files.Open(name);
+            var isRead = file.ReadAt(destination, position) == destination.Length;
+            if (isRead && (destination.Length < part.Bytes || Crc32C.Of(destination) == part.Checksum))
+            {
+                return;
+            }
+        }
+        catch (IOException failure) when (failure is FileNotFoundException || NativeDisk.IsUnreadable(failure))
+        {
+            trouble = failure is FileNotFoundException ? "is missing" : "cannot be read";
+        }
+        catch (UnauthorizedAccessException failure)
+        {
+            throw new IOException(failure.Message, failure);
+        }
+
+        var reason = $"file {name} of {_files.Name} {trouble}";
+        Report(reason);
+        throw new LogFormatException(reason);
+    }
+
+    /// <summary>Called when a part or a snapshot is damaged.</summary>
+    internal void Report(string reason)
+    {
+        if (Damaged is not { } damaged)
+        {
+            return;
+        }
+
+        try
+        {
+            Create(FileNames.Suspect).Dispose();
+        }
+        catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
+        {
+            // The next run finds the damage again.
+        }
+
+        damaged(reason);
+    }
+
+    /// <summary>From now on, no file is created or deleted.</summary>
+    internal void Close()
+    {
+        lock (_names)
+        {
+            _isClosed = true;
+        }
+    }
+
+    private IFile Create(string name)
+    {
+        lock (_names)
+        {
+            return _isClosed ? throw new IOException("the log is closed") : _files.Create(name, 0);
+        }
+    }
+
+    private void DeleteUnused()
+    {
+        while (TryTakeUnused(out var number))
+        {
+            try
+            {
+                lock (_names)
+                {
+                    if (!_isClosed)
+                    {
+                        _files.Delete(FileNames.Part(number));
+                    }
+                }
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                // The next start deletes it.
+            }
+        }
+    }
+
+    private bool TryTakeUnused(out ulong number)
+    {
+        lock (_gate)
+        {
+            return _isDeleting = _unused.TryDequeue(out number);
+        }
+    }
+
+    /// <summary>One user's hold on a part.</summary>
+    private sealed class Part(PartStore store, PartReference reference) : IStoredBytes
+    {
+        private int _isDisposed;
+
+        public PartStore Store => store;
+
+        public PartReference Reference => reference;
+
+        public long Length => reference.Bytes;
+
+        public void Read(long position, Span<byte> destination)
+        {
+            // A read ahead can run while the user releases the part. It must not take the deletion for damage.
+            store.Hold([reference]);
+            try
+            {
+                store.Read(reference, position, destination);
+            }
+            catch (LogFormatException damage)
+            {
+                throw new IOException(damage.Message, damage);
+            }
+            finally
+            {
+                store.Release([reference]);
+            }
+        }
+
+        public void Dispose()
+        {
+            if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
+            {
+                store.Release([reference]);
+            }
+        }
+    }
+}
