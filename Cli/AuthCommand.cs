@@ -13,7 +13,7 @@ internal static class AuthCommand
         new(
             "auth",
             "Control the access to a cluster: create its authority, sign certificates for its nodes and clients, and revoke them. Start "
-                + "the nodes with --authority and the id of the authority. Only 'revoke' connects to the cluster."
+                + "the nodes with --authority and the id of the authority. Only 'revoke' and 'rotate' connect to the cluster."
         )
         {
             Init(),
@@ -120,6 +120,8 @@ internal static class AuthCommand
                 peer = own.Peer;
             }
 
+            var ledger = new AuthorityLedger(parsed.GetValue(key)!);
+            CheckEarlier(ledger, peer, parsed.GetValue(roles)!);
             var certificate = Convert.ToBase64String(
                 MembershipCertificate.Issue(authority, parsed.GetValue(ns)!, peer, end, parsed.GetValue(roles)!)
             );
@@ -129,10 +131,30 @@ internal static class AuthCommand
             }
 
             Console.WriteLine(file is null ? certificate : peer.ToString());
-            new AuthorityLedger(parsed.GetValue(key)!).Add(peer, end, parsed.GetValue(roles)!);
+            ledger.Add(peer, end, parsed.GetValue(roles)!);
             return ExitCode.Success;
         });
         return command;
+    }
+
+    /// <summary>A new certificate ends no earlier one, and lifts no revocation.</summary>
+    private static void CheckEarlier(AuthorityLedger ledger, PeerId peer, string[] roles)
+    {
+        if (ledger.IsRevoked(peer))
+        {
+            throw new CommandException($"peer {peer} is revoked, so no certificate lets it in; issue one for a new key");
+        }
+
+        foreach (var earlier in ledger.Read(TimeProvider.System.GetUtcNow()))
+        {
+            if (earlier.Peer == peer.ToString() && earlier.State == AuthorityLedger.Valid && earlier.Roles.Split(',').Except(roles).Any())
+            {
+                Console.Error.WriteLine(
+                    $"ww: the earlier certificate with '{earlier.Roles}' stays valid until {earlier.End:u}; to take a role away, "
+                        + $"run 'ww auth revoke {peer}' and issue a certificate for a new key"
+                );
+            }
+        }
     }
 
     private static Command Revoke()
@@ -194,10 +216,11 @@ internal static class AuthCommand
                 await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
                 await client
                     .Session.Members.RevokeAsync(
-                        MembershipCertificate.Succeed(authority, connector.Namespace, successor.Peer),
+                        MembershipCertificate.Succeed(authority, connector.Namespace, successor),
                         cancellationToken
                     )
                     .ConfigureAwait(false);
+                new AuthorityLedger(parsed.GetValue(next)!).Inherit(new AuthorityLedger(parsed.GetValue(key)!));
                 Console.WriteLine(successor.Peer);
                 return ExitCode.Success;
             }

@@ -10,6 +10,7 @@ namespace Wetware.Cli;
 /// <param name="key">The file of the key.</param>
 internal sealed class AuthorityLedger(string key)
 {
+    public const string Valid = "valid";
     private const string Revoked = "revoked";
     private readonly string _path = Path.ChangeExtension(key, ".issued");
 
@@ -18,23 +19,31 @@ internal sealed class AuthorityLedger(string key)
 
     public void Revoke(PeerId peer) => File.AppendAllLines(_path, [$"{peer} {Revoked}"]);
 
-    /// <summary>The last certificate of each peer, in the order of their first ones.</summary>
+    public bool IsRevoked(PeerId peer) => RevokedPeers().Contains(peer.ToString());
+
+    /// <summary>Copies the revocations of the key that this one replaces.</summary>
+    public void Inherit(AuthorityLedger last) =>
+        File.AppendAllLines(_path, [.. last.RevokedPeers().Except(RevokedPeers()).Select(static peer => $"{peer} {Revoked}")]);
+
+    /// <summary>For each peer and its roles, the certificate that ends last. They are in the order of their first ones.</summary>
     public IEnumerable<(string Peer, string State, DateTimeOffset End, string Roles)> Read(DateTimeOffset now)
     {
-        var lines = File.Exists(_path) ? File.ReadAllLines(_path).Select(static line => line.Split(' ', 3)).ToArray() : [];
-        var revoked = lines.Where(static line => line is [_, Revoked]).Select(static line => line[0]).ToHashSet();
-        foreach (var peer in lines.Where(static line => line.Length == 3).GroupBy(static line => line[0]))
+        var revoked = RevokedPeers();
+        foreach (var same in Lines().Where(static line => line.Length == 3).GroupBy(static line => (Peer: line[0], Roles: line[2])))
         {
-            var last = peer.Last();
-            var end = DateTimeOffset.Parse(last[1], CultureInfo.InvariantCulture);
+            var end = same.Max(static line => DateTimeOffset.Parse(line[1], CultureInfo.InvariantCulture));
             yield return (
-                peer.Key,
-                revoked.Contains(peer.Key) ? Revoked
+                same.Key.Peer,
+                revoked.Contains(same.Key.Peer) ? Revoked
                 : end < now ? "ended"
-                : "valid",
+                : Valid,
                 end,
-                last[2]
+                same.Key.Roles
             );
         }
     }
+
+    private HashSet<string> RevokedPeers() => [.. Lines().Where(static line => line is [_, Revoked]).Select(static line => line[0])];
+
+    private string[][] Lines() => File.Exists(_path) ? [.. File.ReadAllLines(_path).Select(static line => line.Split(' ', 3))] : [];
 }

@@ -60,6 +60,9 @@ internal sealed class ConnectOptions
                 IdentityFile = parsed.GetValue(_identity),
                 Insecure = parsed.GetValue(_insecure),
                 Timeout = TimeSpan.FromSeconds(parsed.GetValue(_timeout)),
+                OutageMax = parsed.GetResult(_timeout) is { Implicit: false }
+                    ? TimeSpan.FromSeconds(parsed.GetValue(_timeout))
+                    : WetwareClientOptions.Default.OutageMax,
             }
         );
 }

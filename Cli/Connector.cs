@@ -10,6 +10,7 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
 {
     private IReadOnlyList<string>? _found;
     private string? _relay;
+    private WetwareClient? _last;
 
     /// <summary>How long to wait for a node to answer.</summary>
     public TimeSpan Timeout => options.Timeout;
@@ -17,7 +18,7 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
     /// <summary>Name of the cluster.</summary>
     public string Namespace => options.Namespace;
 
-    /// <summary>Connects to the first node that answers.</summary>
+    /// <summary>Connects to the first node that answers: one of those given, or one that the last connection has learned of.</summary>
     public async Task<WetwareClient> ConnectAsync(CancellationToken cancellationToken)
     {
         if (discover.Count > 0)
@@ -25,7 +26,10 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
             _found ??= await BootFinder.FindAsync(discover, options, cancellationToken).ConfigureAwait(false);
         }
 
-        var client = await WetwareClient.ConnectAsync(_found ?? addresses, options, cancellationToken).ConfigureAwait(false);
+        var client = await WetwareClient
+            .ConnectAsync([.. _found ?? addresses, .. _last?.Addresses ?? []], options, cancellationToken)
+            .ConfigureAwait(false);
+        _last = client;
         // A Unix path extends to the end of an address, so nothing can follow it.
         var isUnix = client.Address.TryFind(MultiaddrProtocol.Unix, out _);
         _relay = isUnix ? null : $"{client.Address}{(client.IsPinned ? "" : "/p2p/" + client.Session.Peer)}";

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Wetware.Client;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Cli;
@@ -65,16 +66,28 @@ internal static class ListCommand
 
     private static async Task<int> WatchAsync(Query query, Connector connector, bool json, CancellationToken cancellationToken)
     {
+        var answer = new WatchedAnswer(json ? PrintJson : PrintText);
         try
         {
-            await new ListWatcher(connector, query, json ? PrintJson : PrintText).RunAsync(cancellationToken).ConfigureAwait(false);
+            await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+            return await Failover.RunAsync(client, () => FollowAsync(client), cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             // An interruption is the normal end of a watch.
+            return ExitCode.Success;
         }
 
-        return ExitCode.Success;
+        async Task<int> FollowAsync(WetwareClient client)
+        {
+            answer.Begin();
+            await foreach (var changes in client.Session.FollowAsync(query, cancellationToken).ConfigureAwait(false))
+            {
+                answer.Apply(changes);
+            }
+
+            throw new CommandException($"{client.Address} has ended the query");
+        }
     }
 
     private static void PrintText(ClusterChangeKind? kind, ClusterRecord record) =>

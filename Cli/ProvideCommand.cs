@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Wetware.Client;
-using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Rpc;
 
 namespace Wetware.Cli;
 
@@ -98,19 +98,23 @@ internal static class ProvideCommand
     )
     {
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        using var registration = await Answers
-            .WithinAsync(connector.Timeout, stop => client.Session.Services.ProvideAsync(location, ttl, stop), cancellationToken)
-            .ConfigureAwait(false);
-        await Console.Error.WriteLineAsync($"ww: providing {location.Service}").ConfigureAwait(false);
-        var ended = await Task.WhenAny(client.Closed, Task.Delay(ttl ?? Timeout.InfiniteTimeSpan, cancellationToken)).ConfigureAwait(false);
-        return ended == client.Closed
-            ? throw new WetwareException("the node was lost, and with it the registration")
-            : await EndAsync(ended).ConfigureAwait(false);
-    }
+        var end = Task.Delay(ttl ?? Timeout.InfiniteTimeSpan, cancellationToken);
+        return await Failover.RunAsync(client, ProvideAsync, cancellationToken).ConfigureAwait(false);
 
-    private static async Task<int> EndAsync(Task ended)
-    {
-        await ended.ConfigureAwait(false);
-        return ExitCode.Success;
+        async Task<int> ProvideAsync()
+        {
+            var closed = client.Closed;
+            using var registration = await Answers
+                .WithinAsync(connector.Timeout, stop => client.Session.Services.ProvideAsync(location, ttl, stop), cancellationToken)
+                .ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"ww: providing {location.Service}").ConfigureAwait(false);
+            if (await Task.WhenAny(closed, end).ConfigureAwait(false) == closed)
+            {
+                throw new RpcException(RpcErrorType.Disconnected, "the node was lost, and with it the registration");
+            }
+
+            await end.ConfigureAwait(false);
+            return ExitCode.Success;
+        }
     }
 }

@@ -70,7 +70,8 @@ internal static class SharedOptions
 
     public static Option<bool> Json() => new("--json") { Description = "Print JSON, one object per line." };
 
-    public static Option<double> Timeout() => Seconds("--timeout", "How long to wait for a node to answer.", 15);
+    public static Option<double> Timeout() =>
+        Seconds("--timeout", "How long to wait for a node to answer. If given, also how long to try other nodes, instead of a minute.", 15);
 
     /// <summary>Checks each value of an option together with the command line, so that an error names the option and its source.</summary>
     /// <param name="option">The option.</param>

@@ -53,37 +53,44 @@ internal static class SubscribeCommand
     )
     {
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        using var subscription = await Answers
-            .WithinAsync(connector.Timeout, stop => client.Session.Topics.SubscribeAsync(topic, Room, stop), cancellationToken)
-            .ConfigureAwait(false);
-        await Console.Error.WriteLineAsync($"ww: subscribed to {topic}").ConfigureAwait(false);
         var seen = 0ul;
-        await foreach (var message in subscription.ReadAsync(cancellationToken).ConfigureAwait(false))
+        return await Failover.RunAsync(client, PrintAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task<int> PrintAsync()
         {
-            if (message.Lost > 0)
+            using var subscription = await Answers
+                .WithinAsync(connector.Timeout, stop => client.Session.Topics.SubscribeAsync(topic, Room, stop), cancellationToken)
+                .ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"ww: subscribed to {topic}").ConfigureAwait(false);
+            await foreach (var message in subscription.ReadAsync(cancellationToken).ConfigureAwait(false))
             {
-                await Console.Error.WriteLineAsync($"ww: {message.Lost} messages arrived too fast and were dropped").ConfigureAwait(false);
+                if (message.Lost > 0)
+                {
+                    await Console
+                        .Error.WriteLineAsync($"ww: {message.Lost} messages arrived too fast and were dropped")
+                        .ConfigureAwait(false);
+                }
+
+                var text = hex ? Convert.ToHexStringLower(message.Data.Span) : Encoding.UTF8.GetString(message.Data.Span);
+                Console.WriteLine(
+                    json
+                        ? JsonSerializer.Serialize(
+                            new
+                            {
+                                topic,
+                                message = text,
+                                lost = message.Lost,
+                            }
+                        )
+                        : text
+                );
+                if (++seen == count)
+                {
+                    return ExitCode.Success;
+                }
             }
 
-            var text = hex ? Convert.ToHexStringLower(message.Data.Span) : Encoding.UTF8.GetString(message.Data.Span);
-            Console.WriteLine(
-                json
-                    ? JsonSerializer.Serialize(
-                        new
-                        {
-                            topic,
-                            message = text,
-                            lost = message.Lost,
-                        }
-                    )
-                    : text
-            );
-            if (++seen == count)
-            {
-                return ExitCode.Success;
-            }
+            throw new WetwareException("the node has ended the subscription");
         }
-
-        throw new WetwareException("the node has ended the subscription");
     }
 }

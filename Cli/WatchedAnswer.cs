@@ -14,9 +14,6 @@ internal sealed class WatchedAnswer(Action<ClusterChangeKind?, ClusterRecord> pr
     private bool _isFirst = true;
     private bool _isConfirming = true;
 
-    /// <summary>The last known records.</summary>
-    public IReadOnlyCollection<ClusterRecord> Known => _known.Values;
-
     /// <summary>Called when a node starts to send its result.</summary>
     public void Begin()
     {

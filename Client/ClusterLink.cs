@@ -2,8 +2,6 @@ using System.Diagnostics;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Protocol;
-using Wetware.Protocol.Routing;
 
 namespace Wetware.Client;
 
@@ -14,9 +12,6 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 {
-    /// <summary>After so many checks, the list of other nodes is updated.</summary>
-    private const int PulsesPerLesson = 4;
-
     /// <summary>The interval at which the node is checked.</summary>
     private static readonly TimeSpan s_pulse = TimeSpan.FromSeconds(0.5);
 
@@ -35,9 +30,6 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <summary>The interval at which a node without a leader is checked.</summary>
     private static readonly TimeSpan s_leaderlessPulse = TimeSpan.FromSeconds(0.1);
 
-    /// <summary>How long a call waits for another node after its own was lost.</summary>
-    private static readonly TimeSpan s_giveUp = TimeSpan.FromSeconds(60);
-
     private static readonly TimeSpan s_dialMin = TimeSpan.FromSeconds(2);
 
     /// <summary>How long the link waits for a node before it also dials the next one. This is longer than a healthy node takes.</summary>
@@ -55,8 +47,10 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <param name="remote">The first node; owned.</param>
     /// <param name="dialer">Dials other nodes.</param>
     /// <param name="addresses">The addresses from the user.</param>
-    public ClusterLink(RemoteNode remote, Dialer dialer, IReadOnlyList<Multiaddr> addresses)
+    /// <param name="outageMax">How long a call waits for another node.</param>
+    public ClusterLink(RemoteNode remote, Dialer dialer, IReadOnlyList<Multiaddr> addresses, TimeSpan outageMax)
     {
+        OutageMax = outageMax;
         _dialer = dialer;
         _nodes = new KnownNodes(addresses);
         _connected = new Connected(remote);
@@ -68,7 +62,9 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <summary>The current connection.</summary>
     public RemoteNode Remote => _connected.Remote;
 
-    public KnownNodes Nodes => _nodes;
+    public IReadOnlyList<(Multiaddr Address, PeerId Peer)> Learned => _nodes.Learned;
+
+    public TimeSpan OutageMax { get; }
 
     public async ValueTask<bool> RenewAsync(HeldServices lost, CancellationToken cancellationToken)
     {
@@ -80,14 +76,14 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 
         try
         {
-            await connected.Replaced.Task.WaitAsync(s_giveUp, cancellationToken).ConfigureAwait(false);
+            await connected.Replaced.Task.WaitAsync(OutageMax, cancellationToken).ConfigureAwait(false);
             return !_stop.IsCancellationRequested;
         }
         catch (TimeoutException late)
         {
             throw new WetwareException(
                 FailureReason.Unavailable,
-                $"waited {s_giveUp.TotalSeconds:0} s for another node than {connected.Remote.Address}, which was lost: {_trouble}",
+                $"waited {OutageMax.TotalSeconds:0.###} s for another node than {connected.Remote.Address}, which was lost: {_trouble}",
                 late
             );
         }
@@ -125,8 +121,9 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <returns>Another node, which knows a leader while this one does not, or was a silent leader; null if this one is lost.</returns>
     private async Task<RemoteNode?> UntilLostAsync(RemoteNode remote)
     {
-        var (led, isLed, leads) = (Stopwatch.GetTimestamp(), true, NodeId.None);
-        for (var pulses = 0L; ; pulses++)
+        var led = Stopwatch.GetTimestamp();
+        var (isLed, leads) = Learn(remote.Directions);
+        while (true)
         {
             var pause = Task.Delay(isLed ? s_pulse : s_leaderlessPulse, _stop.Token);
             if (await Task.WhenAny(remote.Closed, pause).ConfigureAwait(false) != pause)
@@ -135,11 +132,11 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             }
 
             await pause.ConfigureAwait(false);
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+            limit.CancelAfter(s_silenceMax);
             try
             {
-                using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-                limit.CancelAfter(s_silenceMax);
-                var answer = CheckAsync(remote, isLearning: pulses % PulsesPerLesson == 0, limit.Token);
+                var answer = remote.AskAsync(limit.Token);
                 if (leads != NodeId.None && await FindSuccessorAsync(remote, leads, answer).ConfigureAwait(false) is { } successor)
                 {
                     await limit.CancelAsync().ConfigureAwait(false);
@@ -147,7 +144,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
                     return successor;
                 }
 
-                (isLed, leads) = await answer.ConfigureAwait(false);
+                (isLed, leads) = Learn(await answer.ConfigureAwait(false));
                 if (isLed)
                 {
                     led = Stopwatch.GetTimestamp();
@@ -165,7 +162,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
             {
                 _stop.Token.ThrowIfCancellationRequested();
-                if (failure is OperationCanceledException || remote.Closed.IsCompleted)
+                if (limit.IsCancellationRequested || remote.Closed.IsCompleted)
                 {
                     return null;
                 }
@@ -173,29 +170,12 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         }
     }
 
-    /// <summary>Asks the node for its status, and now and then for the other nodes.</summary>
-    /// <returns>Whether it knows a leader, and its own id if it leads.</returns>
-    private async Task<(bool IsLed, NodeId Leads)> CheckAsync(RemoteNode remote, bool isLearning, CancellationToken cancellationToken)
+    /// <returns>Whether the node knows a leader, and its own id if it leads.</returns>
+    private (bool IsLed, NodeId Leads) Learn(NodeDirections directions)
     {
-        await remote.PingAsync(cancellationToken).ConfigureAwait(false);
-        var session = new WetwareSession(remote.Session);
-        var groups = await session.StatusAsync(cancellationToken).ConfigureAwait(false);
-        if (isLearning)
-        {
-            var records = new List<ClusterRecord>();
-            await foreach (var record in session.QueryAsync(Query.All.Take(KnownNodes.LearnedMax), cancellationToken).ConfigureAwait(false))
-            {
-                records.Add(record);
-            }
-
-            _nodes.Learn(records);
-        }
-
-        return (IsLed(groups, NodeId.None), groups.FirstOrDefault(static group => group.IsLeader)?.Node ?? NodeId.None);
+        _nodes.Learn(directions);
+        return (directions.Leader != NodeId.None, directions.Leads ? directions.Leader : NodeId.None);
     }
-
-    private static bool IsLed(IReadOnlyList<GroupStatus> groups, NodeId before) =>
-        groups.All(group => group.Leader != NodeId.None && group.Leader != before);
 
     /// <summary>
     /// Waits for the answer of a leader. If it is late, the other nodes may have elected another one meanwhile: a frozen leader must not
@@ -228,11 +208,10 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         var others = _nodes
             .Candidates(current.Peer)
             .Where(known => known.Peer != current.Peer && !Equals(Endpoints.ToEndPoint(known.Address), place));
-        return await DialFirstAsync(others, s_dialMin, SuitsAsync).ConfigureAwait(false);
+        return await DialFirstAsync(others, s_dialMin, Suits).ConfigureAwait(false);
 
-        async Task<bool> SuitsAsync(RemoteNode found, CancellationToken cancellationToken) =>
-            found.Peer != current.Peer
-            && IsLed(await new WetwareSession(found.Session).StatusAsync(cancellationToken).ConfigureAwait(false), before);
+        bool Suits(RemoteNode found) =>
+            found.Peer != current.Peer && found.Directions.Leader is var leader && leader != NodeId.None && leader != before;
     }
 
     private async Task<RemoteNode> RedialAsync(PeerId lost)
@@ -241,8 +220,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         for (var pause = s_pauseMin; ; pause = pause * 2 < s_pauseMax ? pause * 2 : s_pauseMax)
         {
             var timeout = patience < _dialer.Timeout ? patience : _dialer.Timeout;
-            var found = await DialFirstAsync(_nodes.Candidates(lost), timeout, static (_, _) => Task.FromResult(true))
-                .ConfigureAwait(false);
+            var found = await DialFirstAsync(_nodes.Candidates(lost), timeout, static _ => true).ConfigureAwait(false);
             if (found is not null)
             {
                 return found;
@@ -265,7 +243,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     private async Task<RemoteNode?> DialFirstAsync(
         IEnumerable<(Multiaddr Address, PeerId Peer)> nodes,
         TimeSpan timeout,
-        Func<RemoteNode, CancellationToken, Task<bool>> suits
+        Func<RemoteNode, bool> suits
     )
     {
         using var isFound = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
@@ -298,7 +276,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         (Multiaddr Address, PeerId Peer) node,
         TimeSpan delay,
         TimeSpan timeout,
-        Func<RemoteNode, CancellationToken, Task<bool>> suits,
+        Func<RemoteNode, bool> suits,
         CancellationToken cancellationToken
     )
     {
@@ -309,7 +287,11 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             limit.CancelAfter(timeout);
             found = await (_dialer with { Timeout = timeout }).DialAsync(node.Address, node.Peer, limit.Token).ConfigureAwait(false);
-            if (await suits(found, limit.Token).ConfigureAwait(false))
+            if (Remote.Directions.Supersedes(found.Directions))
+            {
+                _trouble = $"{node.Address} has data from before 'ww recover'";
+            }
+            else if (suits(found))
             {
                 return found;
             }

@@ -22,7 +22,6 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
     public const int WindowMax = 1_024;
 
     private const int SessionsMax = WindowMax / QueueLimits.SessionWindow;
-    private static readonly TimeSpan s_giveUp = TimeSpan.FromSeconds(60);
 
     /// <summary>How long another node can take over from one that refuses commands, because its disk is full or has failed.</summary>
     private static readonly TimeSpan s_refusedMax = TimeSpan.FromSeconds(1.5);
@@ -33,6 +32,9 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
     private Func<QueueCommand, CancellationToken, ValueTask<QueueReply>>? _carryOut;
     private Task _opening = Task.CompletedTask;
     private int _sessions;
+
+    /// <summary>After this time, a command is not sent again.</summary>
+    public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
         _telemetry.WatchAsync(command, _carryOut ??= new CommandJoiner(CarryOutAsync).ExecuteAsync, cancellationToken);
@@ -173,11 +175,11 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
                 }
             }
 
-            if (time.GetElapsedTime(started) > s_giveUp)
+            if (time.GetElapsedTime(started) > OutageMax)
             {
                 throw new WetwareException(
                     isInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Unavailable,
-                    $"waited {s_giveUp.TotalSeconds:0} s for a quorum to take the command: {outcome.Reason}"
+                    $"waited {time.GetElapsedTime(started).TotalSeconds:0} s for a quorum to take the command: {outcome.Reason}"
                 );
             }
 

@@ -8,10 +8,13 @@ internal interface ISessionSource
     /// <summary>The capabilities of the current node. If that node is lost, calls fail as disconnected.</summary>
     HeldServices Current { get; }
 
+    /// <summary>How long a call is repeated while no node or no leader answers.</summary>
+    TimeSpan OutageMax => WetwareClientOptions.Default.OutageMax;
+
     /// <summary>Waits until another node has replaced a lost one.</summary>
     /// <param name="lost">The capabilities of the lost node.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False if there will be no other node.</returns>
-    /// <exception cref="WetwareException">No node answered for a minute.</exception>
+    /// <exception cref="WetwareException">No node answered in time.</exception>
     ValueTask<bool> RenewAsync(HeldServices lost, CancellationToken cancellationToken);
 }

@@ -1,7 +1,6 @@
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Protocol.Routing;
 
 namespace Wetware.Client;
 
@@ -11,27 +10,16 @@ namespace Wetware.Client;
 /// <param name="given">The addresses from the user, which are never removed.</param>
 internal sealed class KnownNodes(IReadOnlyList<Multiaddr> given)
 {
-    /// <summary>The number of nodes that are remembered from the table. A client only needs one that is alive.</summary>
-    public const int LearnedMax = 64;
-
     private volatile IReadOnlyList<(Multiaddr Address, PeerId Peer)> _learned = [];
 
-    /// <summary>The number of addresses from the table.</summary>
-    public int Learned => _learned.Count;
+    public IReadOnlyList<(Multiaddr Address, PeerId Peer)> Learned => _learned;
 
-    /// <summary>Replaces the remembered nodes by those in a table.</summary>
-    public void Learn(IReadOnlyCollection<ClusterRecord> records)
+    /// <summary>Takes the nodes that a node has named. If it knows no leader, it may be cut off, so the earlier ones stay too.</summary>
+    public void Learn(NodeDirections directions)
     {
-        if (records.Count > 0)
-        {
-            _learned =
-            [
-                .. records
-                    .SelectMany(static record => record.Addresses.Select(address => (address, record.Peer)))
-                    .Where(static known => Endpoints.ToEndPoint(known.address) is not null)
-                    .Take(LearnedMax),
-            ];
-        }
+        var named = directions.Nodes.Where(static node => Endpoints.ToEndPoint(node.Address) is not null).ToArray();
+        var earlier = directions.Leader == NodeId.None ? _learned : [];
+        _learned = [.. named.Union(earlier).Take(NodeDirections.NodesMax)];
     }
 
     /// <summary>

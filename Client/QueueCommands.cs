@@ -18,7 +18,7 @@ public sealed class QueueCommands : IQueueCommands
     internal QueueCommands(ISessionSource source)
     {
         _source = source;
-        _session = new CommandSender(ProposeAsync, TimeProvider.System);
+        _session = new CommandSender(ProposeAsync, TimeProvider.System) { OutageMax = source.OutageMax };
     }
 
     /// <summary>Executes a command exactly once, even if an answer is lost or the leader changes.</summary>

@@ -40,8 +40,9 @@ public sealed class WetwareClient : IAsyncDisposable
     /// <summary>Completes when the connection to the current node has ended. The client then looks for another node.</summary>
     public Task Closed => _link.Remote.Closed;
 
-    /// <summary>The nodes with which it can continue if the current one is lost.</summary>
-    internal KnownNodes Nodes => _link.Nodes;
+    /// <summary>The addresses of nodes that the client has learned from the cluster. They stay readable after it is disposed.</summary>
+    public IReadOnlyList<string> Addresses =>
+        [.. _link.Learned.Select(static node => Endpoints.ToPeer(node.Address, node.Peer).ToString())];
 
     /// <summary>Connects to the first of several nodes that answers.</summary>
     /// <param name="addresses">
@@ -70,7 +71,7 @@ public sealed class WetwareClient : IAsyncDisposable
         try
         {
             var remote = await DialAnyAsync(dialer, parsed, cancellationToken).ConfigureAwait(false);
-            return new WetwareClient(new ClusterLink(remote, dialer, parsed), dialer);
+            return new WetwareClient(new ClusterLink(remote, dialer, parsed, options.OutageMax), dialer);
         }
         catch
         {
@@ -98,6 +99,18 @@ public sealed class WetwareClient : IAsyncDisposable
             },
             cancellationToken
         );
+
+    /// <summary>
+    /// Runs work that lives on one node, such as a subscription. Each time that its node is lost, the work starts again on the next one.
+    /// </summary>
+    /// <param name="work">Uses <see cref="Session"/>, and lets the failure of a lost connection pass.</param>
+    /// <param name="cancellationToken">Ends the wait for another node.</param>
+    /// <exception cref="WetwareException">No other node answered within <see cref="WetwareClientOptions.OutageMax"/>.</exception>
+    public Task<T> KeepRunningAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        return _link.AskAsync(_ => work(), cancellationToken);
+    }
 
     /// <summary>Closes the connection.</summary>
     public async ValueTask DisposeAsync()

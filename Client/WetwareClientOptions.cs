@@ -17,6 +17,9 @@ public sealed record WetwareClientOptions
     /// <summary>The timeout for connecting to one node, including the login.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 
+    /// <summary>How long a call is repeated while no node or no leader answers. Then it fails. Cancellation ends it earlier.</summary>
+    public TimeSpan OutageMax { get; init; } = TimeSpan.FromSeconds(60);
+
     /// <summary>The file with the account's private key, for nodes whose policy depends on the identity; null for a new key.</summary>
     public string? IdentityFile { get; init; }
 

@@ -82,7 +82,8 @@ public sealed class WetwareSession
 
     /// <summary>
     /// Runs a query on the node, and yields its records as they arrive. A slow reader slows the node and does not fill memory. Leaving the
-    /// loop ends the query. Received records are yielded before a failure is thrown.
+    /// loop ends the query. If the node is lost before the first record, the next node answers. Received records are yielded before a
+    /// failure is thrown.
     /// </summary>
     /// <exception cref="WetwareException">The node refused or was lost.</exception>
     public async IAsyncEnumerable<ClusterRecord> QueryAsync(
@@ -91,6 +92,25 @@ public sealed class WetwareSession
     )
     {
         ArgumentNullException.ThrowIfNull(query);
+        IAsyncEnumerator<ClusterRecord> records = null!;
+        var hasRecord = await _source.AskAsync(_ => BeginAsync(), cancellationToken).ConfigureAwait(false);
+        await using (records.ConfigureAwait(false))
+        {
+            for (; hasRecord; hasRecord = await records.MoveNextAsync().ConfigureAwait(false))
+            {
+                yield return records.Current;
+            }
+        }
+
+        Task<bool> BeginAsync()
+        {
+            records = StreamAsync(query, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            return records.MoveNextAsync().AsTask();
+        }
+    }
+
+    private async IAsyncEnumerable<ClusterRecord> StreamAsync(Query query, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
         using var reversed = Reversed(query, cancellationToken);
         var records = new Inflow<ClusterRecord[]>(BatchesWaitingMax);
         using var handler = View.Handler.Client.Serve(new RecordHandler(records));
@@ -112,6 +132,9 @@ public sealed class WetwareSession
     /// <summary>Returns the first record of a query; null if the result is empty.</summary>
     /// <exception cref="WetwareException">The node refused or was lost.</exception>
     public Task<ClusterRecord?> FirstAsync(Query query, CancellationToken cancellationToken = default) =>
+        _source.AskAsync(_ => LookUpAsync(query, cancellationToken), cancellationToken);
+
+    private Task<ClusterRecord?> LookUpAsync(Query query, CancellationToken cancellationToken) =>
         RpcFailures.TranslateAsync(
             async () =>
             {

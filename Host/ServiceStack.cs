@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Core.Identity;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Membership;
@@ -39,6 +40,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     private NodeServices? _services;
     private HeldSession? _own;
     private PeeringDoor? _door;
+    private ClientGuide? _guide;
 
     /// <param name="options">The options of the node.</param>
     /// <param name="admission">Decides who logs in.</param>
@@ -81,25 +83,18 @@ internal sealed class ServiceStack : IAsyncDisposable
     public PolicyBook Policies { get; private set; } = null!;
 
     /// <summary>Creates the services. They cannot be reached until the node accepts connections.</summary>
-    /// <param name="peer">This node.</param>
+    /// <param name="key">The key of this node.</param>
     /// <param name="server">The run of this process.</param>
     /// <param name="consensus">The Raft group that replicates the queues.</param>
     /// <param name="membership">The members of the cluster.</param>
     /// <param name="pool">The connections to other nodes.</param>
-    public void Open(PeerId peer, ServerId server, ConsensusStack consensus, MembershipStack membership, PeerPool pool)
+    public void Open(PeerKey key, ServerId server, ConsensusStack consensus, MembershipStack membership, PeerPool pool)
     {
         Invariant.Check(_services is null && _own is null);
+        var peer = key.Peer;
+        _guide = new ClientGuide(consensus.Group, membership.Gossip.Table, () => key.Certificate, _admission.Authorities);
         var hosts = new ClusterHosts(peer, membership.Gossip.Table, pool);
-        var desk = new MemberDesk(
-            consensus.Loop,
-            pool,
-            node => membership.Find(node, consensus.Group.Directory),
-            new GossipedHosts(membership.Gossip.Table),
-            new MemberRuns(TimeProvider.System, _logger),
-            () => consensus.Note,
-            _options.RaftTick,
-            _logger
-        );
+        var desk = NewDesk(consensus, membership, pool);
         var forwarder = new Forwarder(
             consensus.Group,
             pool,
@@ -111,7 +106,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         Queues = () => proposer.ReadQueues(consensus.Machine);
         var queues = new CommandSender(proposer.ProposeAsync, TimeProvider.System);
         var book = new CrawlBook(queues, ReadAsync);
-        Revocations = new RevocationBook(queues, query => ReadAsync(query, isLinear: false));
+        Revocations = new RevocationBook(queues, ReadAsync, _admission.Authorities, peer, _logger);
         Policies = new PolicyBook(queues, ReadAsync);
         _crawls = new CrawlRunner(
             book,
@@ -147,9 +142,21 @@ internal sealed class ServiceStack : IAsyncDisposable
             isLinear ? proposer.QueryAsync(query, consensus.Machine) : proposer.QueryLocalAsync(query, consensus.Machine);
     }
 
+    private MemberDesk NewDesk(ConsensusStack consensus, MembershipStack membership, PeerPool pool) =>
+        new(
+            consensus.Loop,
+            pool,
+            node => membership.Find(node, consensus.Group.Directory),
+            new GossipedHosts(membership.Gossip.Table),
+            new MemberRuns(TimeProvider.System, _logger),
+            () => consensus.Note,
+            _options.RaftTick,
+            _logger
+        );
+
     private MemberAdminService NewMemberAdmin(MemberDesk desk, ConsensusStack consensus) =>
         new(
-            new MemberAdminServer(desk, consensus.Loop, consensus.Backups, _admission, Revocations),
+            new MemberAdminServer(desk, consensus.Loop, consensus.Backups, Revocations),
             new PolicyDesk(_admission.Rules, _policy, Policies)
         );
 
@@ -175,7 +182,16 @@ internal sealed class ServiceStack : IAsyncDisposable
     public Capability NewTerminal(PeerConnection connection, Action<bool> loggedIn) =>
         Terminal
             .Client.Serve(
-                new TerminalServer(_services!, _door!.Write, _admission, _admission.RightsOfAsync, connection.Binding, loggedIn, _logger)
+                new TerminalServer(
+                    _services!,
+                    _door!.Write,
+                    _guide!.Welcome,
+                    _admission,
+                    _admission.RightsOfAsync,
+                    connection.Binding,
+                    loggedIn,
+                    _logger
+                )
             )
             .Capability;
 

@@ -62,7 +62,7 @@ public sealed class WetwareNode : IAsyncDisposable
         _admission = new ClusterAdmission(key.Peer, options, TimeProvider.System);
         foreach (var statement in folder.LoadRevocations())
         {
-            _admission.Accept(statement, out _);
+            _admission.Authorities.Accept(statement);
         }
 
         _security = Dialer.NewSecurity(key, options.Namespace, options.Insecure, _admission);
@@ -232,7 +232,7 @@ public sealed class WetwareNode : IAsyncDisposable
         _membership.Start(_key, Server, _pool, _services.Deliver);
         var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
         _consensus = await repair.StartAsync(() => StartConsensus(repair), cancellationToken).ConfigureAwait(false);
-        _services.Open(Peer, Server, _consensus, _membership, _pool);
+        _services.Open(_key, Server, _consensus, _membership, _pool);
         Log.Started(_logger, Peer.ToString(), Server.ToString(), _folder.FullPath);
         ConnectionServer[] servers =
         [

@@ -237,10 +237,10 @@ public sealed record WetwareOptions
     public ISessionPolicy SessionPolicy { get; init; } = SessionPolicies.AllowAll;
 
     /// <summary>
-    /// The average number of messages per second that one session can publish on this node, including its programs. Further ones wait.
+    /// The average number of messages per second that one account can publish on this node, including its programs. Further ones wait.
     /// Signing and sending a message costs every node.
     /// </summary>
-    [Setting("Messages per second that one session can publish to topics. Further ones wait.", Min = "1")]
+    [Setting("Messages per second that one account can publish to topics. Further ones wait.", Min = "1")]
     public int PublishesPerSecondMax { get; init; } = 1_000;
 
     /// <summary>The services that the application adds to those of every node.</summary>

@@ -1,4 +1,5 @@
 using Wetware.Capnp;
+using Wetware.Core;
 using TextReader = Wetware.Capnp.TextReader;
 
 namespace Wetware.Protocol;
@@ -6,12 +7,26 @@ namespace Wetware.Protocol;
 /// <summary>Lists of texts on the wire.</summary>
 internal static class TextList
 {
-    public static string[] Read(PointerListReader<TextReader> wire)
+    /// <summary>The largest list, in bytes. Its pointers can all lead to one long text, so a short message can exceed this.</summary>
+    private const int ListBytesMax = 4 << 20;
+
+    /// <summary>What a string takes besides its characters, in bytes.</summary>
+    private const int BytesEach = 32;
+
+    /// <exception cref="WetwareException">The list is too large.</exception>
+    public static string[] Read(PointerListReader<TextReader> wire) => Read(wire, "a list of texts", ExceededLimit.Of(ListBytesMax));
+
+    /// <exception cref="WetwareException">The list exceeds the limit, in bytes.</exception>
+    public static string[] Read(PointerListReader<TextReader> wire, string what, ExceededLimit limit)
     {
+        var bytes = (long)wire.Count * BytesEach;
+        PeerText.Require(what, bytes, limit);
         var texts = new string[wire.Count];
         for (var i = 0; i < texts.Length; i++)
         {
-            texts[i] = wire[i].ToString();
+            var text = wire[i];
+            PeerText.Require(what, bytes += text.Length, limit);
+            texts[i] = text.ToString();
         }
 
         return texts;

@@ -123,7 +123,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
                 Refuse(QueueStatus.QueueDiffers);
             }
         }
-        else if (state.Queues.All.Count == QueueLimits.QueuesMax)
+        else if (state.Queues.All.Count >= QueueLimits.QueuesMax - PlacesKeptFrom(name))
         {
             Refuse(QueueStatus.QueuesFull);
         }
@@ -136,6 +136,12 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
             reply.Queue((uint)state.AddQueue(state.Queues.NextNumber(), name, options, account).Number, state.Clock);
         }
     }
+
+    /// <summary>The queues that control access always have room, so that operators can exclude the clients that took the rest.</summary>
+    private int PlacesKeptFrom(ReadOnlySpan<byte> name) => PlaceKept("ww/policy"u8, name) + PlaceKept("ww/revocations"u8, name);
+
+    private int PlaceKept(ReadOnlySpan<byte> kept, ReadOnlySpan<byte> name) =>
+        name.SequenceEqual(kept) || state.Queues.Find(kept) is not null ? 0 : 1;
 
     private static bool AreValid(in QueueOptions options) =>
         options.RetentionMilliseconds <= QueueLimits.TimeToLiveMillisecondsMax

@@ -5,8 +5,9 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// The command sessions, which make retries exactly-once (Ongaro 2014, section 6.3). A command with a session and a sequence number is
-/// executed once, and its reply is stored for retries. A session ends when it has been idle for too long. If there are too many sessions or
-/// too many bytes of replies, the session that was idle longest ends. Commands of an ended session are rejected.
+/// executed once, and its reply is stored for retries. A session ends when it has been idle for too long. If there are too many sessions,
+/// the one that was idle longest ends. If there are too many bytes of replies, that happens in the account with the most.
+/// Commands of an ended session are rejected.
 /// Invariant: the list from <c>_oldest</c> to <c>_newest</c> is ordered by last use.
 /// </summary>
 internal sealed class SessionTable
@@ -109,7 +110,7 @@ internal sealed class SessionTable
         _hashSum += session.Seal();
         while (_replies.BytesUsed > QueueLimits.SessionBytesTotalMax)
         {
-            End(_oldest!);
+            EndOfLargestAccount();
         }
     }
 
@@ -149,6 +150,27 @@ internal sealed class SessionTable
         if (count == QueueLimits.AccountSessionsMax)
         {
             End(first!);
+        }
+    }
+
+    /// <summary>Ends the sessions of the account with the most bytes of replies, the oldest first, until the rest fits.</summary>
+    private void EndOfLargestAccount()
+    {
+        var (totals, largest, most) = (new Dictionary<uint, long>(), 0u, 0L);
+        for (var session = _oldest; session is not null; session = session.Newer)
+        {
+            var total = totals[session.Account] = totals.GetValueOrDefault(session.Account) + session.Replies.Sum(static one => one.Length);
+            (largest, most) = total > most ? (session.Account, total) : (largest, most);
+        }
+
+        Invariant.Check(most > 0);
+        for (var next = _oldest; next is { } session && _replies.BytesUsed > QueueLimits.SessionBytesTotalMax; )
+        {
+            next = session.Newer;
+            if (session.Account == largest)
+            {
+                End(session);
+            }
         }
     }
 

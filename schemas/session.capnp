@@ -16,11 +16,37 @@ using MemberAdmin = import "member.capnp".MemberAdmin;
 interface Terminal {
   # The bootstrap capability of every connection.
 
-  login @0 (account :Signer, asPeer :Bool, grants :List(Text), client :Data, certificate :Data) -> (session :Session, peering :Peering);
+  login @0 (account :Signer, asPeer :Bool, grants :List(Text), client :Data, certificate :Data)
+      -> (session :Session, peering :Peering, guide :Guide, directions :Directions, credentials :List(Data));
   # A node logs in as a peer. If it belongs to the cluster, it also receives the peering. For all others, the peering is empty. `grants`
   # restricts the session to a part of what the account may do, such as "queues.publish=orders/*"; empty for no restriction. A node can log in
   # for one of its clients: `client` is the raw peer id, and `certificate` the client's membership certificate. Then the session has the
-  # rights of the client.
+  # rights of the client. `credentials` are the node's own membership certificate, and then the successions of the authority.
+}
+
+interface Guide {
+  # Lets a client continue when its node fails. Every client has it, whatever its rights.
+
+  directions @0 () -> (directions :Directions);
+}
+
+struct Directions {
+  leader @0 :UInt64;
+  # The leader that the node knows; 0 for none.
+
+  leads @1 :Bool;
+  # Whether that is the node itself.
+
+  lineage @2 :List(UInt64);
+  # The id of the node's cluster, then those of the clusters from which it was recovered.
+
+  nodes @3 :List(Node);
+  # Some nodes of this cluster, one entry for each address.
+
+  struct Node {
+    peer @0 :Data;
+    address @1 :Data;
+  }
 }
 
 struct Peering {

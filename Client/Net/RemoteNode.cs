@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Wetware.Core;
+using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
@@ -19,14 +20,14 @@ internal sealed class RemoteNode : IAsyncDisposable
     private readonly RpcConnection _connection;
     private readonly Dialer _dialer;
     private readonly PeerConnection _secured;
+    private readonly Guide.Client _guide;
 
     private RemoteNode(
         RpcConnection connection,
         Dialer dialer,
         PeerConnection secured,
         Multiaddr address,
-        HeldSession session,
-        (Consensus.Client Consensus, Gossip.Client Gossip) peering
+        Terminal.LoginResults.Reader login
     )
     {
         _connection = connection;
@@ -34,10 +35,11 @@ internal sealed class RemoteNode : IAsyncDisposable
         _secured = secured;
         Address = address;
         IsRelayed = address.TrySplitCircuit(out _);
-        Session = session;
-        var wire = session.Wire;
+        Directions = NodeDirections.Read(login.Directions);
+        Session = HeldSession.From(login.Session);
+        var wire = Session.Wire;
         Peer = PeerId.TryFromBytes(wire.Local.Peer.Utf8, out var peer) ? peer : PeerId.None;
-        (Consensus, Gossip) = peering;
+        (Consensus, Gossip, _guide) = (login.Peering.Consensus.AddRef(), login.Peering.Gossip.AddRef(), login.Guide.AddRef());
     }
 
     /// <summary>The dialed address.</summary>
@@ -48,6 +50,9 @@ internal sealed class RemoteNode : IAsyncDisposable
 
     /// <summary>Whether the connection goes through a relay, because this node cannot reach the peer directly.</summary>
     public bool IsRelayed { get; }
+
+    /// <summary>What the node knew at the login.</summary>
+    public NodeDirections Directions { get; }
 
     /// <summary>The granted capabilities.</summary>
     public HeldSession Session { get; }
@@ -133,11 +138,11 @@ internal sealed class RemoteNode : IAsyncDisposable
         return HeldSession.From((await answer).Session);
     }
 
-    /// <summary>Waits for an answer from the node.</summary>
-    public async Task PingAsync(CancellationToken cancellationToken)
+    /// <summary>Asks the node what it knows now.</summary>
+    public async Task<NodeDirections> AskAsync(CancellationToken cancellationToken)
     {
-        using var terminal = _connection.Bootstrap();
-        await terminal.WhenSettledAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        using var answer = _guide.Directions(cancellationToken);
+        return NodeDirections.Read((await answer).Directions);
     }
 
     /// <summary>Ends the connection. The garbage collector frees the session, because calls may be reading it.</summary>
@@ -188,8 +193,17 @@ internal sealed class RemoteNode : IAsyncDisposable
         {
             using var answer = LogIn(connection, dialer, secured, dialer.IsPeer, SessionRequest.Own, cancellationToken);
             var results = await answer;
-            var peering = (results.Peering.Consensus.AddRef(), results.Peering.Gossip.AddRef());
-            var remote = new RemoteNode(connection, dialer, secured, address, HeldSession.From(results.Session), peering);
+            var authority =
+                dialer.IsPeer || secured.Peer.IsNone ? PeerId.None : MembershipCertificate.SignerOf(dialer.Key.Certificate.Span);
+            if (!authority.IsNone && !NodeCredentials.Prove(results.Credentials, secured.Peer, authority, dialer.Namespace))
+            {
+                throw new WetwareException(
+                    FailureReason.Denied,
+                    $"{address} is not a node of this client's cluster: it has no certificate of authority {authority}; check the address"
+                );
+            }
+
+            var remote = new RemoteNode(connection, dialer, secured, address, results);
             if (!secured.Peer.IsNone && remote.Peer != secured.Peer)
             {
                 var claimed = remote.Peer;
@@ -215,6 +229,7 @@ internal sealed class RemoteNode : IAsyncDisposable
         Session.Dispose();
         Consensus.Dispose();
         Gossip.Dispose();
+        _guide.Dispose();
         await _connection.DisposeAsync().ConfigureAwait(false);
     }
 }

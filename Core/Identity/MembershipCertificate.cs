@@ -28,6 +28,7 @@ public sealed class MembershipCertificate
     private const string Domain = "ww-membership/";
     private const string RevocationDomain = "ww-revocation/";
     private const string SuccessionDomain = "ww-succession/";
+    private const string InheritanceDomain = "ww-inheritance/";
 
     private MembershipCertificate(PeerId peer, DateTimeOffset end, IReadOnlyList<string> roles) => (Peer, End, Roles) = (peer, end, roles);
 
@@ -127,20 +128,41 @@ public sealed class MembershipCertificate
             && PeerId.TryFromBytes(envelope.Payload.Span, out peer);
     }
 
-    /// <summary>Signs that another key is the cluster's authority too.</summary>
+    /// <summary>
+    /// Signs that another key is the cluster's authority too. Both keys sign, so that a node that trusts either one can verify the other.
+    /// </summary>
     /// <param name="authority">The last authority.</param>
     /// <param name="ns">The cluster's name.</param>
-    /// <param name="next">The peer id of the new key.</param>
-    public static byte[] Succeed(PeerKey authority, string ns, PeerId next) =>
-        Envelope.Seal(authority, SuccessionDomain + ns, SuccessionType, next.Bytes);
+    /// <param name="next">The new key.</param>
+    public static byte[] Succeed(PeerKey authority, string ns, PeerKey next)
+    {
+        ArgumentNullException.ThrowIfNull(authority);
+        var last = authority.Peer;
+        var consent = Envelope.Seal(next, InheritanceDomain + ns, SuccessionType, last.Bytes);
+        return Envelope.Seal(authority, SuccessionDomain + ns, SuccessionType, consent);
+    }
 
     /// <summary>Parses a succession. Returns false unless the authority signed it for this cluster.</summary>
-    public static bool TryOpenSuccession(ReadOnlySpan<byte> bytes, string ns, in PeerId authority, out PeerId next)
+    /// <param name="bytes">The bytes, which may come from an untrusted source.</param>
+    /// <param name="ns">The cluster's name.</param>
+    /// <param name="authority">The peer id of the last authority.</param>
+    /// <param name="next">The peer id of the new key.</param>
+    /// <param name="isMutual">Whether the new key has signed too. Successions that earlier versions have stored lack that.</param>
+    public static bool TryOpenSuccession(ReadOnlySpan<byte> bytes, string ns, in PeerId authority, out PeerId next, out bool isMutual)
     {
-        next = PeerId.None;
-        return Envelope.TryOpen(bytes, SuccessionDomain + ns, SuccessionType, out var envelope, out _)
-            && envelope.Signer.Peer == authority
-            && PeerId.TryFromBytes(envelope.Payload.Span, out next);
+        (next, isMutual) = (PeerId.None, false);
+        if (!Envelope.TryOpen(bytes, SuccessionDomain + ns, SuccessionType, out var envelope, out _) || envelope.Signer.Peer != authority)
+        {
+            return false;
+        }
+
+        if (!Envelope.TryOpen(envelope.Payload.Span, InheritanceDomain + ns, SuccessionType, out var consent, out _))
+        {
+            return PeerId.TryFromBytes(envelope.Payload.Span, out next);
+        }
+
+        (next, isMutual) = (consent.Signer.Peer, consent.Payload.Span.SequenceEqual(authority.Bytes));
+        return isMutual;
     }
 
     /// <summary>Returns the peer that claims to have signed a statement, without verifying it; none if it is malformed.</summary>

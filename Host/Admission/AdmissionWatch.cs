@@ -34,8 +34,8 @@ internal sealed class AdmissionWatch(
     private static readonly TimeSpan s_pauseAtFirst = TimeSpan.FromMilliseconds(50);
 
     private readonly LogPace _failures = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
-    private int _saved = admission.Statements.Count;
-    private ulong _next;
+    private int _saved = admission.Authorities.Statements.Count;
+    private Task _reading = Task.CompletedTask;
 
     /// <summary>Runs until it is canceled. Does nothing in an open cluster.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -50,8 +50,7 @@ internal sealed class AdmissionWatch(
                 {
                     await CheckAsync(stop).ConfigureAwait(false);
                 }
-                catch (Exception failure)
-                    when (failure is not (OperationCanceledException or WetwareException { Reason: FailureReason.Unavailable }))
+                catch (Exception failure) when (failure is not OperationCanceledException)
                 {
                     // One bad entry, or a policy that throws, must not end the watch: later revocations would have no effect.
                     if (_failures.TryTake(out _))
@@ -61,7 +60,7 @@ internal sealed class AdmissionWatch(
                 }
             }
         }
-        catch (Exception failure) when (failure is OperationCanceledException or WetwareException { Reason: FailureReason.Unavailable })
+        catch (OperationCanceledException)
         {
             // The node is stopping.
         }
@@ -72,9 +71,13 @@ internal sealed class AdmissionWatch(
         own.Check();
         try
         {
-            await ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-            await policy.CheckAsync(policies).WaitAsync(stop).ConfigureAwait(false);
+            _reading = _reading.IsCompleted ? ReadAsync() : _reading;
+            await _reading.WaitAsync(s_pause, stop).ConfigureAwait(false);
             Save();
+        }
+        catch (Exception failure) when (failure is TimeoutException or WetwareException { Reason: FailureReason.Unavailable })
+        {
+            // The consensus of this node is busy or has stopped, which it reports itself.
         }
         finally
         {
@@ -101,7 +104,7 @@ internal sealed class AdmissionWatch(
     private void Save()
     {
         // Statements are never removed, so their number tells whether there are new ones.
-        var known = admission.Statements;
+        var known = admission.Authorities.Statements;
         Invariant.Check(known.Count >= _saved);
         if (known.Count > _saved)
         {
@@ -112,24 +115,8 @@ internal sealed class AdmissionWatch(
 
     private async Task ReadAsync()
     {
-        var (revocations, next) = await book.ReadAsync(_next).ConfigureAwait(false);
-        Invariant.Check(next >= _next);
-        _next = next;
-        foreach (var revocation in revocations)
-        {
-            switch (admission.Accept(revocation.Span, out var peer))
-            {
-                case Statement.Revocation when peer == own.Peer:
-                    Log.OwnKeyRevoked(logger);
-                    break;
-                case Statement.Revocation:
-                    Log.Revoked(logger, peer.ToString());
-                    break;
-                case Statement.Succession:
-                    Log.Succeeded(logger, peer.ToString());
-                    break;
-            }
-        }
+        await book.ReadAsync(isLinear: false).ConfigureAwait(false);
+        await policy.CheckAsync(policies).ConfigureAwait(false);
     }
 
     /// <summary>Refuses the peers whose rights have changed, to close their connections.</summary>

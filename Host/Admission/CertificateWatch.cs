@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Identity;
-using Wetware.Core;
 using Wetware.Core.Identity;
 
 namespace Wetware.Host.Admission;
@@ -17,9 +16,6 @@ internal sealed class CertificateWatch(string identity, PeerKey key, string ns, 
     private readonly string _file = IdentityFile.CertificateOf(identity);
     private DateTime _written = File.GetLastWriteTimeUtc(IdentityFile.CertificateOf(identity));
     private DateTimeOffset _warned;
-
-    /// <summary>This node.</summary>
-    public PeerId Peer => key.Peer;
 
     /// <summary>Compares the file with the certificate in use.</summary>
     public void Check()

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
-using System.Collections.Immutable;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
@@ -19,7 +18,6 @@ internal sealed class ClusterAdmission : IAdmission
 
     private readonly PeerId _self;
     private readonly string _ns;
-    private readonly Authorities _authorities;
     private readonly FrozenSet<PeerId> _listed;
     private readonly OpenRights _rights;
     private readonly TimeProvider _clock;
@@ -28,8 +26,6 @@ internal sealed class ClusterAdmission : IAdmission
     /// The certificates that peers have presented. Invariant: the authority signed all of them, which limits their number.
     /// </summary>
     private readonly ConcurrentDictionary<PeerId, MembershipCertificate> _shown = new();
-    private readonly ConcurrentDictionary<PeerId, byte> _revoked = new();
-    private ImmutableList<ReadOnlyMemory<byte>> _statements = [];
 
     /// <param name="self">This node, which always belongs to the cluster.</param>
     /// <param name="options">The validated options.</param>
@@ -37,14 +33,17 @@ internal sealed class ClusterAdmission : IAdmission
     public ClusterAdmission(in PeerId self, WetwareOptions options, TimeProvider clock)
     {
         (_self, _ns, _clock) = (self, options.Namespace, clock);
-        _authorities = new Authorities(options.Namespace, options.Authority is { } first ? PeerId.Parse(first) : PeerId.None);
+        Authorities = new Authorities(options.Namespace, options.Authority is { } first ? PeerId.Parse(first) : PeerId.None);
         _listed = options.Allow.Select(PeerId.Parse).ToFrozenSet();
         Rules = new GrantRules(options, _listed);
         _rights = new OpenRights(Rules);
     }
 
     /// <summary>Whether every peer that can connect belongs to the cluster.</summary>
-    public bool IsOpen => _authorities.IsNone && _listed.Count == 0;
+    public bool IsOpen => Authorities.IsNone && _listed.Count == 0;
+
+    /// <summary>The keys of the authority, and the revoked peers.</summary>
+    public Authorities Authorities { get; }
 
     /// <summary>Decides what accounts can do.</summary>
     public GrantRules Rules { get; }
@@ -56,7 +55,7 @@ internal sealed class ClusterAdmission : IAdmission
             return null;
         }
 
-        if (_revoked.ContainsKey(peer))
+        if (Authorities.IsRevoked(peer))
         {
             return "its key was revoked";
         }
@@ -73,7 +72,7 @@ internal sealed class ClusterAdmission : IAdmission
     /// <exception cref="WetwareException">The policy did not arrive in time.</exception>
     public async ValueTask<SessionRights> RightsOfAsync(PeerId peer)
     {
-        if (!Rules.IsKnown && CertificateOf(peer)?.Roles.Contains(MembershipCertificate.NodeRole) != true)
+        if (!Rules.IsKnown && !GrantRules.HasAll(CertificateOf(peer)?.Roles ?? []))
         {
             try
             {
@@ -104,28 +103,6 @@ internal sealed class ClusterAdmission : IAdmission
     public IReadOnlyList<(SessionRights Rights, string Reason)> RenewRights() =>
         _rights.Renew(peer => Refuse(peer, default, asNode: false), peer => CertificateOf(peer));
 
-    /// <summary>The accepted statements of the authority, in their order: revocations, and successions of its key.</summary>
-    public IReadOnlyCollection<ReadOnlyMemory<byte>> Statements => _statements;
-
-    /// <summary>Adds a statement. Adding it again has no effect.</summary>
-    /// <param name="statement">Signed by the authority.</param>
-    /// <param name="peer">The revoked peer, or the new authority.</param>
-    /// <returns>What has changed; null if the statement is invalid or was known.</returns>
-    public Statement? Accept(ReadOnlySpan<byte> statement, out PeerId peer)
-    {
-        var kind =
-            _authorities.TryRevoke(statement, out peer) && _revoked.TryAdd(peer, 0) ? Statement.Revocation
-            : _authorities.TrySucceed(statement, out peer) && !_revoked.ContainsKey(peer) ? Statement.Succession
-            : (Statement?)null;
-        if (kind is not null)
-        {
-            var bytes = (ReadOnlyMemory<byte>)statement.ToArray();
-            ImmutableInterlocked.Update(ref _statements, static (all, one) => all.Add(one), bytes);
-        }
-
-        return kind;
-    }
-
     private MembershipCertificate? CertificateOf(in PeerId peer) => _shown.GetValueOrDefault(peer);
 
     private string? WhyNoMember(in PeerId peer, ReadOnlySpan<byte> certificate, bool asNode)
@@ -135,7 +112,7 @@ internal sealed class ClusterAdmission : IAdmission
             return null;
         }
 
-        if (_authorities.IsNone)
+        if (Authorities.IsNone)
         {
             return "it is not among the peers that this node allows";
         }
@@ -153,12 +130,12 @@ internal sealed class ClusterAdmission : IAdmission
         if (
             certificate.IsEmpty
             || (isKnown && certificate.SequenceEqual(known!.Bytes.Span))
-            || (MembershipCertificate.SignerOf(certificate) is var issuer && _authorities.IndexOf(issuer) < 0)
+            || (MembershipCertificate.SignerOf(certificate) is var issuer && Authorities.IndexOf(issuer) < 0)
             || !MembershipCertificate.TryOpen(certificate, _ns, issuer, out var opened)
             || opened.Peer != peer
         )
         {
-            return isKnown && _authorities.IndexOf(known!.Issuer) >= 0 ? known : null;
+            return isKnown && Authorities.IndexOf(known!.Issuer) >= 0 ? known : null;
         }
 
         if (isKnown && Rank(opened).CompareTo(Rank(known!)) < 0)
@@ -173,5 +150,5 @@ internal sealed class ClusterAdmission : IAdmission
 
     /// <summary>Certificates of the newest authority come first, then those that end last.</summary>
     private (int Issuer, DateTimeOffset End) Rank(MembershipCertificate certificate) =>
-        (_authorities.IndexOf(certificate.Issuer), certificate.End);
+        (Authorities.IndexOf(certificate.Issuer), certificate.End);
 }

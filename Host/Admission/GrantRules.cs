@@ -45,7 +45,7 @@ internal sealed class GrantRules(WetwareOptions options, FrozenSet<PeerId> liste
         _known.TrySetResult();
     }
 
-    /// <summary>The cluster has no policy, or none that is newer than the known one.</summary>
+    /// <summary>The cluster has never had a policy, as far as this replica knows.</summary>
     public void AdoptIfUnknown() => _known.TrySetResult();
 
     /// <summary>Returns the rights of an account. Called for each frame of gossip.</summary>

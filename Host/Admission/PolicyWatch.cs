@@ -18,6 +18,7 @@ internal sealed class PolicyWatch
     private readonly ILogger _logger;
     private (DateTime Written, long Length) _stamp;
     private ulong _next;
+    private string? _saved;
 
     /// <summary>Loads the policy.</summary>
     /// <param name="options">The validated options.</param>
@@ -34,12 +35,14 @@ internal sealed class PolicyWatch
             _stamp = StampOf(_file);
             rules.Adopt(PolicyReader.ReadFile(_file, _services));
         }
-        else if (folder.LoadPolicy() is { } saved)
+        else if ((_saved = folder.LoadPolicy()) is { } saved)
         {
-            rules.Adopt(Read(saved));
+            // If it is damaged, clients wait for that of the cluster.
+            Adopt(() => Read(saved));
         }
-        else if (folder.WasUsed)
+        else if (folder.WasUsed && options.Authority is null)
         {
+            // Without certificates, nodes cannot be told from clients, and must not wait for each other.
             rules.Adopt(null);
         }
     }
@@ -67,14 +70,20 @@ internal sealed class PolicyWatch
             return;
         }
 
-        if (text is null)
+        if (_next == 0)
         {
             _rules.AdoptIfUnknown();
         }
-        else if (text != (_rules.Policy?.Text ?? "") || !_rules.IsKnown)
+        else if (text is not null && (text != (_rules.Policy?.Text ?? "") || !_rules.IsKnown))
         {
-            _folder.SavePolicy(text);
             Adopt(() => Read(text));
+        }
+
+        // The policy applies even if the disk fails. Then the next check saves it.
+        if (_rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
+        {
+            _folder.SavePolicy(current);
+            _saved = current;
         }
     }
 

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Text;
+using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -9,42 +11,86 @@ namespace Wetware.Host.Admission;
 /// have no effect. Safe for concurrent use.
 /// </summary>
 /// <param name="commands">Carries out commands, exactly once each.</param>
-/// <param name="read">Runs a query on this node's replica.</param>
-internal sealed class RevocationBook(IQueueCommands commands, Func<ReadOnlyMemory<byte>, Task<byte[]>> read)
+/// <param name="read">Answers a query: either linearizable, or from the current state of this replica.</param>
+/// <param name="authorities">Receive the statements in their order.</param>
+/// <param name="self">This node.</param>
+/// <param name="logger">Logs the statements.</param>
+internal sealed class RevocationBook(
+    IQueueCommands commands,
+    Func<ReadOnlyMemory<byte>, bool, Task<byte[]>> read,
+    Authorities authorities,
+    PeerId self,
+    ILogger logger
+)
 {
     /// <summary>The queue.</summary>
     public const string Queue = "ww/revocations";
 
-    /// <summary>Adds a revocation, or another statement of the authority.</summary>
-    /// <param name="key">Adding a statement with the same key again has no effect.</param>
-    /// <param name="revocation">The signed statement.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="WetwareException">There is no majority, or the queue is full.</exception>
-    public async Task AddAsync(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> revocation, CancellationToken cancellationToken)
+    private readonly Lock _gate = new();
+    private ulong _next;
+
+    /// <summary>Stores a revocation, or another statement of the authority. It has no effect on any node before it is stored.</summary>
+    /// <exception cref="WetwareException">The statement is invalid, there is no majority, or the queue is full.</exception>
+    public async Task AddAsync(ReadOnlyMemory<byte> signed, CancellationToken cancellationToken)
     {
+        await ReadAsync(isLinear: true).ConfigureAwait(false);
+        var statement = authorities.Check(signed.Span);
         var made = await commands
             .ExecuteAsync(QueueCommand.CreateQueue(Queue, new QueueOptions(Dedupe: true)), cancellationToken)
             .ConfigureAwait(false);
         Require(made.Status);
-        var added = await commands
-            .ExecuteAsync(QueueCommand.Transact(QueueOperation.Enqueue(made.Queue, key, revocation)), cancellationToken)
-            .ConfigureAwait(false);
-        Require(added.Status);
+        var enqueue = QueueOperation.Enqueue(made.Queue, Encoding.UTF8.GetBytes(statement.Key), statement.Bytes);
+        Require((await commands.ExecuteAsync(QueueCommand.Transact(enqueue), cancellationToken).ConfigureAwait(false)).Status);
+
+        // The key may have been replaced meanwhile.
+        await ReadAsync(isLinear: true).ConfigureAwait(false);
+        authorities.Check(statement.Bytes.Span);
     }
 
-    /// <summary>Returns the revocations from a position on, as stored in this node's replica.</summary>
-    /// <returns>The revocations, and the position after them.</returns>
-    public async Task<(IReadOnlyList<ReadOnlyMemory<byte>> Revocations, ulong Next)> ReadAsync(ulong from)
+    /// <summary>Passes all new statements on.</summary>
+    /// <param name="isLinear">Whether to ask the leader for the latest state first.</param>
+    public async Task ReadAsync(bool isLinear)
     {
-        var found = await AskAsync(QueueQuery.Find(Queue)).ConfigureAwait(false);
-        if (found.Queue is not { } queue)
+        var found = await AskAsync(QueueQuery.Find(Queue), isLinear).ConfigureAwait(false);
+        while (found.Queue is { } queue)
         {
-            return ([], from);
-        }
+            var page = await AskAsync(QueueQuery.Scan(queue.Id, Volatile.Read(ref _next), QueueLimits.ScanCountMax), false)
+                .ConfigureAwait(false);
+            if (page.Entries.Count == 0)
+            {
+                return;
+            }
 
-        var entries = (await AskAsync(QueueQuery.Scan(queue.Id, from, QueueLimits.ScanCountMax)).ConfigureAwait(false)).Entries;
-        Invariant.Check(entries.All(entry => entry.Offset >= from));
-        return ([.. entries.Select(static entry => entry.Payload)], entries.Count > 0 ? entries[^1].Offset + 1 : from);
+            lock (_gate)
+            {
+                foreach (var entry in page.Entries.Where(entry => entry.Offset >= _next))
+                {
+                    _next = entry.Offset + 1;
+                    Tell(authorities.Accept(entry.Payload.Span));
+                }
+
+                Invariant.Check(_next > page.Entries[^1].Offset);
+            }
+        }
+    }
+
+    private void Tell(IReadOnlyList<Statement> accepted)
+    {
+        foreach (var statement in accepted)
+        {
+            if (!statement.IsRevocation)
+            {
+                Log.Succeeded(logger, statement.Peer.ToString());
+            }
+            else if (statement.Peer == self)
+            {
+                Log.OwnKeyRevoked(logger);
+            }
+            else
+            {
+                Log.Revoked(logger, statement.Peer.ToString());
+            }
+        }
     }
 
     private static void Require(QueueStatus status)
@@ -55,10 +101,10 @@ internal sealed class RevocationBook(IQueueCommands commands, Func<ReadOnlyMemor
         }
     }
 
-    private async Task<QueueAnswer> AskAsync(QueueQuery query)
+    private async Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear)
     {
         var bytes = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, bytes);
-        return QueueCodec.DecodeAnswer(await read(bytes.WrittenMemory).ConfigureAwait(false));
+        return QueueCodec.DecodeAnswer(await read(bytes.WrittenMemory, isLinear).ConfigureAwait(false));
     }
 }

@@ -81,7 +81,8 @@ internal sealed class ConnectionServer(
     /// <summary>Waits while the process has too few file descriptors. New connections wait in the system until then.</summary>
     private async Task UntilDescriptorsAsync(CancellationToken stop)
     {
-        for (var more = 0; Descriptors.AreScarce(more); more = Descriptors.Reserve / 4)
+        // The libraries of the node can take all descriptors up to the reserve. Even then, it serves a few connections.
+        while (Descriptors.AreScarce(Descriptors.Reserve / (Open < Descriptors.Reserve / 4 ? 2 : 1)))
         {
             if (_shortages.TryTake(out _))
             {

@@ -21,10 +21,8 @@ internal static class Descriptors
     /// <summary>
     /// Whether connections from outside must wait. A new descriptor gets the lowest free number, which shows how many are in use.
     /// </summary>
-    /// <param name="more">
-    /// The number of free descriptors required beyond the reserve, so that waiting connections are not accepted one by one.
-    /// </param>
-    public static bool AreScarce(int more = 0)
+    /// <param name="reserve">The number of descriptors that must stay free.</param>
+    public static bool AreScarce(int reserve)
     {
         if (Max == int.MaxValue)
         {
@@ -34,7 +32,7 @@ internal static class Descriptors
         try
         {
             using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-            return probe.Handle >= Max - Reserve - more;
+            return probe.Handle >= Max - reserve;
         }
         catch (SocketException)
         {

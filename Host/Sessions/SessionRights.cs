@@ -1,3 +1,4 @@
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Protocol;
@@ -14,7 +15,6 @@ internal sealed class SessionRights
 {
     private readonly SessionGrant _grant;
     private readonly SessionGrant _part;
-    private readonly RightsLife _life;
 
     /// <param name="account">The account.</param>
     /// <param name="grant">What is granted to it.</param>
@@ -34,7 +34,7 @@ internal sealed class SessionRights
     )
     {
         (Account, _grant, _part, PartTexts) = (account, grant, part, texts);
-        (Rule, Certificate, _life) = (rule, certificate, life);
+        (Rule, Certificate, Life) = (rule, certificate, life);
         Programs = grant.Programs.And(part.Programs);
     }
 
@@ -56,15 +56,21 @@ internal sealed class SessionRights
     /// <summary>The limits for programs.</summary>
     public ProgramLimits Programs { get; }
 
+    /// <summary>How long the rights are valid. Their parts share it.</summary>
+    public RightsLife Life { get; }
+
     /// <summary>Canceled when the rights have changed.</summary>
-    public CancellationToken Changed => _life.Over;
+    public CancellationToken Changed => Life.Over;
 
     /// <summary>Whether no service is granted.</summary>
     public bool IsNone => _grant.IsNone;
 
+    /// <summary>Whether the account can change the policy, and so could grant itself everything.</summary>
+    public bool IsOperator => Allows(ServiceNames.MemberAdmin, GrantText.Change, "");
+
     /// <summary>The same rights with another explanation.</summary>
     public SessionRights Explained(string rule, MembershipCertificate? certificate) =>
-        new(Account, _grant, _part, PartTexts, rule, certificate, _life);
+        new(Account, _grant, _part, PartTexts, rule, certificate, Life);
 
     /// <summary>A part of the rights. It ends with them.</summary>
     /// <param name="texts">The part, as <see cref="SessionGrant.Parse"/> reads it; empty for all.</param>
@@ -77,7 +83,7 @@ internal sealed class SessionRights
             throw Denied(missing);
         }
 
-        return texts.Count == 0 ? this : new(Account, _grant, SessionGrant.Parse(texts), texts, Rule, Certificate, _life);
+        return texts.Count == 0 ? this : new(Account, _grant, SessionGrant.Parse(texts), texts, Rule, Certificate, Life);
     }
 
     /// <summary>Whether a service is granted, at least in part.</summary>
@@ -106,7 +112,7 @@ internal sealed class SessionRights
 
     /// <summary>Ends everything that was made with these rights.</summary>
     /// <param name="reason">The error for those that still call.</param>
-    public void End(string reason) => _life.End(reason);
+    public void End(string reason) => Life.End(reason);
 
     /// <summary>
     /// Creates an object of a session. After the rights have changed, it refuses all calls, and so do the objects that it has returned.
@@ -115,7 +121,7 @@ internal sealed class SessionRights
         where TClient : struct, ICapabilityClient<TClient> => TClient.From(Serve(server));
 
     /// <inheritdoc cref="Serve{TClient}(ICapabilityServer)"/>
-    public Capability Serve(ICapabilityServer server) => Capability.Serve(new Guarded(server, _life));
+    public Capability Serve(ICapabilityServer server) => Capability.Serve(new Guarded(server, Life));
 
     /// <summary>Creates an object that fails each call, because a grant is missing.</summary>
     public static TClient Refuse<TClient>(WetwareException denied)

@@ -12,6 +12,7 @@ namespace Wetware.Host.Sessions;
 internal sealed class TerminalServer(
     NodeServices services,
     Action<SessionRights, Peering.Builder> letIn,
+    Action<Terminal.LoginResults.Builder> welcome,
     IAdmission admission,
     Func<PeerId, ValueTask<SessionRights>> rightsOf,
     ChannelBinding binding,
@@ -19,6 +20,9 @@ internal sealed class TerminalServer(
     ILogger logger
 ) : Terminal.IServer
 {
+    /// <summary>The size of the grants of a login, in bytes. The session repeats them.</summary>
+    private const int GrantsBytesMax = 32 << 10;
+
     /// <summary>How long an account can take to sign. It has the key in memory, or uses an agent.</summary>
     private static readonly TimeSpan s_signTimeout = TimeSpan.FromSeconds(5);
 
@@ -39,11 +43,16 @@ internal sealed class TerminalServer(
         }
 
         loggedIn(call.Params.AsPeer && !isForClient);
-        using var session = services.Open(rights.Restrict(TextList.Read(call.Params.Grants)));
+        var grants = TextList.Read(call.Params.Grants, "the list of grants", ExceededLimit.Of(GrantsBytesMax));
+        using var session = services.Open(rights.Restrict(grants));
         session.Write(call.Results.InitSession());
         if (call.Params.AsPeer && !isForClient)
         {
             letIn(rights, call.Results.InitPeering());
+        }
+        else if (!isForClient)
+        {
+            welcome(call.Results);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text;
 
@@ -66,7 +67,8 @@ internal sealed class Setting
         };
 
     /// <summary>All settings of an options record, in the order of its properties, including those of nested records.</summary>
-    public static IReadOnlyList<Setting> Of(Type options) => [.. Find(options, [])];
+    public static IReadOnlyList<Setting> Of([DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] Type options) =>
+        [.. Find(options, [])];
 
     /// <summary>Whether two names mean the same setting. Dashes, underscores, colons and case are ignored.</summary>
     public static bool IsSame(string one, string other) => Plain(one) == Plain(other);

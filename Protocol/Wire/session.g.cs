@@ -2,6 +2,7 @@
 #nullable enable
 
 [assembly: global::Wetware.Rpc.RpcInterface(0xc1490e5430cf4ea3UL, "Terminal", "login")]
+[assembly: global::Wetware.Rpc.RpcInterface(0x9b1edbeabaff6668UL, "Guide", "directions")]
 [assembly: global::Wetware.Rpc.RpcInterface(0x8d014668397b2ac9UL, "Signer", "sign")]
 
 namespace Wetware.Protocol.Wire;
@@ -34,7 +35,7 @@ public static class Terminal
         /// A node logs in as a peer. If it belongs to the cluster, it also receives the peering. For all others, the peering is empty. `grants`
         /// restricts the session to a part of what the account may do, such as "queues.publish=orders/*"; empty for no restriction. A node can log in
         /// for one of its clients: `client` is the raw peer id, and `certificate` the client's membership certificate. Then the session has the
-        /// rights of the client.
+        /// rights of the client. `credentials` are the node's own membership certificate, and then the successions of the authority.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Terminal.LoginParams.Builder, global::Wetware.Protocol.Wire.Terminal.LoginResults.Reader, global::Wetware.Protocol.Wire.Terminal.LoginResults.Pipeline> LoginRequest() => new(Capability.NewRequest(TypeId, 0));
 
@@ -56,7 +57,7 @@ public static class Terminal
         /// A node logs in as a peer. If it belongs to the cluster, it also receives the peering. For all others, the peering is empty. `grants`
         /// restricts the session to a part of what the account may do, such as "queues.publish=orders/*"; empty for no restriction. A node can log in
         /// for one of its clients: `client` is the raw peer id, and `certificate` the client's membership certificate. Then the session has the
-        /// rights of the client.
+        /// rights of the client. `credentials` are the node's own membership certificate, and then the successions of the authority.
         /// </summary>
         global::System.Threading.Tasks.ValueTask LoginAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Terminal.LoginParams.Reader, global::Wetware.Protocol.Wire.Terminal.LoginResults.Builder> call) => call.UnimplementedAsync();
 
@@ -263,6 +264,24 @@ public static class Terminal
             /// <summary>The field peering.</summary>
             public global::Wetware.Protocol.Wire.Peering.Reader Peering => _raw.GetPointer(1).Get<global::Wetware.Protocol.Wire.Peering.Reader>();
 
+            /// <summary>Whether guide is set.</summary>
+            public bool HasGuide => _raw.HasPointer(2);
+
+            /// <summary>The field guide.</summary>
+            public global::Wetware.Protocol.Wire.Guide.Client Guide => _raw.GetPointer(2).Get<global::Wetware.Protocol.Wire.Guide.Client>();
+
+            /// <summary>Whether directions is set.</summary>
+            public bool HasDirections => _raw.HasPointer(3);
+
+            /// <summary>The field directions.</summary>
+            public global::Wetware.Protocol.Wire.Directions.Reader Directions => _raw.GetPointer(3).Get<global::Wetware.Protocol.Wire.Directions.Reader>();
+
+            /// <summary>Whether credentials is set.</summary>
+            public bool HasCredentials => _raw.HasPointer(4);
+
+            /// <summary>The field credentials.</summary>
+            public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Credentials => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -315,14 +334,59 @@ public static class Terminal
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownPeering() => _raw.GetPointer(1).Disown();
 
+            /// <summary>Whether guide is set.</summary>
+            public bool HasGuide => _raw.HasPointer(2);
+
+            /// <summary>The field guide.</summary>
+            public global::Wetware.Protocol.Wire.Guide.Client Guide => _raw.GetPointer(2).Get<global::Wetware.Protocol.Wire.Guide.Client>();
+
+            /// <summary>Sets the capability. The message adds a reference.</summary>
+            public void SetGuide(global::Wetware.Protocol.Wire.Guide.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(2), value.Capability);
+
+            /// <summary>Whether directions is set.</summary>
+            public bool HasDirections => _raw.HasPointer(3);
+
+            /// <summary>The field directions.</summary>
+            public global::Wetware.Protocol.Wire.Directions.Builder Directions => _raw.GetPointer(3).Get<global::Wetware.Protocol.Wire.Directions.Builder>();
+
+            /// <summary>Copies a struct in.</summary>
+            public void SetDirections(global::Wetware.Protocol.Wire.Directions.Reader value) => _raw.GetPointer(3).Set(value.Raw);
+
+            /// <summary>Creates a new struct of zeros.</summary>
+            public global::Wetware.Protocol.Wire.Directions.Builder InitDirections() => _raw.GetPointer(3).Init<global::Wetware.Protocol.Wire.Directions.Builder>();
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptDirections(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(3).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownDirections() => _raw.GetPointer(3).Disown();
+
+            /// <summary>Whether credentials is set.</summary>
+            public bool HasCredentials => _raw.HasPointer(4);
+
+            /// <summary>The field credentials.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder> Credentials => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetCredentials(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> value) => _raw.GetPointer(4).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder> InitCredentials(int count) => _raw.GetPointer(4).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptCredentials(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownCredentials() => _raw.GetPointer(4).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Terminal.LoginResults.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 5);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 5)));
         }
 
         /// <summary>The capabilities in a LoginResults that has not arrived yet.</summary>
@@ -344,7 +408,388 @@ public static class Terminal
             /// <summary>The field peering.</summary>
             public global::Wetware.Protocol.Wire.Peering.Pipeline Peering => new(_answer, _path.Field(1));
 
+            /// <summary>The field guide.</summary>
+            public global::Wetware.Protocol.Wire.Guide.Client Guide => new(_answer.GetCapability(_path.Field(2)));
+
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
+        }
+    }
+}
+
+/// <summary>Lets a client continue when its node fails. Every client has it, whatever its rights.</summary>
+public static class Guide
+{
+    /// <summary>The id of the interface.</summary>
+    public const ulong TypeId = 0x9b1edbeabaff6668UL;
+
+    /// <summary>Calls Guide. Owns its reference, unless that is borrowed. Dispose it when done.</summary>
+    public readonly struct Client : global::Wetware.Rpc.ICapabilityClient<Client>, global::Wetware.Capnp.IPointerReader<Client>, global::Wetware.Capnp.IPointerBuilder<Client>
+    {
+        /// <summary>Views a reference as this interface.</summary>
+        public Client(global::Wetware.Rpc.Capability capability) => Capability = capability;
+
+        /// <summary>The id of the interface.</summary>
+        public static ulong InterfaceId => TypeId;
+
+        /// <summary>The reference that the calls use.</summary>
+        public global::Wetware.Rpc.Capability Capability { get; }
+
+        /// <summary>Views a reference as this interface.</summary>
+        public static Client From(global::Wetware.Rpc.Capability capability) => new(capability);
+
+        /// <summary>Creates a client of a local object. The object is disposed with its last reference.</summary>
+        public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
+
+        /// <summary>Starts a request of directions. Fill it in and send it.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Guide.DirectionsParams.Builder, global::Wetware.Protocol.Wire.Guide.DirectionsResults.Reader, global::Wetware.Rpc.NoPipeline> DirectionsRequest() => new(Capability.NewRequest(TypeId, 0));
+
+        /// <summary>Calls directions.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Guide.DirectionsResults.Reader, global::Wetware.Rpc.NoPipeline> Directions(global::System.Threading.CancellationToken cancellationToken = default) => DirectionsRequest().Send(cancellationToken);
+
+        /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
+        public Client AddRef() => new(Capability.AddRef());
+
+        /// <summary>Releases the reference.</summary>
+        public void Dispose() => Capability.Dispose();
+
+        static Client global::Wetware.Capnp.IPointerReader<Client>.Read(global::Wetware.Capnp.PointerReader pointer) => new(global::Wetware.Rpc.Capability.Read(pointer));
+
+        static Client global::Wetware.Capnp.IPointerBuilder<Client>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(global::Wetware.Rpc.Capability.Read(pointer.AsReader()));
+    }
+
+    /// <summary>Implement this to serve Guide. Calls of methods that are not implemented fail as unimplemented.</summary>
+    public interface IServer : global::Wetware.Rpc.ICapabilityServer
+    {
+        /// <summary>Answers directions.</summary>
+        global::System.Threading.Tasks.ValueTask DirectionsAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Guide.DirectionsParams.Reader, global::Wetware.Protocol.Wire.Guide.DirectionsResults.Builder> call) => call.UnimplementedAsync();
+
+        global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
+        {
+            TypeId => DispatchAsync(this, methodId, call),
+            _ => call.UnimplementedAsync(),
+        };
+
+        /// <summary>Passes a call of one of this interface's own methods to the server.</summary>
+        static global::System.Threading.Tasks.ValueTask DispatchAsync(IServer server, ushort methodId, global::Wetware.Rpc.CallContext call) => methodId switch
+        {
+            0 => server.DirectionsAsync(new(call)),
+            _ => call.UnimplementedAsync(),
+        };
+    }
+
+    /// <summary>The struct directions$Params.</summary>
+    public static class DirectionsParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x930a875a60e7569eUL;
+
+        /// <summary>Reads DirectionsParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes DirectionsParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.Guide.DirectionsParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct directions$Results.</summary>
+    public static class DirectionsResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xc5a04f47535362c9UL;
+
+        /// <summary>Reads DirectionsResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether directions is set.</summary>
+            public bool HasDirections => _raw.HasPointer(0);
+
+            /// <summary>The field directions.</summary>
+            public global::Wetware.Protocol.Wire.Directions.Reader Directions => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Directions.Reader>();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes DirectionsResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether directions is set.</summary>
+            public bool HasDirections => _raw.HasPointer(0);
+
+            /// <summary>The field directions.</summary>
+            public global::Wetware.Protocol.Wire.Directions.Builder Directions => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Directions.Builder>();
+
+            /// <summary>Copies a struct in.</summary>
+            public void SetDirections(global::Wetware.Protocol.Wire.Directions.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+
+            /// <summary>Creates a new struct of zeros.</summary>
+            public global::Wetware.Protocol.Wire.Directions.Builder InitDirections() => _raw.GetPointer(0).Init<global::Wetware.Protocol.Wire.Directions.Builder>();
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptDirections(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownDirections() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.Guide.DirectionsResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+        }
+    }
+}
+
+/// <summary>The struct Directions.</summary>
+public static class Directions
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xe348181a2d650572UL;
+
+    /// <summary>Reads Directions. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The leader that the node knows; 0 for none.</summary>
+        public ulong Leader => _raw.GetUInt64(0);
+
+        /// <summary>Whether that is the node itself.</summary>
+        public bool Leads => _raw.GetBool(64);
+
+        /// <summary>Whether lineage is set.</summary>
+        public bool HasLineage => _raw.HasPointer(0);
+
+        /// <summary>The id of the node's cluster, then those of the clusters from which it was recovered.</summary>
+        public global::Wetware.Capnp.ScalarListReader<ulong> Lineage => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+        /// <summary>Whether nodes is set.</summary>
+        public bool HasNodes => _raw.HasPointer(1);
+
+        /// <summary>Some nodes of this cluster, one entry for each address.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Directions.Node.Reader> Nodes => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Directions.Node.Reader>>();
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Directions. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>The leader that the node knows; 0 for none.</summary>
+        public ulong Leader
+        {
+            get => _raw.GetUInt64(0);
+            set => _raw.SetUInt64(0, value);
+        }
+
+        /// <summary>Whether that is the node itself.</summary>
+        public bool Leads
+        {
+            get => _raw.GetBool(64);
+            set => _raw.SetBool(64, value);
+        }
+
+        /// <summary>Whether lineage is set.</summary>
+        public bool HasLineage => _raw.HasPointer(0);
+
+        /// <summary>The id of the node's cluster, then those of the clusters from which it was recovered.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ulong> Lineage => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListBuilder<ulong>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetLineage(global::Wetware.Capnp.ScalarListReader<ulong> value) => _raw.GetPointer(0).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ulong> InitLineage(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.ScalarListBuilder<ulong>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptLineage(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownLineage() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether nodes is set.</summary>
+        public bool HasNodes => _raw.HasPointer(1);
+
+        /// <summary>Some nodes of this cluster, one entry for each address.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.Directions.Node.Builder> Nodes => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.Directions.Node.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetNodes(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Directions.Node.Reader> value) => _raw.GetPointer(1).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.Directions.Node.Builder> InitNodes(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.Directions.Node.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptNodes(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownNodes() => _raw.GetPointer(1).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Wire.Directions.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 2)));
+    }
+
+    /// <summary>The struct Node.</summary>
+    public static class Node
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xec6bac15600dc184UL;
+
+        /// <summary>Reads Node. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether peer is set.</summary>
+            public bool HasPeer => _raw.HasPointer(0);
+
+            /// <summary>The field peer.</summary>
+            public global::Wetware.Capnp.DataReader Peer => _raw.GetPointer(0).GetData();
+
+            /// <summary>Whether address is set.</summary>
+            public bool HasAddress => _raw.HasPointer(1);
+
+            /// <summary>The field address.</summary>
+            public global::Wetware.Capnp.DataReader Address => _raw.GetPointer(1).GetData();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Node. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether peer is set.</summary>
+            public bool HasPeer => _raw.HasPointer(0);
+
+            /// <summary>The field peer.</summary>
+            public global::Wetware.Capnp.DataBuilder Peer => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetPeer(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitPeer(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptPeer(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownPeer() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether address is set.</summary>
+            public bool HasAddress => _raw.HasPointer(1);
+
+            /// <summary>The field address.</summary>
+            public global::Wetware.Capnp.DataBuilder Address => _raw.GetPointer(1).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetAddress(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitAddress(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptAddress(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownAddress() => _raw.GetPointer(1).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.Directions.Node.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 2)));
         }
     }
 }

@@ -22,8 +22,11 @@ internal sealed class Watch(Machine machine)
     /// <summary>What a node may need besides the quota of its peers, in MB: answers, and garbage between two collections.</summary>
     private const long MegabytesBesides = 64;
 
-    /// <summary>What a node may keep after all attacks, in MB: compiled code, buffers, and what clients have stored.</summary>
+    /// <summary>What a node may keep after all attacks, in MB: compiled code and buffers.</summary>
     private const long MegabytesKept = 48;
+
+    /// <summary>What attackers may store for good, in MB, by the limits of a node with this heap: bytecode, anchors and paths.</summary>
+    private const long MegabytesStored = 32 + 16 + 8;
 
     /// <summary>The number of answers that are needed to tell what most of them take.</summary>
     private const int TimesMin = 200;
@@ -68,7 +71,7 @@ internal sealed class Watch(Machine machine)
     /// <returns>What is wrong if the node takes more; null otherwise.</returns>
     public string? ExcessMemory(long quotaBytes)
     {
-        var before = Math.Min(_before, _quiet.Megabytes + MegabytesKept);
+        var before = Math.Min(_before, _quiet.Megabytes + MegabytesKept + MegabytesStored);
         var megabytes = before + (quotaBytes >> MegabyteShift) + MegabytesBesides;
         return PeakMegabytes > megabytes
             ? $"node {machine.Number} takes {PeakMegabytes} MB, and may take {megabytes}; "

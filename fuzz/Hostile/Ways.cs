@@ -65,6 +65,7 @@ internal static class Ways
         ["Registry.Registration"] = new([0], s_provided),
         ["Relay"] = new(null),
         ["Relay.Bytes"] = new([0], s_relayed),
+        ["Guide"] = new([2]),
         ["Consensus"] = new([1, 0]) { AsPeer = true },
         ["Gossip"] = new([1, 1]) { AsPeer = true },
     };

@@ -3,7 +3,7 @@
  * publishes to the same topic. The anchor there holds the process from then on.
  *
  *     ww subscribe hello &
- *     ww run --grant pubsub --grant anchors hello.wasm
+ *     ww run --grant pubsub --grant anchors --grant processes hello.wasm
  */
 #include <stdio.h>
 #include <string.h>

@@ -59,6 +59,32 @@ public sealed class AccountTests : IDisposable
         Assert.Equal(QueueStatus.Ok, Do(Greedy, QueueCommand.Transact(Put("one more"))).Status);
     }
 
+    [Fact]
+    public void The_replies_of_an_account_end_only_its_own_sessions()
+    {
+        var others = Do(Modest, QueueCommand.OpenSession).Session;
+        var (queue, payload, sessions) = (Create(Greedy, "large").Queue, new byte[256 << 10], new List<ulong>());
+        while (sessions.Count * (long)payload.Length <= QueueLimits.SessionBytesTotalMax)
+        {
+            sessions.Add(Do(Greedy, QueueCommand.OpenSession).Session);
+            _queue.Do(QueueCommand.Transact(QueueOperation.Enqueue(queue, payload)));
+            Assert.Single(_queue.Do(QueueCommand.Lease(queue, 1, 60_000), sessions[^1], 1).Messages);
+        }
+
+        Assert.Equal(QueueStatus.SessionUnknown, _queue.Do(QueueCommand.Tick, sessions[0], 2).Status);
+        Assert.Equal(QueueStatus.Ok, _queue.Do(QueueCommand.Tick, others, 1).Status);
+    }
+
+    [Fact]
+    public void Revocations_and_the_policy_have_room_when_accounts_have_taken_all_queues()
+    {
+        var made = Enumerable.Range(0, QueueLimits.QueuesMax).Select(i => Create(i % 2 == 0 ? Greedy : Modest, $"{i}").Status).ToArray();
+        Assert.Equal(QueueStatus.QueuesFull, made[^1]);
+        Assert.Equal(QueueStatus.Ok, Create(0, "ww/revocations").Status);
+        Assert.Equal(QueueStatus.QueuesFull, Create(0, "ww/other").Status);
+        Assert.Equal(QueueStatus.Ok, Create(0, "ww/policy").Status);
+    }
+
     private static QueueOperation Put(string key) => QueueOperation.Put(Encoding.UTF8.GetBytes(key), default);
 
     private QueueReply Create(uint account, string name) => Do(account, QueueCommand.CreateQueue(name, default));

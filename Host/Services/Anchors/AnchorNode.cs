@@ -1,7 +1,9 @@
+using Wetware.Core;
+
 namespace Wetware.Host.Services.Anchors;
 
 /// <summary>A register in a tree. Guarded by the lock of its <see cref="AnchorTree"/>.</summary>
-internal sealed class AnchorNode(string name, AnchorNode? parent)
+internal sealed class AnchorNode(string name, AnchorNode? parent, PeerId account = default)
 {
     public string Name { get; } = name;
 
@@ -11,6 +13,12 @@ internal sealed class AnchorNode(string name, AnchorNode? parent)
 
     /// <summary>The names from the root, without a slash at the start.</summary>
     public string Path { get; } = parent is null or { Depth: 0 } ? name : $"{parent.Path}/{name}";
+
+    /// <summary>The account that created the register, and is charged for it.</summary>
+    public PeerId Account { get; } = account;
+
+    /// <summary>The memory of the name and the path, in bytes.</summary>
+    public long NameBytes => (Name.Length + Path.Length) * sizeof(char);
 
     public SortedDictionary<string, AnchorNode> Children { get; } = new(StringComparer.Ordinal);
 

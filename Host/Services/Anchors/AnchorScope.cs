@@ -131,7 +131,10 @@ internal sealed class AnchorScope : IDisposable
     /// <summary>The other node decides about the rights of the account itself.</summary>
     private SessionRequest Request() =>
         Rights.Account == Hosts.Self
-            ? SessionRequest.Own
+            ? SessionRequest.Own with
+            {
+                Grants = Rights.PartTexts,
+            }
             : new SessionRequest(Rights.Account, Rights.Certificate?.Bytes ?? default, Rights.PartTexts);
 
     private async Task EndAsync(Task ended)

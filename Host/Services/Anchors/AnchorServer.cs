@@ -1,5 +1,6 @@
 using Wetware.Client;
 using Wetware.Host.Sessions;
+using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -37,7 +38,7 @@ internal sealed class AnchorServer(AnchorTree tree, AnchorNode node, SessionRigh
 
     public ValueTask WalkAsync(CallContext<Anchor.WalkParams.Reader, Anchor.WalkResults.Builder> call)
     {
-        using var found = Serve(tree, tree.Walk(node, AnchorPath.Parse(call.Params.Path.ToString())), rights);
+        using var found = Serve(tree, tree.Walk(node, AnchorPath.Parse(PeerText.Read(call.Params.Path)), rights.Account), rights);
         call.Results.SetAnchor(found);
         return ValueTask.CompletedTask;
     }
@@ -50,11 +51,11 @@ internal sealed class AnchorServer(AnchorTree tree, AnchorNode node, SessionRigh
             ? rights.Serve<Anchor.Loader.Client>(new LoaderServer(tree, tree.Hold(node)))
             : Refuse<Anchor.Loader.Client>(GrantText.Read);
         using var storer = canWrite
-            ? rights.Serve<Anchor.Storer.Client>(new StorerServer(tree, tree.Hold(node)))
+            ? rights.Serve<Anchor.Storer.Client>(new StorerServer(tree, tree.Hold(node), rights.Account))
             : Refuse<Anchor.Storer.Client>(GrantText.Write);
         using var swapper =
             canRead && canWrite
-                ? rights.Serve<Anchor.Swapper.Client>(new SwapperServer(tree, tree.Hold(node)))
+                ? rights.Serve<Anchor.Swapper.Client>(new SwapperServer(tree, tree.Hold(node), rights.Account))
                 : Refuse<Anchor.Swapper.Client>(canRead ? GrantText.Write : GrantText.Read);
         call.Results.SetLoader(loader);
         call.Results.SetStorer(storer);

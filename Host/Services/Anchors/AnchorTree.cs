@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Sessions;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Anchors;
@@ -11,26 +12,17 @@ internal sealed class AnchorTree
 {
     private readonly Lock _lock = new();
     private readonly AnchorNode _root = new(string.Empty, null);
-    private int _count;
-    private long _bytes;
-    private long _nameBytes;
+    private readonly Allowance _count = new(ExceededLimit.Of(Limits.AnchorsMax), "anchors");
+    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.AnchorsBytesMax), "bytes in anchors");
+    private readonly Allowance _nameBytes = new(ExceededLimit.Of(Limits.AnchorNamesBytesMax), "bytes in the paths of anchors");
     private ulong _version;
 
     /// <summary>The number of registers without the root.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _count;
-            }
-        }
-    }
+    public int Count => (int)_count.Total;
 
-    /// <summary>Returns the register at a path, and creates the missing ones. The caller owns a reference to it.</summary>
+    /// <summary>Returns the register at a path, and creates the missing ones for an account. The caller owns a reference to it.</summary>
     /// <exception cref="RpcException">The tree would become too large or too deep.</exception>
-    public AnchorNode Walk(AnchorNode? from, in AnchorPath path)
+    public AnchorNode Walk(AnchorNode? from, in AnchorPath path, PeerId account = default)
     {
         lock (_lock)
         {
@@ -43,45 +35,17 @@ internal sealed class AnchorTree
                 };
             }
 
-            var known = 0;
-            while (known < path.Names.Length && node.Children.TryGetValue(path.Names[known], out var child))
+            try
             {
-                node = child;
-                known++;
-            }
-
-            if (_count + path.Names.Length - known > Limits.AnchorsMax)
-            {
-                throw new WetwareException(FailureReason.Exhausted, $"the node already has {Limits.AnchorsMax} anchors")
+                foreach (var name in path.Names)
                 {
-                    Limit = ExceededLimit.Of(Limits.AnchorsMax),
-                };
+                    node = node.Children.GetValueOrDefault(name) ?? Add(new AnchorNode(name, node, account));
+                }
             }
-
-            var nameBytes = 0L;
-            foreach (var name in path.Names[known..])
+            catch (WetwareException)
             {
-                nameBytes += name.Length * sizeof(char);
-            }
-
-            if (_nameBytes + nameBytes > Limits.AnchorNamesBytesMax)
-            {
-                throw new WetwareException(
-                    FailureReason.Exhausted,
-                    $"the names of the node's anchors already take {Limits.AnchorNamesBytesMax} bytes"
-                )
-                {
-                    Limit = ExceededLimit.Of(Limits.AnchorNamesBytesMax),
-                };
-            }
-
-            _nameBytes += nameBytes;
-            foreach (var name in path.Names[known..])
-            {
-                var child = new AnchorNode(name, node);
-                node.Children.Add(name, child);
-                node = child;
-                _count++;
+                Prune(node);
+                throw;
             }
 
             node.Holders++;
@@ -124,16 +88,7 @@ internal sealed class AnchorTree
         {
             node.Holders--;
             Invariant.Check(node.Holders >= 0);
-            while (node.IsIdle)
-            {
-                var parent = node.Parent!;
-                Invariant.Check(parent.Children.Remove(node.Name));
-                _count--;
-                _nameBytes -= node.Name.Length * sizeof(char);
-                node = parent;
-            }
-
-            Check();
+            Prune(node);
         }
     }
 
@@ -209,19 +164,43 @@ internal sealed class AnchorTree
         return true;
     }
 
-    private Register Replace(AnchorNode node, in Register value)
+    private AnchorNode Add(AnchorNode node)
     {
-        var bytes = _bytes + value.Length - node.Value.Length;
-        if (bytes > Limits.AnchorsBytesMax && value.Length > node.Value.Length)
+        Invariant.Check(node.IsIdle && node.Depth <= Limits.AnchorDepthMax);
+        _count.Take(node.Account, 1);
+        if (!_nameBytes.TryTake(node.Account, node.NameBytes))
         {
-            throw new WetwareException(FailureReason.Exhausted, $"the anchors of the node already contain {Limits.AnchorsBytesMax} bytes")
-            {
-                Limit = ExceededLimit.Of(Limits.AnchorsBytesMax),
-            };
+            _count.Return(node.Account, 1);
+            throw _nameBytes.Refusal(node.Account, node.NameBytes);
         }
 
-        _bytes = bytes;
+        node.Parent!.Children.Add(node.Name, node);
+        return node;
+    }
+
+    private void Prune(AnchorNode node)
+    {
+        for (; node.IsIdle; node = node.Parent!)
+        {
+            Invariant.Check(node.Parent!.Children.Remove(node.Name));
+            _count.Return(node.Account, 1);
+            _nameBytes.Return(node.Account, node.NameBytes);
+        }
+
+        Check();
+    }
+
+    private Register Replace(AnchorNode node, in Register value)
+    {
         var old = node.Value;
+        _bytes.Return(old.Account, old.Length);
+        if (!_bytes.TryTake(value.Account, value.Length))
+        {
+            var refusal = _bytes.Refusal(value.Account, value.Length);
+            _bytes.Take(old.Account, old.Length);
+            throw refusal;
+        }
+
         node.Value = value;
         node.Version = ++_version;
         Check();
@@ -230,9 +209,8 @@ internal sealed class AnchorTree
 
     private void Check()
     {
-        Invariant.Check(_count >= 0 && _bytes >= 0);
-        Invariant.Check((_count > 0) == (_root.Children.Count > 0) && (_nameBytes > 0) == (_count > 0));
+        Invariant.Check((Count > 0) == (_root.Children.Count > 0) && (_nameBytes.Total > 0) == (Count > 0));
         // A register with a value always exists, so a missing register has no value.
-        Invariant.Check(_count > 0 || _bytes == 0);
+        Invariant.Check(Count > 0 || _bytes.Total == 0);
     }
 }

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -25,7 +26,7 @@ internal sealed class ClusterAnchorServer(AnchorScope scope) : Anchor.IServer, I
 
     public async ValueTask WalkAsync(CallContext<Anchor.WalkParams.Reader, Anchor.WalkResults.Builder> call)
     {
-        var path = AnchorPath.Parse(call.Params.Path.ToString());
+        var path = AnchorPath.Parse(PeerText.Read(call.Params.Path));
         if (path.IsRoot)
         {
             using var root = _scope.ServeRoot();

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -22,7 +23,7 @@ internal sealed class HostAnchorServer(AnchorScope scope, PeerId peer) : Anchor.
 
         if (peer == scope.Hosts.Self)
         {
-            return AnchorServer.Serve(scope.Tree, scope.Tree.Walk(null, path), scope.Rights);
+            return AnchorServer.Serve(scope.Tree, scope.Tree.Walk(null, path, scope.Rights.Account), scope.Rights);
         }
 
         using var root = await scope.RootOfAsync(peer, cancellationToken).ConfigureAwait(false);
@@ -48,7 +49,7 @@ internal sealed class HostAnchorServer(AnchorScope scope, PeerId peer) : Anchor.
 
     public async ValueTask WalkAsync(CallContext<Anchor.WalkParams.Reader, Anchor.WalkResults.Builder> call)
     {
-        var path = AnchorPath.Parse(call.Params.Path.ToString());
+        var path = AnchorPath.Parse(PeerText.Read(call.Params.Path));
         using var found = await WalkAsync(_scope, peer, path, call.Cancellation).ConfigureAwait(false);
         call.Results.SetAnchor(found);
     }

@@ -17,7 +17,7 @@ internal static class Limits
     /// </summary>
     public const int AnchorsMax = 65_536;
 
-    /// <summary>Bytes that the names of all anchors of one node take, at two for each character. Creating further ones fails.</summary>
+    /// <summary>Bytes that the paths of all anchors of one node take, at two for each character. Creating further ones fails.</summary>
     public static long AnchorNamesBytesMax { get; } = Heap.Limit(32L << 20, share: 32);
 
     /// <summary>Bytes of data in one anchor. Larger values are refused. Store a capability that provides them instead.</summary>

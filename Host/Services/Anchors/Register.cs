@@ -20,12 +20,15 @@ internal readonly struct Register : IDisposable
 
     public bool IsNull => _data is null && _capability is null;
 
+    /// <summary>The account that is charged for the bytes.</summary>
+    public PeerId Account { get; private init; }
+
     /// <summary>The number of bytes.</summary>
     public int Length => _data?.Length ?? 0;
 
     /// <summary>Copies a value from a message. A null reference means no value.</summary>
     /// <exception cref="RpcException">Such a value cannot be stored.</exception>
-    public static Register From(Anchor.Value.Reader wire)
+    public static Register From(Anchor.Value.Reader wire, PeerId account)
     {
         switch (wire.Which)
         {
@@ -33,7 +36,7 @@ internal readonly struct Register : IDisposable
                 return default;
             case Anchor.Value.Which.Data:
                 return wire.Data.Span.Length <= Limits.AnchorDataBytesMax
-                    ? new Register(wire.Data.ToArray(), null, false)
+                    ? new Register(wire.Data.ToArray(), null, false) { Account = account }
                     : throw new WetwareException(FailureReason.TooLarge, $"an anchor holds at most {Limits.AnchorDataBytesMax} bytes")
                     {
                         Limit = ExceededLimit.Of(Limits.AnchorDataBytesMax),

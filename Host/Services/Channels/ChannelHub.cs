@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Sessions;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Channels;
@@ -6,18 +7,18 @@ namespace Wetware.Host.Services.Channels;
 /// <summary>The total resources of a node's channels. Safe for concurrent use.</summary>
 internal sealed class ChannelHub
 {
-    private int _count;
-    private long _bytes;
+    private readonly Allowance _count = new(ExceededLimit.Of(Limits.ChannelsMax), "channels");
+    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.ChannelsBytesMax), "bytes in channels");
 
     /// <summary>How many channels there are.</summary>
-    public int Count => Volatile.Read(ref _count);
+    public int Count => (int)_count.Total;
 
     /// <summary>The size of all values in the channels, including those that wait to be sent.</summary>
-    public long Bytes => Volatile.Read(ref _bytes);
+    public long Bytes => _bytes.Total;
 
-    /// <summary>Creates a channel. It counts until it is disposed.</summary>
+    /// <summary>Creates a channel. It and its values are charged to an account until it is disposed.</summary>
     /// <exception cref="RpcException">There are too many channels, or the sizes are invalid.</exception>
-    public LiveChannel Make(uint items, ulong bytes)
+    public LiveChannel Make(uint items, ulong bytes, PeerId account = default)
     {
         if (items > Limits.ChannelItemsMax)
         {
@@ -35,35 +36,17 @@ internal sealed class ChannelHub
             };
         }
 
-        if (Interlocked.Increment(ref _count) > Limits.ChannelsMax)
-        {
-            Interlocked.Decrement(ref _count);
-            throw new WetwareException(FailureReason.Exhausted, $"the node already has {Limits.ChannelsMax} channels")
-            {
-                Limit = ExceededLimit.Of(Limits.ChannelsMax),
-            };
-        }
-
-        return new LiveChannel(this, (int)items, bytes == 0 ? Limits.ChannelBytesMax : (long)bytes);
+        _count.Take(account, 1);
+        return new LiveChannel(this, account, (int)items, bytes == 0 ? Limits.ChannelBytesMax : (long)bytes);
     }
 
     /// <summary>Adds the size of a value.</summary>
     /// <exception cref="RpcException">There would be too many.</exception>
-    internal void Add(long bytes)
-    {
-        if (Interlocked.Add(ref _bytes, bytes) > Limits.ChannelsBytesMax)
-        {
-            Remove(bytes);
-            throw new WetwareException(FailureReason.Exhausted, $"the channels of the node already contain {Limits.ChannelsBytesMax} bytes")
-            {
-                Limit = ExceededLimit.Of(Limits.ChannelsBytesMax),
-            };
-        }
-    }
+    internal void Add(in PeerId account, long bytes) => _bytes.Take(account, bytes);
 
     /// <summary>Subtracts the size of a value.</summary>
-    internal void Remove(long bytes) => Invariant.Check(bytes >= 0 && Interlocked.Add(ref _bytes, -bytes) >= 0);
+    internal void Remove(in PeerId account, long bytes) => _bytes.Return(account, bytes);
 
     /// <summary>A channel is gone.</summary>
-    internal void Remove() => Invariant.Check(Interlocked.Decrement(ref _count) >= 0);
+    internal void Remove(in PeerId account) => _count.Return(account, 1);
 }

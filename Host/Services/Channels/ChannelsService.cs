@@ -12,7 +12,7 @@ internal sealed class ChannelsService : IService
 
     public IServiceSession Open(SessionOpening session)
     {
-        var channels = session.Rights.Serve<Protocol.Wire.Channels.Client>(new ChannelsServer(_hub));
+        var channels = session.Rights.Serve<Protocol.Wire.Channels.Client>(new ChannelsServer(_hub, session.Rights.Account));
         return new Lent(wire => wire.SetChannels(channels), channels);
     }
 

@@ -6,7 +6,7 @@ namespace Wetware.Host.Services.Channels;
 /// <summary>
 /// A channel whose calls can wait. Reference-counted: after the last release, the buffered values are dropped. Safe for concurrent use.
 /// </summary>
-internal sealed class LiveChannel(ChannelHub hub, int itemsMax, long bytesMax)
+internal sealed class LiveChannel(ChannelHub hub, PeerId account, int itemsMax, long bytesMax)
 {
     private readonly Lock _lock = new();
     private readonly ChannelState<HeldValue> _state = new(itemsMax, bytesMax, Limits.ChannelWaitersMax);
@@ -63,7 +63,7 @@ internal sealed class LiveChannel(ChannelHub hub, int itemsMax, long bytesMax)
             Drop(send);
         }
 
-        hub.Remove();
+        hub.Remove(account);
     }
 
     /// <summary>Sends a value, and takes ownership of it.</summary>
@@ -155,7 +155,7 @@ internal sealed class LiveChannel(ChannelHub hub, int itemsMax, long bytesMax)
     {
         try
         {
-            hub.Add(value.Bytes);
+            hub.Add(account, value.Bytes);
         }
         catch
         {
@@ -219,7 +219,7 @@ internal sealed class LiveChannel(ChannelHub hub, int itemsMax, long bytesMax)
 
     private void Drop(ChannelSend<HeldValue> send)
     {
-        hub.Remove(send.Bytes);
+        hub.Remove(account, send.Bytes);
         send.Value.Dispose();
     }
 

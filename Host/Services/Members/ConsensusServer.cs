@@ -157,6 +157,11 @@ internal sealed class ConsensusServer(
     public async ValueTask ProposeAsync(CallContext<Wire.Consensus.ProposeParams.Reader, Wire.Consensus.ProposeResults.Builder> call)
     {
         var wire = call.Params.Commands;
+        if (wire.Count > Consensus.Limits.ForwardedCommandsMax)
+        {
+            throw new WetwareException(FailureReason.TooLarge, $"a call has at most {Consensus.Limits.ForwardedCommandsMax} commands");
+        }
+
         var commands = new ReadOnlyMemory<byte>[wire.Count];
         for (var i = 0; i < commands.Length; i++)
         {

@@ -10,13 +10,7 @@ using Wire = Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Members;
 
 /// <summary>The members, for operators.</summary>
-internal sealed class MemberAdminServer(
-    MemberDesk desk,
-    RaftLoop loop,
-    Backups backups,
-    ClusterAdmission admission,
-    RevocationBook revocations
-) : MemberAdmin.IServer
+internal sealed class MemberAdminServer(MemberDesk desk, RaftLoop loop, Backups backups, RevocationBook revocations) : MemberAdmin.IServer
 {
     public async ValueTask ListAsync(CallContext<MemberAdmin.ListParams.Reader, MemberAdmin.ListResults.Builder> call) =>
         MemberCodec.Write(
@@ -30,18 +24,8 @@ internal sealed class MemberAdminServer(
             await desk.OrderAsync(MemberCodec.Read(call.Params.Order), call.Cancellation).ConfigureAwait(false)
         );
 
-    public async ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call)
-    {
-        var revocation = call.Params.Revocation.ToArray();
-        if (admission.Accept(revocation, out var peer) is not { } statement)
-        {
-            throw new RpcException("the revocation is known, or is not signed by this cluster's authority");
-        }
-
-        // A key can become an authority, and end later.
-        var key = statement == Statement.Revocation ? peer.Bytes.ToArray() : [0, .. peer.Bytes];
-        await revocations.AddAsync(key, revocation, call.Cancellation).ConfigureAwait(false);
-    }
+    public async ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call) =>
+        await revocations.AddAsync(call.Params.Revocation.Memory, call.Cancellation).ConfigureAwait(false);
 
     public ValueTask StatusAsync(CallContext<MemberAdmin.StatusParams.Reader, MemberAdmin.StatusResults.Builder> call)
     {

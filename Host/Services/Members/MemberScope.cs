@@ -1,6 +1,7 @@
 using Wetware.Client;
 using Wetware.Host.Admission;
 using Wetware.Host.Sessions;
+using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -51,7 +52,7 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
     public async ValueTask SetPolicyAsync(CallContext<MemberAdmin.SetPolicyParams.Reader, MemberAdmin.SetPolicyResults.Builder> call)
     {
         Require(GrantText.Change);
-        await policies.SetAsync(call.Params.Text.ToString(), call.Cancellation).ConfigureAwait(false);
+        await policies.SetAsync(PeerText.Read(call.Params.Text), call.Cancellation).ConfigureAwait(false);
     }
 
     private void Require(string action) => rights.Require(ServiceNames.MemberAdmin, action, "");

@@ -1,3 +1,4 @@
+using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
@@ -42,7 +43,8 @@ internal sealed class BootContextServer(
         var wire = call.Results.InitSession();
         if (session is not null)
         {
-            using var root = LeasedAnchorServer.Wrap(session.Wire.Anchor, leases);
+            var granted = SessionParts.Names(session.Wire).Concat(hasExecutor ? [ServiceNames.Processes] : []).ToHashSet();
+            using var root = LeasedAnchorServer.Wrap(session.Wire.Anchor, leases, granted.Contains);
             session.WriteTo(wire);
             wire.SetExecutor(hasExecutor ? executor : default);
             wire.SetAnchor(root);

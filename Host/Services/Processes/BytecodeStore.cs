@@ -35,7 +35,7 @@ internal sealed class BytecodeStore(ProcessOptions options)
                 var copy = bytecode.ToArray();
                 _entries.Add(cid, _byUse.AddFirst(new Entry(cid, copy)));
                 _bytes += copy.Length;
-                while (_bytes > _bytesMax)
+                while (_bytes + ((_entries.Count - 1L) * Limits.BytecodeOverheadBytes) > _bytesMax)
                 {
                     var last = _byUse.Last!;
                     _byUse.Remove(last);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.IO.Pipelines;
+using Wetware.Host.Net;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 using Wetware.Rpc.Transport;
@@ -42,6 +43,7 @@ internal sealed class GuestVat : IDisposable
             s_options with
             {
                 Bootstrap = bootstrap,
+                Memory = PeerMemory.NewPeer(),
                 Origin = Activity.Current,
             }
         );

@@ -1,18 +1,23 @@
+using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// An anchor for one program. The executors of sessions that the program finds at or below it are leased to the program. Owns the anchor.
+/// An anchor for one program. Sessions that the program finds at or below it contain only the services that the program was granted, and
+/// their executors are leased to it. Owns the anchor.
 /// </summary>
-internal sealed class LeasedAnchorServer(Anchor.Client anchor, ExecutorLeases leases) : Anchor.IServer, IDisposable
+internal sealed class LeasedAnchorServer(Anchor.Client anchor, ExecutorLeases leases, Func<string, bool> isGranted)
+    : Anchor.IServer,
+        IDisposable
 {
     /// <summary>Wraps an anchor.</summary>
     /// <param name="anchor">Borrowed; null is wrapped as null.</param>
     /// <param name="leases">The program's.</param>
-    public static Anchor.Client Wrap(Anchor.Client anchor, ExecutorLeases leases) =>
-        anchor.Capability.IsNull ? anchor.AddRef() : Anchor.Client.Serve(new LeasedAnchorServer(anchor.AddRef(), leases));
+    /// <param name="isGranted">Whether the program has the service with a name.</param>
+    public static Anchor.Client Wrap(Anchor.Client anchor, ExecutorLeases leases, Func<string, bool> isGranted) =>
+        anchor.Capability.IsNull ? anchor.AddRef() : Anchor.Client.Serve(new LeasedAnchorServer(anchor.AddRef(), leases, isGranted));
 
     public async ValueTask LsAsync(CallContext<Anchor.LsParams.Reader, Anchor.LsResults.Builder> call)
     {
@@ -21,7 +26,7 @@ internal sealed class LeasedAnchorServer(Anchor.Client anchor, ExecutorLeases le
         var wire = call.Results.InitChildren(children.Count);
         for (var i = 0; i < children.Count; i++)
         {
-            using var child = Wrap(children[i].Anchor, leases);
+            using var child = Wrap(children[i].Anchor, leases, isGranted);
             wire[i].SetAnchor(child);
             wire[i].SetName(children[i].Name.ToString());
         }
@@ -29,8 +34,8 @@ internal sealed class LeasedAnchorServer(Anchor.Client anchor, ExecutorLeases le
 
     public async ValueTask WalkAsync(CallContext<Anchor.WalkParams.Reader, Anchor.WalkResults.Builder> call)
     {
-        using var answer = anchor.Walk(call.Params.Path.ToString(), call.Cancellation);
-        using var found = Wrap((await answer).Anchor, leases);
+        using var answer = anchor.Walk(PeerText.Read(call.Params.Path), call.Cancellation);
+        using var found = Wrap((await answer).Anchor, leases, isGranted);
         call.Results.SetAnchor(found);
     }
 
@@ -40,7 +45,7 @@ internal sealed class LeasedAnchorServer(Anchor.Client anchor, ExecutorLeases le
         var cell = await answer;
         using var loader = cell.Loader.Capability.IsNull
             ? cell.Loader.AddRef()
-            : Anchor.Loader.Client.Serve(new LeasedLoaderServer(cell.Loader.AddRef(), leases));
+            : Anchor.Loader.Client.Serve(new LeasedLoaderServer(cell.Loader.AddRef(), leases, isGranted));
         call.Results.SetLoader(loader);
         call.Results.SetStorer(cell.Storer);
         call.Results.SetSwapper(cell.Swapper);

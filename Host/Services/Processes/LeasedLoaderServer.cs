@@ -1,3 +1,4 @@
+using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -5,9 +6,12 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// A program's permission to read a register. The executor of a session that it finds there is leased to the program. Owns the loader.
+/// A program's permission to read a register. A session that it finds there contains only the services that the program was granted,
+/// and its executor is leased to the program. Owns the loader.
 /// </summary>
-internal sealed class LeasedLoaderServer(Anchor.Loader.Client loader, ExecutorLeases leases) : Anchor.Loader.IServer, IDisposable
+internal sealed class LeasedLoaderServer(Anchor.Loader.Client loader, ExecutorLeases leases, Func<string, bool> isGranted)
+    : Anchor.Loader.IServer,
+        IDisposable
 {
     public async ValueTask LoadAsync(CallContext<Anchor.Loader.LoadParams.Reader, Anchor.Loader.LoadResults.Builder> call)
     {
@@ -17,14 +21,16 @@ internal sealed class LeasedLoaderServer(Anchor.Loader.Client loader, ExecutorLe
         {
             using var session = HeldSession.From(results.Value.Session);
             var found = session.Wire;
-            using var executor = found.Executor.Capability.IsNull
-                ? found.Executor.AddRef()
-                : await leases.LeaseAsync(found.Executor, call.Cancellation).ConfigureAwait(false);
-            using var root = LeasedAnchorServer.Wrap(found.Anchor, leases);
+            using var executor =
+                found.Executor.Capability.IsNull || !isGranted(ServiceNames.Processes)
+                    ? found.Executor.AddRef()
+                    : await leases.LeaseAsync(found.Executor, call.Cancellation).ConfigureAwait(false);
+            using var root = LeasedAnchorServer.Wrap(found.Anchor, leases, isGranted);
             var wire = call.Results.InitValue().InitSession();
             session.WriteTo(wire);
             wire.SetExecutor(executor);
             wire.SetAnchor(root);
+            SessionParts.Keep(wire, isGranted);
         }
         else
         {

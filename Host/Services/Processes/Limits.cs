@@ -8,6 +8,9 @@ internal static class Limits
     /// </summary>
     public const int ExecutorDepthMax = 16;
 
+    /// <summary>Bytes that an entry of the cache takes besides its bytecode. Without them, tiny entries would cost nothing.</summary>
+    public const int BytecodeOverheadBytes = 512;
+
     /// <summary>
     /// Executors that one program leases: one for each node that it starts programs on. Further leases fail as overloaded.
     /// </summary>

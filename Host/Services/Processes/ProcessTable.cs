@@ -271,7 +271,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     }
 
     private static bool IsSeen(ProcessGroup group, GuestProcess process) =>
-        group.IsLeased ? group.Contains(process.Group) : process.Parent == group.Owner;
+        group.IsLeased ? group.Contains(process.Group) : process.Parent == group.Owner && group.Budget.Controls(process.Group.Budget);
 
     /// <summary>
     /// Whether a group sees a running process. A chain may be interrupted if a parent has just ended, because its children are about to

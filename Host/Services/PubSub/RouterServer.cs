@@ -1,5 +1,6 @@
 using Wetware.Client;
 using Wetware.Host.Sessions;
+using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -10,7 +11,7 @@ internal sealed class RouterServer(TopicHub hub, Pace pace, SessionRights rights
 {
     public ValueTask JoinAsync(CallContext<Router.JoinParams.Reader, Router.JoinResults.Builder> call)
     {
-        var name = call.Params.Name.ToString();
+        var name = PeerText.Read(call.Params.Name);
         TopicHub.Check(name);
         GrantText.RequireFree(name, "topic");
         if (!rights.Allows(ServiceNames.PubSub, GrantText.Publish, name))

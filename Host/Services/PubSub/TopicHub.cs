@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Wetware.Core;
+using Wetware.Host.Sessions;
 using Wetware.Membership.Gossip;
 using Wetware.Protocol;
 using Wetware.Rpc;
@@ -14,23 +15,14 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<TopicQueue>> _queues = new(StringComparer.Ordinal);
     private readonly SemaphoreSlim _turns = new(Limits.PublicationsPendingMax);
-    private int _count;
-    private long _bytes;
+    private readonly Allowance _count = new(ExceededLimit.Of(Limits.SubscriptionsMax), "subscriptions");
+    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.SubscriptionsBytesMax), "bytes for slow subscribers");
 
     /// <summary>How many subscriptions there are.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _count;
-            }
-        }
-    }
+    public int Count => (int)_count.Total;
 
     /// <summary>Bytes that are kept for slow subscribers.</summary>
-    public long BytesKept => Volatile.Read(ref _bytes);
+    public long BytesKept => _bytes.Total;
 
     /// <exception cref="RpcException">The name is not valid.</exception>
     public static void Check(string name)
@@ -92,9 +84,10 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish)
             {
                 // Counted first, because the reader may take it at once.
                 var bytes = message.Data.Length + Limits.MessageOverheadBytes;
-                if (Interlocked.Add(ref _bytes, bytes) > Limits.SubscriptionsBytesMax || !queue.TryEnqueue(message.Data))
+                var fits = _bytes.TryTake(queue.Account, bytes);
+                if (!fits || !queue.TryEnqueue(message.Data))
                 {
-                    Taken(message.Data);
+                    _bytes.Return(queue.Account, fits ? bytes : 0);
                     queue.Lose();
                     Metrics.MessagesLost.Add(1);
                 }
@@ -104,27 +97,19 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish)
 
     /// <summary>Subscribes to a topic. Disposing the result ends the subscription.</summary>
     /// <exception cref="RpcException">There are too many subscriptions.</exception>
-    public TopicQueue Subscribe(string topic, int room)
+    public TopicQueue Subscribe(string topic, int room, PeerId account = default)
     {
         lock (_lock)
         {
-            if (_count >= Limits.SubscriptionsMax)
-            {
-                throw new WetwareException(FailureReason.Exhausted, $"the node already has {Limits.SubscriptionsMax} subscriptions")
-                {
-                    Limit = ExceededLimit.Of(Limits.SubscriptionsMax),
-                };
-            }
-
-            var queue = new TopicQueue(this, topic, Math.Clamp(room, 1, ProtocolLimits.SubscriptionMessagesMax));
+            _count.Take(account, 1);
+            var queue = new TopicQueue(this, account, topic, Math.Clamp(room, 1, ProtocolLimits.SubscriptionMessagesMax));
             if (!_queues.TryGetValue(topic, out var queues))
             {
                 _queues.Add(topic, queues = []);
             }
 
             queues.Add(queue);
-            _count++;
-            Invariant.Check(_count <= Limits.SubscriptionsMax && _queues.Count <= _count);
+            Invariant.Check(_queues.Count <= Count);
             return queue;
         }
     }
@@ -144,8 +129,8 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish)
         return span;
     }
 
-    internal void Taken(ReadOnlyMemory<byte> message) =>
-        Invariant.Check(Interlocked.Add(ref _bytes, -(message.Length + Limits.MessageOverheadBytes)) >= 0);
+    internal void Taken(TopicQueue queue, ReadOnlyMemory<byte> message) =>
+        _bytes.Return(queue.Account, message.Length + Limits.MessageOverheadBytes);
 
     internal void Remove(TopicQueue queue)
     {
@@ -153,13 +138,13 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish)
         {
             var queues = _queues[queue.Topic];
             Invariant.Check(queues.Remove(queue));
-            _count--;
+            _count.Return(queue.Account, 1);
             if (queues.Count == 0)
             {
                 _queues.Remove(queue.Topic);
             }
 
-            Invariant.Check((_count > 0) == (_queues.Count > 0));
+            Invariant.Check((Count > 0) == (_queues.Count > 0));
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Wetware.Core;
 
 namespace Wetware.Host.Services.PubSub;
 
@@ -12,14 +13,17 @@ internal sealed class TopicQueue : IDisposable
     private readonly Channel<ReadOnlyMemory<byte>> _messages;
     private long _lost;
 
-    public TopicQueue(TopicHub hub, string topic, int room)
+    public TopicQueue(TopicHub hub, PeerId account, string topic, int room)
     {
         _hub = hub;
+        Account = account;
         Topic = topic;
         _messages = Channel.CreateBounded<ReadOnlyMemory<byte>>(
             new BoundedChannelOptions(room) { SingleReader = true, SingleWriter = true }
         );
     }
+
+    public PeerId Account { get; }
 
     public string Topic { get; }
 
@@ -31,7 +35,7 @@ internal sealed class TopicQueue : IDisposable
     public async ValueTask<(ReadOnlyMemory<byte> Message, ulong Lost)> TakeAsync(CancellationToken cancellationToken)
     {
         var message = await _messages.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
-        _hub.Taken(message);
+        _hub.Taken(this, message);
         return (message, (ulong)Interlocked.Exchange(ref _lost, 0));
     }
 
@@ -40,7 +44,7 @@ internal sealed class TopicQueue : IDisposable
         _hub.Remove(this);
         while (_messages.Reader.TryRead(out var message))
         {
-            _hub.Taken(message);
+            _hub.Taken(this, message);
         }
     }
 }

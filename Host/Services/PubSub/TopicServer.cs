@@ -22,7 +22,7 @@ internal sealed class TopicServer(TopicHub hub, Pace pace, string name, SessionR
         rights.Require(ServiceNames.PubSub, GrantText.Subscribe, name);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Cancellation, rights.Changed);
         using var consumer = call.Params.Consumer.AddRef();
-        using var queue = hub.Subscribe(name, call.Params.Buf);
+        using var queue = hub.Subscribe(name, call.Params.Buf, rights.Account);
         while (true)
         {
             var (message, lost) = await queue.TakeAsync(stop.Token).ConfigureAwait(false);

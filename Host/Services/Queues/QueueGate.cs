@@ -27,7 +27,7 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
     /// <exception cref="DecodeException">The command is malformed.</exception>
     public async ValueTask<(ReadOnlyMemory<byte> Command, string? Opened)> CheckAsync(ReadOnlyMemory<byte> command)
     {
-        var (uses, made, signed) = Read(command);
+        var (uses, made, signed) = Read(command, out var deadLetters);
         foreach (var (queue, action) in uses)
         {
             Check(await NameAsync(queue).ConfigureAwait(false), action);
@@ -36,6 +36,13 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
         if (made is not null && !await CanOpenAsync(made).ConfigureAwait(false))
         {
             Check(made, GrantText.Manage);
+        }
+
+        // A queue publishes its dead messages with the authority of its creator. It can be deleted before this command is applied, so each
+        // command that could create it needs the right.
+        if (deadLetters.Length > 0)
+        {
+            Check(deadLetters, GrantText.Publish);
         }
 
         return (signed ?? command, made);
@@ -175,9 +182,12 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
     /// Returns what a command does with which queues, the name of the queue that it opens, and the command with the account if it creates
     /// something.
     /// </summary>
-    private (HashSet<(QueueId Queue, string Action)> Uses, string? Made, byte[]? Signed) Read(ReadOnlyMemory<byte> command)
+    private (HashSet<(QueueId Queue, string Action)> Uses, string? Made, byte[]? Signed) Read(
+        ReadOnlyMemory<byte> command,
+        out string deadLetters
+    )
     {
-        var creates = false;
+        (var creates, deadLetters) = (false, "");
         var uses = new HashSet<(QueueId, string)>();
         using var message = new MessageReader();
         message.Open(command);
@@ -185,7 +195,8 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
         switch (wire.Which)
         {
             case Wire.Command.Which.CreateQueue:
-                return (uses, wire.CreateQueue.Name.ToString(), QueueCodec.ForAccount(command, _account));
+                deadLetters = PeerText.Read(wire.CreateQueue.Retention.DeadLetters);
+                return (uses, PeerText.Read(wire.CreateQueue.Name), QueueCodec.ForAccount(command, _account));
             case Wire.Command.Which.Lease:
                 uses.Add((new QueueId(wire.Lease.Queue), GrantText.Consume));
                 break;

@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
@@ -25,9 +26,14 @@ internal sealed class QueueServer(
     /// <summary>The longest wait for a message or a change, after which a client has to ask again.</summary>
     private const uint WaitMillisecondsMax = 60_000;
 
+    /// <summary>The longest query, in bytes. It contains at most two keys.</summary>
+    private const int QueryBytesMax = 64 << 10;
+
     public async ValueTask ProposeAsync(CallContext<QueueService.ProposeParams.Reader, QueueService.ProposeResults.Builder> call)
     {
-        var (command, opened) = await gate.CheckAsync(call.Params.Command.Memory).ConfigureAwait(false);
+        var sent = call.Params.Command.Memory;
+        PeerText.Require("a command", sent.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
+        var (command, opened) = await gate.CheckAsync(sent).ConfigureAwait(false);
         var outcome = await proposer.ProposeAsync(command, call.Cancellation).ConfigureAwait(false);
         if (opened is not null)
         {
@@ -39,7 +45,7 @@ internal sealed class QueueServer(
 
     public async ValueTask QueryAsync(CallContext<QueueService.QueryParams.Reader, QueueService.QueryResults.Builder> call)
     {
-        var query = call.Params.Query.ToArray();
+        var query = Copy(call.Params.Query.Span);
         await gate.CheckQueryAsync(query).ConfigureAwait(false);
         var answer = await proposer.QueryAsync(query, machine).WaitAsync(call.Cancellation).ConfigureAwait(false);
         call.Results.SetReply(gate.Filter(answer));
@@ -67,9 +73,15 @@ internal sealed class QueueServer(
         CallContext<QueueService.AwaitChangesParams.Reader, QueueService.AwaitChangesResults.Builder> call
     )
     {
-        var query = call.Params.Query.ToArray();
+        var query = Copy(call.Params.Query.Span);
         var time = TimeSpan.FromMilliseconds(Math.Min(call.Params.Milliseconds, WaitMillisecondsMax));
         var (prefix, from) = gate.CheckChanges(query);
         call.Results.SetReply(await changes.WaitAsync(prefix, from, query, time, call.Cancellation).ConfigureAwait(false));
+    }
+
+    private static byte[] Copy(ReadOnlySpan<byte> query)
+    {
+        PeerText.Require("a query", query.Length, ExceededLimit.Of(QueryBytesMax));
+        return query.ToArray();
     }
 }

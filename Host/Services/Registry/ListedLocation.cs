@@ -12,6 +12,8 @@ internal sealed class ListedLocation(HeldValue value, PeerId account)
 {
     private int _readers = 1;
 
+    public PeerId Account => account;
+
     /// <summary>Its approximate memory in bytes.</summary>
     public long Bytes => value.Bytes;
 

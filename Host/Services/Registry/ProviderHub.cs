@@ -2,6 +2,7 @@ using System.Text;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Services.Channels;
+using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -14,7 +15,7 @@ internal sealed class ProviderHub
     private readonly TimeProvider _time;
     private readonly long _started;
     private readonly ProviderTable<ListedLocation> _table = new(Limits.ProvidersMax);
-    private long _bytes;
+    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.ProvidersBytesMax), "bytes of providers");
 
     public ProviderHub(TimeProvider time)
     {
@@ -56,31 +57,31 @@ internal sealed class ProviderHub
     /// <exception cref="RpcException">The location is malformed or too large, or the node lists too many.</exception>
     public ulong Add(Location.Reader wire, uint ttl, PeerId account)
     {
-        var service = Read(wire);
-        Check(service);
+        // The copy checks the size, before anything is decoded.
         var location = new ListedLocation(HeldValue.From(wire.Raw, ExceededLimit.Of(Limits.LocationBytesMax), "a location"), account);
-        lock (_lock)
+        try
         {
-            var now = Now;
-            if (_bytes + location.Bytes <= Limits.ProvidersBytesMax && _table.TryAdd(service, location, Until(ttl, now), now, out var id))
+            var service = Read(wire);
+            Check(service);
+            lock (_lock)
             {
-                _bytes += location.Bytes;
-                Invariant.Check(_bytes <= Limits.ProvidersBytesMax);
-                DropExpired();
+                var now = Now;
+                if (!_bytes.TryTake(account, Charge(location)))
+                {
+                    _table.Expire(now);
+                    DropExpired();
+                    _bytes.Take(account, Charge(location));
+                }
+
+                Invariant.Check(_table.TryAdd(service, location, Until(ttl, now), now, out var id));
                 return id;
             }
-
-            DropExpired();
         }
-
-        location.Release();
-        throw new WetwareException(
-            FailureReason.Exhausted,
-            $"the node already lists {Limits.ProvidersMax} providers, or {Limits.ProvidersBytesMax} bytes of them"
-        )
+        catch
         {
-            Limit = ExceededLimit.Of(Limits.ProvidersMax),
-        };
+            location.Release();
+            throw;
+        }
     }
 
     /// <exception cref="RpcException">Its time is over.</exception>
@@ -107,7 +108,7 @@ internal sealed class ProviderHub
                 Drop(location);
             }
 
-            Invariant.Check((_table.Count > 0) == (_bytes > 0));
+            Invariant.Check((_table.Count > 0) == (_bytes.Total > 0));
         }
     }
 
@@ -137,6 +138,9 @@ internal sealed class ProviderHub
         return location.Service;
     }
 
+    /// <summary>A small location costs as much as its place in the table, so one limit covers both.</summary>
+    private static long Charge(ListedLocation location) => Math.Max(location.Bytes, Limits.ProvidersBytesMax / Limits.ProvidersMax);
+
     private static long Until(uint ttl, long now) => ttl == 0 ? ProviderTable<ListedLocation>.Never : now + ttl;
 
     private void DropExpired()
@@ -149,8 +153,7 @@ internal sealed class ProviderHub
 
     private void Drop(ListedLocation location)
     {
-        _bytes -= location.Bytes;
-        Invariant.Check(_bytes >= 0);
+        _bytes.Return(location.Account, Charge(location));
         location.Release();
     }
 }

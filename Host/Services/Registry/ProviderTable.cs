@@ -29,10 +29,7 @@ internal sealed class ProviderTable<T>(int entriesMax)
     {
         if (Count >= entriesMax)
         {
-            foreach (var name in _services.Keys.ToArray())
-            {
-                Expire(name, now);
-            }
+            Expire(now);
         }
 
         id = 0;
@@ -99,6 +96,15 @@ internal sealed class ProviderTable<T>(int entriesMax)
     {
         Expire(service, now);
         return _services.TryGetValue(service, out var entries) ? [.. entries.Values.Select(entry => entry.Value)] : [];
+    }
+
+    /// <summary>Removes the expired entries of all services.</summary>
+    public void Expire(long now)
+    {
+        foreach (var name in _services.Keys.ToArray())
+        {
+            Expire(name, now);
+        }
     }
 
     private void Expire(string service, long now)

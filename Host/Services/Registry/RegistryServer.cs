@@ -3,6 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Membership;
 using Wetware.Host.Sessions;
+using Wetware.Protocol;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Registry;
@@ -22,7 +23,7 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
         CallContext<Protocol.Wire.Registry.ProvideParams.Reader, Protocol.Wire.Registry.ProvideResults.Builder> call
     )
     {
-        rights.Require(ServiceNames.Registry, GrantText.Provide, call.Params.Location.Service.ToString());
+        rights.Require(ServiceNames.Registry, GrantText.Provide, PeerText.Read(call.Params.Location.Service));
         if (Interlocked.Increment(ref _registrations) > Limits.SessionProvidersMax)
         {
             Ended();
@@ -50,7 +51,7 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
 
     public ValueTask ListAsync(CallContext<Protocol.Wire.Registry.ListParams.Reader, Protocol.Wire.Registry.ListResults.Builder> call)
     {
-        var service = call.Params.Service.ToString();
+        var service = PeerText.Read(call.Params.Service);
         rights.Require(ServiceNames.Registry, GrantText.Find, service);
         var found = hub.List(service);
         try
@@ -76,7 +77,7 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
         CallContext<Protocol.Wire.Registry.FindProvidersParams.Reader, Protocol.Wire.Registry.FindProvidersResults.Builder> call
     )
     {
-        var service = call.Params.Service.ToString();
+        var service = PeerText.Read(call.Params.Service);
         ProviderHub.Check(service);
         rights.Require(ServiceNames.Registry, GrantText.Find, service);
         using var found = call.Params.Chan.AddRef();

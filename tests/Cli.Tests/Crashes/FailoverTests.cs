@@ -51,9 +51,6 @@ public sealed class FailoverTests
         await using var client = await ConnectAsync(first);
         var from = await client.Session.Queues.OpenAsync("from", cancellationToken: Limit);
         var to = await client.Session.Queues.OpenAsync("to", cancellationToken: Limit);
-
-        // The client knows only one node at first, and learns the others from it.
-        await UntilAsync(() => client.Nodes.Learned >= cluster.Nodes.Count);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Limit);
         var published = 0;
         var publishers = Enumerable

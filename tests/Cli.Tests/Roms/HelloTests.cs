@@ -26,7 +26,9 @@ public sealed class HelloTests : IDisposable
         (await Ww.RunAsync("publish", "--join", one.Address, "hello", "from the shell")).Succeeded();
         Assert.Equal("from the shell", await LineAsync());
 
-        var hello = (await Ww.RunAsync("run", "--join", one.Address, "--grant", "pubsub", "--grant", "anchors", Rom("hello")))
+        var hello = (
+            await Ww.RunAsync("run", "--join", one.Address, "--grant", "pubsub", "--grant", "anchors", "--grant", "processes", Rom("hello"))
+        )
             .Succeeded()
             .OutputLines;
         Assert.Equal([$"/{two.Peer}/hello exited with 0"], hello);

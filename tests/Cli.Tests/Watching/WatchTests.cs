@@ -62,7 +62,7 @@ public sealed class WatchTests : IDisposable
         Assert.Equal(1, await watch.EndAsync());
         var complaints = watch.Error.ToString();
         Assert.Contains($"ww: lost {node.Address}", complaints, StringComparison.Ordinal);
-        Assert.Contains("no other node answered within 3 s", complaints, StringComparison.Ordinal);
+        Assert.Contains("waited 3 s for another node", complaints, StringComparison.Ordinal);
         Ended.NoTrace(complaints);
     }
 
@@ -75,7 +75,29 @@ public sealed class WatchTests : IDisposable
         await watch.SaysAsync("  /", Peer(node));
         node.Pause();
         Assert.Equal(1, await watch.EndAsync());
-        Assert.Contains("it has not answered for 3 s", watch.Error.ToString(), StringComparison.Ordinal);
+        Assert.Contains("waited 3 s for another node", watch.Error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Commands_that_keep_running_leave_a_frozen_node()
+    {
+        using var one = new WwNode("one", _folder.FullPath);
+        await one.StartAsync();
+        using var two = new WwNode("two", _folder.FullPath, join: one.Address);
+        await two.StartAsync();
+        using var watch = new WwWatch("ls", "--watch", "--join", two.Address);
+        await watch.Output.FirstAsync(line => line.Contains(Peer(one), StringComparison.Ordinal), "the other node");
+        using var subscriber = new WwWatch("sub", "news", "--join", two.Address);
+        using var provider = new WwWatch("provide", "shop", "--anchor", "/x", "--join", two.Address);
+        await subscriber.Error.FirstAsync(static line => line == "ww: subscribed to news", "the subscription");
+        await provider.Error.FirstAsync(static line => line == "ww: providing shop", "the registration");
+        two.Pause();
+        foreach (var command in new[] { watch, subscriber, provider })
+        {
+            await command.Error.FirstAsync(line => line == $"ww: continuing with {one.Address}", "the next node");
+        }
+
+        await watch.SaysAsync("- /", Peer(two));
     }
 
     [Fact]

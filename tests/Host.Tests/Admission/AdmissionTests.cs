@@ -115,7 +115,7 @@ public sealed class AdmissionTests : IDisposable
         await using var old = await ClosedCluster.ConnectAsync(two, _cluster.Identity("old", "admin").File);
 
         using var next = PeerKey.Create(KeyKind.Ed25519);
-        await old.Session.Members.RevokeAsync(MembershipCertificate.Succeed(_cluster.Authority, "ww", next.Peer), Limit);
+        await old.Session.Members.RevokeAsync(MembershipCertificate.Succeed(_cluster.Authority, "ww", next), Limit);
         var file = _cluster.Identity("new", KeyKind.Ecdsa, next, "admin").File;
         await using var client = await SettledAsync(one, file);
         await using var other = await SettledAsync(two, file);

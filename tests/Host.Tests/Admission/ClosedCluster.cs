@@ -65,7 +65,15 @@ internal sealed class ClosedCluster : IDisposable
     }
 
     public static Task<WetwareClient> ConnectAsync(WetwareNode node, string? identity) =>
-        WetwareClient.ConnectAsync([node.Addresses[0].ToString()], WetwareClientOptions.Default with { IdentityFile = identity }, Limit);
+        WetwareClient.ConnectAsync(
+            [node.Addresses[0].ToString()],
+            WetwareClientOptions.Default with
+            {
+                IdentityFile = identity,
+                OutageMax = TimeSpan.FromSeconds(5),
+            },
+            Limit
+        );
 
     public static async Task UntilAsync(WetwareNode node, int members)
     {

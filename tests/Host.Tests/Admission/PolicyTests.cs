@@ -199,7 +199,7 @@ public sealed class PolicyTests : IDisposable
         }
     }
 
-    private static async Task UntilPolicyAsync(WetwareNode node)
+    internal static async Task UntilPolicyAsync(WetwareNode node)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Limit);
         limit.CancelAfter(TimeSpan.FromSeconds(60));

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Identity;
 using Wetware.Host.Services.Anchors;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -200,6 +201,23 @@ public sealed class AnchorTests : IAsyncDisposable
             .Select(i => tree.Walk(null, AnchorPath.Parse($"n{i}")))
             .ToList();
         Assert.ThrowsAny<WetwareException>(() => tree.Walk(null, AnchorPath.Parse("one-more")));
+        held.ForEach(tree.Release);
+        Assert.Equal(0, tree.Count);
+    }
+
+    /// <summary>Each anchor keeps its whole path, however short its own name is.</summary>
+    [Fact]
+    public void An_account_pays_for_paths_and_leaves_room_for_others()
+    {
+        using PeerKey greedy = PeerKey.Create(),
+            modest = PeerKey.Create();
+        var (tree, held) = (new AnchorTree(), new List<AnchorNode>());
+        var deep = tree.Walk(null, AnchorPath.Parse(string.Join('/', Enumerable.Repeat(new string('x', 200), 20))));
+        var refused = Assert.ThrowsAny<WetwareException>(() =>
+            held.AddRange(Enumerable.Range(0, 10_000).Select(i => tree.Walk(deep, AnchorPath.Parse($"{i}/below"), greedy.Peer)))
+        );
+        Assert.Contains("three quarters", refused.Message, StringComparison.Ordinal);
+        held.AddRange(deep, tree.Walk(deep, AnchorPath.Parse("other"), modest.Peer));
         held.ForEach(tree.Release);
         Assert.Equal(0, tree.Count);
     }

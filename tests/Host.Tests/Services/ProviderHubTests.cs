@@ -39,10 +39,7 @@ public sealed class ProviderHubTests
     {
         var ids = new List<ulong>();
         var refused = Assert.ThrowsAny<WetwareException>(Fill);
-        Assert.Equal(
-            (FailureReason.Exhausted, "the node already lists 16384 providers, or 8388608 bytes of them"),
-            (refused.Reason, refused.Message)
-        );
+        Assert.Equal((FailureReason.Exhausted, "the node already has 8388608 bytes of providers"), (refused.Reason, refused.Message));
         Assert.InRange(ids.Count, 700, 838);
         ids.ForEach(_hub.Remove);
         Assert.Equal(0, _hub.Count);

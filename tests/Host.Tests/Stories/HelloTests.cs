@@ -14,6 +14,21 @@ public sealed class HelloTests
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task The_anchor_of_a_node_gives_a_program_no_further_service()
+    {
+        await using var cluster = await LocalCluster.StartAsync(2);
+        var (one, two) = (cluster.Nodes[0], cluster.Nodes[1]);
+        using var process = await one.Session.Processes.StartAsync(
+            Roms.Hello,
+            new ProcessRequest { Session = one.Session, Grant = [ServiceNames.PubSub, ServiceNames.Anchors] },
+            Limit
+        );
+        Assert.NotEqual(0u, (await process.WaitAsync(Limit).WaitAsync(s_patience, Limit)).ExitCode);
+        using var value = await one.Session.Anchors.LoadAsync($"/{two.Peer}/hello", Limit);
+        Assert.NotEqual(AnchorKind.Process, value.Kind);
+    }
+
+    [Fact]
     public async Task A_program_says_hello_and_starts_another_on_another_node_which_says_it_too()
     {
         await using var cluster = await LocalCluster.StartAsync(2);
@@ -26,7 +41,7 @@ public sealed class HelloTests
             new ProcessRequest
             {
                 Session = one.Session,
-                Grant = [ServiceNames.PubSub, ServiceNames.Anchors],
+                Grant = [ServiceNames.PubSub, ServiceNames.Anchors, ServiceNames.Processes],
                 Output = output,
                 Error = output,
             },

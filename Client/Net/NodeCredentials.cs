@@ -1,0 +1,44 @@
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Core.Identity;
+
+namespace Wetware.Client.Net;
+
+/// <summary>Lets a client with a certificate verify that a node belongs to the same cluster, before it sends any data.</summary>
+internal static class NodeCredentials
+{
+    /// <summary>The number of the latest successions that a node presents. Certificates end long before so many more have passed.</summary>
+    public const int SuccessionsMax = 8;
+
+    /// <summary>Whether the client's authority, or a key before or after it, has certified a peer as a node.</summary>
+    /// <param name="credentials">The node's certificate, then the successions of the authority.</param>
+    /// <param name="node">The peer that has proved its id.</param>
+    /// <param name="authority">The key that has signed the client's certificate.</param>
+    /// <param name="ns">The cluster's name.</param>
+    public static bool Prove(PointerListReader<DataReader> credentials, PeerId node, PeerId authority, string ns)
+    {
+        if (
+            credentials.Count is 0 or > SuccessionsMax + 1
+            || !MembershipCertificate.TryRead(credentials[0].Span, ns, out var certificate)
+            || certificate.Peer != node
+            || !certificate.Roles.Contains(MembershipCertificate.NodeRole)
+        )
+        {
+            return false;
+        }
+
+        var (earlier, later) = (authority, authority);
+        for (var i = 1; i < credentials.Count && certificate.Issuer != earlier && certificate.Issuer != later; i++)
+        {
+            later = MembershipCertificate.TryOpenSuccession(credentials[i].Span, ns, later, out var next, out _) ? next : later;
+
+            // Any key can name a successor, so a step back needs the signature of the trusted one.
+            var back = credentials[^i].Span;
+            var signer = MembershipCertificate.SignerOf(back);
+            var precedes = MembershipCertificate.TryOpenSuccession(back, ns, signer, out next, out var isMutual) && isMutual;
+            earlier = precedes && next == earlier ? signer : earlier;
+        }
+
+        return certificate.Issuer == earlier || certificate.Issuer == later;
+    }
+}

@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Client.Net;
+
+/// <summary>What a node tells each of its clients, so that they can continue when it fails.</summary>
+/// <param name="Leader">The leader that the node knows.</param>
+/// <param name="Leads">Whether that is the node itself.</param>
+/// <param name="Clusters">The id of its cluster, then those of the clusters from which that was recovered.</param>
+/// <param name="Nodes">Some nodes of its cluster.</param>
+internal sealed record NodeDirections(
+    NodeId Leader,
+    bool Leads,
+    ImmutableArray<ulong> Clusters,
+    IReadOnlyList<(Multiaddr Address, PeerId Peer)> Nodes
+)
+{
+    /// <summary>The number of addresses. A client needs only one that is alive.</summary>
+    public const int NodesMax = 32;
+
+    public static NodeDirections Read(Directions.Reader wire)
+    {
+        var (ids, listed) = (wire.Lineage, wire.Nodes);
+        var nodes = new List<(Multiaddr, PeerId)>();
+        for (var i = 0; i < Math.Min(listed.Count, NodesMax); i++)
+        {
+            if (Multiaddr.TryFromBytes(listed[i].Address.Span, out var address) && PeerId.TryFromBytes(listed[i].Peer.Span, out var peer))
+            {
+                nodes.Add((address, peer));
+            }
+        }
+
+        return new(
+            new NodeId(wire.Leader),
+            wire.Leads,
+            [.. Enumerable.Range(0, Math.Min(ids.Count, Lineage.IdsMax)).Select(i => ids[i])],
+            nodes
+        );
+    }
+
+    public void Write(Directions.Builder wire)
+    {
+        Invariant.Check(Nodes.Count <= NodesMax);
+        (wire.Leader, wire.Leads) = (Leader.Value, Leads);
+        var ids = wire.InitLineage(Clusters.Length);
+        for (var i = 0; i < Clusters.Length; i++)
+        {
+            ids[i] = Clusters[i];
+        }
+
+        var listed = wire.InitNodes(Nodes.Count);
+        for (var i = 0; i < Nodes.Count; i++)
+        {
+            var (address, peer) = Nodes[i];
+            listed[i].SetAddress(address.Bytes);
+            listed[i].SetPeer(peer.Bytes);
+        }
+    }
+
+    /// <summary>Whether the cluster of this node was recovered from that of another, and continues instead of it.</summary>
+    public bool Supersedes(NodeDirections other) => other.Clusters is [var id, ..] && Clusters.IndexOf(id) > 0;
+}

@@ -1,0 +1,59 @@
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Admission;
+using Wetware.Host.Consensus;
+using Wetware.Host.Membership;
+using Wetware.Protocol.Routing;
+using Wetware.Protocol.Wire;
+using Wetware.Rpc;
+
+namespace Wetware.Host;
+
+/// <summary>Tells clients why they can trust this node, and where they can continue when it fails. Safe for concurrent use.</summary>
+/// <param name="group">The group, whose leader clients need.</param>
+/// <param name="table">The known nodes.</param>
+/// <param name="certificate">Returns the membership certificate of this node.</param>
+/// <param name="authorities">The keys that have signed certificates.</param>
+internal sealed class ClientGuide(RaftGroup group, TableView table, Func<ReadOnlyMemory<byte>> certificate, Authorities authorities)
+    : Guide.IServer
+{
+    /// <summary>Addresses of one node that are passed on, so that a machine with many leaves room for the others.</summary>
+    private const int AddressesEachMax = 8;
+
+    /// <summary>Completes the answer to a login.</summary>
+    public void Welcome(Terminal.LoginResults.Builder login)
+    {
+        using var guide = Guide.Client.Serve(this);
+        login.SetGuide(guide);
+        Look().Write(login.InitDirections());
+        ReadOnlyMemory<byte>[] credentials = [certificate(), .. authorities.Successions.TakeLast(NodeCredentials.SuccessionsMax)];
+        var wire = login.InitCredentials(credentials.Length);
+        for (var i = 0; i < credentials.Length; i++)
+        {
+            wire.SetData(i, credentials[i].Span);
+        }
+    }
+
+    public ValueTask DirectionsAsync(CallContext<Guide.DirectionsParams.Reader, Guide.DirectionsResults.Builder> call)
+    {
+        Look().Write(call.Results.InitDirections());
+        return ValueTask.CompletedTask;
+    }
+
+    private NodeDirections Look()
+    {
+        var (status, own) = (group.Status, new Lineage(group.Directory.Histories, isWritten: false));
+        var nodes = new List<(Multiaddr, PeerId)>();
+        foreach (ref readonly var record in table.Snapshot.Select(Query.All.Take(NodeDirections.NodesMax)))
+        {
+            if (own.To(record.Profile.Lineage ?? Lineage.None) is Kinship.Same or Kinship.Predecessor)
+            {
+                var peer = record.Peer;
+                nodes.AddRange(record.Profile.Addresses.ToArray().Take(AddressesEachMax).Select(address => (address, peer)));
+            }
+        }
+
+        return new NodeDirections(status.Leader, status.IsLeader, own.Ids, [.. nodes.Take(NodeDirections.NodesMax)]);
+    }
+}
