@@ -20,7 +20,7 @@ internal static class Commands
         Completion? completion = null;
         var start = StartCommand.Create();
         var config = ConfigCommand.Create(() => completion!);
-        var parsed = Root(start, config).Parse(args);
+        var parsed = Root(start, config, args).Parse(args);
         if (parsed.Action is not HelpAction && UsageError.Find(parsed) is { } error)
         {
             return Complain(error, ExitCode.Usage);
@@ -56,7 +56,7 @@ internal static class Commands
         }
     }
 
-    private static RootCommand Root(Command start, Command config) =>
+    private static RootCommand Root(Command start, Command config, string[] args) =>
         new(Description)
         {
             Completion.FileOption,
@@ -88,7 +88,8 @@ internal static class Commands
             ChannelCommand.Create(),
             ProvideCommand.Create(),
             FindCommand.Create(),
-            DemoCommand.Create(),
+            Schemas.CapnpCommand.Create(args),
+DemoCommand.Create(),
         };
 
     private static int Complain(string line, int code)

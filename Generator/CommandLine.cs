@@ -1,4 +1,5 @@
-using Wetware.Generator.Emit;
+using Wetware.Compiler.Naming;
+using Wetware.Compiler.Emit;
 
 namespace Wetware.Generator;
 
@@ -10,7 +11,7 @@ internal static class CommandLine
 
           capnp compile -o./capnpc-csharp x.capnp             as a plugin; put the tool on the PATH for -ocsharp
           capnp compile -o- x.capnp | capnpc-csharp [option]  as a filter, with options
-          capnpc-csharp compile [option] x.capnp ...          runs capnp itself
+          capnpc-csharp compile [option] x.capnp ...          compiles the schemas itself; needs no capnp
           capnpc-csharp manifest FILE [--root FOLDER] [--check] [x.capnp ...]
                                                               rewrites, or compares, all code that a manifest lists
 
@@ -20,6 +21,7 @@ internal static class CommandLine
           --access public|internal    of the types                                           (default: public)
           -I FOLDER                   for compile: where imports that begin with / are looked for
           --src-prefix FOLDER         for compile: cut off the names of the files that are written
+          --inputs FILE               for compile: list the files that were read, for a build system
 
         The environment variable CAPNPC_CSHARP_NAMESPACE is the same as --namespace, for use as a plugin.
         """;
@@ -29,23 +31,16 @@ internal static class CommandLine
     public static Options Parse(ReadOnlySpan<string> arguments)
     {
         var byFile = new Dictionary<string, string>(StringComparer.Ordinal);
-        var capnp = new List<string>();
+        var compiles = arguments is ["compile", ..];
         var files = new List<string>();
         var options = Options.Default with
         {
             Namespace = Environment.GetEnvironmentVariable("CAPNPC_CSHARP_NAMESPACE") is { Length: > 0 } name ? Namespace(name) : null,
             NamespacesByFile = byFile,
-            CapnpArguments = capnp,
+            
             Schemas = files,
         };
-        var at = 0;
-        if (arguments.Length > 0 && arguments[0] == "compile")
-        {
-            options = options with { RunCapnp = true };
-            at = 1;
-        }
-
-        for (; at < arguments.Length; at++)
+        for (var at = compiles ? 1 : 0; at < arguments.Length; at++)
         {
             switch (arguments[at])
             {
@@ -61,13 +56,14 @@ internal static class CommandLine
                 case "--access":
                     options = options with { Access = Access(ValueOf(arguments, ref at)) };
                     break;
-                case "-I" when options.RunCapnp:
-                    capnp.Add("-I" + ValueOf(arguments, ref at));
+                case "-I" when compiles:
+                    options = options with { ImportFolders = [.. options.ImportFolders, ValueOf(arguments, ref at)] };
                     break;
-                case "--src-prefix" when options.RunCapnp:
-                    capnp.Add("--src-prefix=" + ValueOf(arguments, ref at));
+                case "--src-prefix" when compiles:
+                    options = options with { SourcePrefixes = [.. options.SourcePrefixes, ValueOf(arguments, ref at)] }; break;
+case "--inputs" when compiles: options = options with { InputsFile = ValueOf(arguments, ref at) };
                     break;
-                case var file when options.RunCapnp && !file.StartsWith('-'):
+                case var file when compiles && !file.StartsWith('-'):
                     files.Add(file);
                     break;
                 default:
@@ -75,7 +71,7 @@ internal static class CommandLine
             }
         }
 
-        return options.RunCapnp && files.Count == 0 ? throw new UsageException("compile needs a schema") : options;
+        return compiles && files.Count == 0 ? throw new UsageException("compile needs a schema") : options;
     }
 
     private static string ValueOf(ReadOnlySpan<string> arguments, ref int at) =>
@@ -93,7 +89,7 @@ internal static class CommandLine
     }
 
     private static string Namespace(string name) =>
-        Array.TrueForAll(name.Split('.'), Naming.Identifiers.IsIdentifier)
+        Identifiers.IsNamespace(name)
             ? name
             : throw new UsageException($"'{name}' is not a C# namespace");
 

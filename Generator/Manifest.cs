@@ -1,5 +1,6 @@
-using Wetware.Generator.Emit;
-using Wetware.Generator.Request;
+using Wetware.Compiler;
+using Wetware.Compiler.Emit;
+using Wetware.Compiler.Request;
 
 namespace Wetware.Generator;
 
@@ -38,11 +39,11 @@ internal sealed class Manifest
         return manifest;
     }
 
-    /// <summary>Compiles one schema with <c>capnp</c> and generates its C#.</summary>
-    /// <exception cref="RequestException">capnp is not installed, or found an error.</exception>
+    /// <summary>Compiles one schema and generates its C#.</summary>
+    /// <exception cref="CompileException">The schema has errors.</exception>
     public GeneratedFile Generate(Entry entry)
     {
-        var request = CapnpProcess.Compile(["--src-prefix=" + _root], [Path.Combine(_root, entry.Schema)]);
+        var request = RequestWriter.Write(new SchemaCompiler([], [_root]).Compile([Path.Combine(_root, entry.Schema)]));
         var options = Options.Default with { NamespacesByFile = _namespaces, Access = entry.Access };
         var file = CodeGenerator.Generate(request, options)[0];
         return file with { Path = Path.Combine(entry.Folder, Path.GetFileName(file.Path)) };

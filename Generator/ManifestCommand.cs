@@ -1,4 +1,5 @@
-using Wetware.Generator.Request;
+using Wetware.Compiler;
+using Wetware.Compiler.Request;
 
 namespace Wetware.Generator;
 
@@ -76,11 +77,11 @@ internal static class ManifestCommand
                 return 1;
             }
 
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.WriteAllText(path, file.Text);
+            file.WriteTo(root);
             return 0;
         }
-        catch (RequestException fault)
+        catch (CompileException fault) { Console.Error.WriteLine(fault.Message); return 1; }
+catch (RequestException fault)
         {
             Console.Error.WriteLine($"capnpc-csharp : error CAPNP0001: {entry.Schema}: {fault.Message}");
             return 1;

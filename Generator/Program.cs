@@ -1,6 +1,7 @@
+using Wetware.Compiler;
 using Wetware.Generator;
-using Wetware.Generator.Emit;
-using Wetware.Generator.Request;
+using Wetware.Compiler.Emit;
+using Wetware.Compiler.Request;
 
 if (args is ["--help"] or ["-h"])
 {
@@ -22,28 +23,15 @@ try
     }
 
     var options = CommandLine.Parse(args);
-    byte[] request;
-    if (options.RunCapnp)
-    {
-        request = CapnpProcess.Compile(options.CapnpArguments, options.Schemas);
-    }
-    else
-    {
-        using var input = Console.OpenStandardInput();
-        using var buffer = new MemoryStream();
-        await input.CopyToAsync(buffer).ConfigureAwait(false);
-        request = buffer.ToArray();
-    }
+    var compiler = new SchemaCompiler(options.ImportFolders, options.SourcePrefixes);
+var request = options.Schemas.Count > 0 ? RequestWriter.Write(compiler.Compile(options.Schemas)) : SchemaCompiler.ReadAll(Console.OpenStandardInput(), "the request", CompilerLimits.InputBytesMax);
+foreach (var file in CodeGenerator.Generate(request, options)) { file.WriteTo(options.Output); }
 
-    foreach (var file in CodeGenerator.Generate(request, options))
-    {
-        var path = Path.Combine(options.Output, file.Path);
-        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-        await File.WriteAllTextAsync(path, file.Text).ConfigureAwait(false);
-    }
+if (options.InputsFile is not null) { await File.WriteAllLinesAsync(options.InputsFile, compiler.Inputs); }
 
-    return 0;
+return 0;
 }
+catch (CompileException fault) { Console.Error.WriteLine(fault.Message); return 1; }
 catch (UsageException fault)
 {
     await Console.Error.WriteLineAsync($"capnpc-csharp : error CAPNP0002: {fault.Message}; see capnpc-csharp --help").ConfigureAwait(false);

@@ -2,6 +2,8 @@
 # The types that rpc.capnp leaves to the network, for a network of two vats. File id, names and ordinals are those of the published protocol
 # (capnproto.org, rpc-twoparty.capnp); the comments are our own.
 
+$import "/capnp/c++.capnp".namespace("capnp::rpc::twoparty");
+
 enum Side {
   server @0;
   # The vat that accepted the connection.

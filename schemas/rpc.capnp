@@ -2,6 +2,8 @@
 # The messages of the Cap'n Proto RPC protocol. File id, type names and ordinals are those of the published protocol (capnproto.org,
 # rpc.capnp of the 1.x releases), so the encoding is the same; the comments are our own. "The sender" is always the sender of the message.
 
+$import "/capnp/c++.capnp".namespace("capnp::rpc");
+
 using QuestionId = UInt32;
 # An entry of the sender's question table. The caller chooses it. It is in use until both Finish and Return have been sent.
 

@@ -3,6 +3,8 @@
 # File id, names and ordinals are those of the published file (capnproto.org, schema.capnp of the 1.x releases), so the encoding is the
 # same; the comments are our own.
 
+$import "/capnp/c++.capnp".namespace("capnp::schema");
+
 using Id = UInt64;
 # Identifies a declaration permanently. The top bit is always set.
 
@@ -127,6 +129,12 @@ struct Node {
     }
   }
 
+  startByte @34 :UInt32;
+  # Where its text starts in its file.
+
+  endByte @35 :UInt32;
+  # Where its text ends.
+
   struct SourceInfo {
     # Information from the schema's text that does not affect its meaning.
 
@@ -138,6 +146,12 @@ struct Node {
 
     members @2 :List(Member);
     # The comments on its fields, enumerants or methods, in the order of those lists.
+
+    startByte @3 :UInt32;
+    # Where its text starts in its file.
+
+    endByte @4 :UInt32;
+    # Where its text ends.
 
     struct Member {
       # Information from the text about a member.
@@ -466,6 +480,30 @@ struct CodeGeneratorRequest {
 
       name @1 :Text;
       # Its name in the import statement.
+    }
+
+    fileSourceInfo @3 :FileSourceInfo;
+    # Information from the file's text, for editors.
+
+    struct FileSourceInfo {
+      identifiers @0 :List(Identifier);
+      # The names in the text.
+
+      struct Identifier {
+        # A range of bytes, and what it refers to.
+
+        startByte @0 :UInt32;
+        endByte @1 :UInt32;
+
+        union {
+          typeId @2 :UInt64;
+
+          member :group {
+            parentTypeId @3 :UInt64;
+            ordinal @4 :UInt16;
+          }
+        }
+      }
     }
   }
 }

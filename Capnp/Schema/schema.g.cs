@@ -96,6 +96,12 @@ public static class Node
         /// <summary>An annotation's declaration.</summary>
         public global::Wetware.Capnp.Schema.Node.Annotation.Reader Annotation => new(_raw);
 
+        /// <summary>Where its text starts in its file.</summary>
+        public uint StartByte => _raw.GetUInt32(10);
+
+        /// <summary>Where its text ends.</summary>
+        public uint EndByte => _raw.GetUInt32(11);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -293,14 +299,28 @@ public static class Node
             return new(_raw);
         }
 
+        /// <summary>Where its text starts in its file.</summary>
+        public uint StartByte
+        {
+            get => _raw.GetUInt32(10);
+            set => _raw.SetUInt32(10, value);
+        }
+
+        /// <summary>Where its text ends.</summary>
+        public uint EndByte
+        {
+            get => _raw.GetUInt32(11);
+            set => _raw.SetUInt32(11, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.Node.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 6);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 6)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 6)));
     }
 
     /// <summary>A type parameter.</summary>
@@ -481,6 +501,12 @@ public static class Node
             /// <summary>The comments on its fields, enumerants or methods, in the order of those lists.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Node.SourceInfo.Member.Reader> Members => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Node.SourceInfo.Member.Reader>>();
 
+            /// <summary>Where its text starts in its file.</summary>
+            public uint StartByte => _raw.GetUInt32(2);
+
+            /// <summary>Where its text ends.</summary>
+            public uint EndByte => _raw.GetUInt32(3);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -540,14 +566,28 @@ public static class Node
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownMembers() => _raw.GetPointer(1).Disown();
 
+            /// <summary>Where its text starts in its file.</summary>
+            public uint StartByte
+            {
+                get => _raw.GetUInt32(2);
+                set => _raw.SetUInt32(2, value);
+            }
+
+            /// <summary>Where its text ends.</summary>
+            public uint EndByte
+            {
+                get => _raw.GetUInt32(3);
+                set => _raw.SetUInt32(3, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.SourceInfo.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 2)));
         }
 
         /// <summary>Information from the text about a member.</summary>
@@ -739,11 +779,11 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Struct.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 6);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 6)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 6)));
         }
     }
 
@@ -807,11 +847,11 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Enum.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 6);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 6)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 6)));
         }
     }
 
@@ -899,11 +939,11 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Interface.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 6);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 6)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 6)));
         }
     }
 
@@ -991,11 +1031,11 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Const.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 6);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 6)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 6)));
         }
     }
 
@@ -1179,11 +1219,11 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Annotation.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 6);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 6)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 6)));
         }
     }
 }
@@ -3906,6 +3946,12 @@ public static class CodeGeneratorRequest
             /// <summary>The imported files that it uses.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.Import.Reader> Imports => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.Import.Reader>>();
 
+            /// <summary>Whether fileSourceInfo is set.</summary>
+            public bool HasFileSourceInfo => _raw.HasPointer(2);
+
+            /// <summary>Information from the file's text, for editors.</summary>
+            public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Reader FileSourceInfo => _raw.GetPointer(2).Get<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Reader>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3965,14 +4011,32 @@ public static class CodeGeneratorRequest
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownImports() => _raw.GetPointer(1).Disown();
 
+            /// <summary>Whether fileSourceInfo is set.</summary>
+            public bool HasFileSourceInfo => _raw.HasPointer(2);
+
+            /// <summary>Information from the file's text, for editors.</summary>
+            public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Builder FileSourceInfo => _raw.GetPointer(2).Get<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Builder>();
+
+            /// <summary>Copies a struct in.</summary>
+            public void SetFileSourceInfo(global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Reader value) => _raw.GetPointer(2).Set(value.Raw);
+
+            /// <summary>Creates a new struct of zeros.</summary>
+            public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Builder InitFileSourceInfo() => _raw.GetPointer(2).Init<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Builder>();
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptFileSourceInfo(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownFileSourceInfo() => _raw.GetPointer(2).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 3)));
         }
 
         /// <summary>An import.</summary>
@@ -4050,6 +4114,247 @@ public static class CodeGeneratorRequest
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
                 static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+            }
+        }
+
+        /// <summary>The struct FileSourceInfo.</summary>
+        public static class FileSourceInfo
+        {
+            /// <summary>The id of the type.</summary>
+            public const ulong TypeId = 0xf8ea2bf176925da0UL;
+
+            /// <summary>Reads FileSourceInfo. Valid while its message is open.</summary>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            {
+                private readonly global::Wetware.Capnp.StructReader _raw;
+
+                /// <summary>Views a struct as this type.</summary>
+                public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>Whether identifiers is set.</summary>
+                public bool HasIdentifiers => _raw.HasPointer(0);
+
+                /// <summary>The names in the text.</summary>
+                public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Reader> Identifiers => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Reader>>();
+
+                static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+                static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+            }
+
+            /// <summary>Writes FileSourceInfo. Valid until its message is reset or disposed.</summary>
+            public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+            {
+                private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+                /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+                public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+                /// <summary>Whether identifiers is set.</summary>
+                public bool HasIdentifiers => _raw.HasPointer(0);
+
+                /// <summary>The names in the text.</summary>
+                public global::Wetware.Capnp.StructListBuilder<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Builder> Identifiers => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Builder>>();
+
+                /// <summary>Copies a list in.</summary>
+                public void SetIdentifiers(global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Reader> value) => _raw.GetPointer(0).Set(value);
+
+                /// <summary>Creates a new list of zeros.</summary>
+                public global::Wetware.Capnp.StructListBuilder<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Builder> InitIdentifiers(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Builder>>(count);
+
+                /// <summary>Attaches an orphan of this message, without a copy.</summary>
+                public void AdoptIdentifiers(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+                /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+                public global::Wetware.Capnp.Orphan DisownIdentifiers() => _raw.GetPointer(0).Disown();
+
+                /// <summary>A reader of the current content.</summary>
+                public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Reader AsReader() => new(_raw.AsReader());
+
+                static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+                static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+                static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+            }
+
+            /// <summary>A range of bytes, and what it refers to.</summary>
+            public static class Identifier
+            {
+                /// <summary>The id of the type.</summary>
+                public const ulong TypeId = 0xdda719892e0499bbUL;
+
+                /// <summary>The members of the union in Identifier. Other values come from a later version of the schema.</summary>
+                public enum Which : ushort
+                {
+                    /// <summary>The member typeId.</summary>
+                    TypeId = 0,
+
+                    /// <summary>The member member.</summary>
+                    Member = 1,
+                }
+
+                /// <summary>Reads Identifier. Valid while its message is open.</summary>
+                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                {
+                    private readonly global::Wetware.Capnp.StructReader _raw;
+
+                    /// <summary>Views a struct as this type.</summary>
+                    public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+                    /// <summary>The struct without its type.</summary>
+                    public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                    /// <summary>The active member of the union.</summary>
+                    public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Which Which => (global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Which)_raw.GetUInt16(8);
+
+                    /// <summary>The field startByte.</summary>
+                    public uint StartByte => _raw.GetUInt32(0);
+
+                    /// <summary>The field endByte.</summary>
+                    public uint EndByte => _raw.GetUInt32(1);
+
+                    /// <summary>The field typeId.</summary>
+                    public ulong TypeId => _raw.GetUInt64(1);
+
+                    /// <summary>The group member.</summary>
+                    public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Member.Reader Member => new(_raw);
+
+                    static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+                    static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+                }
+
+                /// <summary>Writes Identifier. Valid until its message is reset or disposed.</summary>
+                public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+                {
+                    private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+                    /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+                    public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+                    /// <summary>The struct without its type.</summary>
+                    public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+                    /// <summary>The active member of the union.</summary>
+                    public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Which Which => (global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Which)_raw.GetUInt16(8);
+
+                    /// <summary>The field startByte.</summary>
+                    public uint StartByte
+                    {
+                        get => _raw.GetUInt32(0);
+                        set => _raw.SetUInt32(0, value);
+                    }
+
+                    /// <summary>The field endByte.</summary>
+                    public uint EndByte
+                    {
+                        get => _raw.GetUInt32(1);
+                        set => _raw.SetUInt32(1, value);
+                    }
+
+                    /// <summary>The field typeId.</summary>
+                    public ulong TypeId
+                    {
+                        get => _raw.GetUInt64(1);
+                        set
+                        {
+                            _raw.SetUInt16(8, 0);
+                            _raw.SetUInt64(1, value);
+                        }
+                    }
+
+                    /// <summary>The group member.</summary>
+                    public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Member.Builder Member => new(_raw);
+
+                    /// <summary>Selects member in the union and clears the group.</summary>
+                    public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Member.Builder InitMember()
+                    {
+                        _raw.SetUInt16(8, 1);
+                        _raw.SetUInt16(9, 0);
+                        _raw.SetUInt64(1, 0);
+                        return new(_raw);
+                    }
+
+                    /// <summary>A reader of the current content.</summary>
+                    public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Reader AsReader() => new(_raw.AsReader());
+
+                    static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 0);
+
+                    static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+                    static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 0)));
+                }
+
+                /// <summary>The group Member.</summary>
+                public static class Member
+                {
+                    /// <summary>The id of the type.</summary>
+                    public const ulong TypeId = 0xfc69d5e1d630a151UL;
+
+                    /// <summary>Reads Member. Valid while its message is open.</summary>
+                    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                    {
+                        private readonly global::Wetware.Capnp.StructReader _raw;
+
+                        /// <summary>Views a struct as this type.</summary>
+                        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+                        /// <summary>The struct without its type.</summary>
+                        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                        /// <summary>The field parentTypeId.</summary>
+                        public ulong ParentTypeId => _raw.GetUInt64(1);
+
+                        /// <summary>The field ordinal.</summary>
+                        public ushort Ordinal => _raw.GetUInt16(9);
+
+                        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+                        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+                    }
+
+                    /// <summary>Writes Member. Valid until its message is reset or disposed.</summary>
+                    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+                    {
+                        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+                        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+                        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+                        /// <summary>The struct without its type.</summary>
+                        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+                        /// <summary>The field parentTypeId.</summary>
+                        public ulong ParentTypeId
+                        {
+                            get => _raw.GetUInt64(1);
+                            set => _raw.SetUInt64(1, value);
+                        }
+
+                        /// <summary>The field ordinal.</summary>
+                        public ushort Ordinal
+                        {
+                            get => _raw.GetUInt16(9);
+                            set => _raw.SetUInt16(9, value);
+                        }
+
+                        /// <summary>A reader of the current content.</summary>
+                        public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Member.Reader AsReader() => new(_raw.AsReader());
+
+                        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 0);
+
+                        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+                        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 0)));
+                    }
+                }
             }
         }
     }

@@ -37,7 +37,7 @@ internal sealed class TextPrinter(StringBuilder output)
         output.Append(')');
     }
 
-    private void Value(DynamicValue value, int depth)
+    public void Value(DynamicValue value, int depth)
     {
         switch (value.Type.Kind)
         {

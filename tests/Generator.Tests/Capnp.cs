@@ -13,35 +13,22 @@ internal static class Capnp
     /// <summary>Skips the running test without capnp.</summary>
     public static void Require() => Assert.SkipUnless(Installed, "the compiler capnp is not installed (Debian: apt-get install capnproto)");
 
-    /// <summary>The code generator request for a schema text.</summary>
-    public static byte[] Request(string schema, string name = "test.capnp")
-    {
-        Require();
-        var folder = Directory.CreateTempSubdirectory();
-        try
-        {
-            var path = Path.Combine(folder.FullName, name);
-            File.WriteAllText(path, schema);
-            return CapnpProcess.Compile(
-                ["--src-prefix=" + folder.FullName, "-I" + Path.Combine(Testing.Conformance.Root, "schemas")],
-                [path]
-            );
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
-    }
-
     /// <summary>Runs capnp with standard input and returns its standard output.</summary>
     public static byte[] Run(ReadOnlySpan<byte> input, params string[] arguments)
     {
+var (code, output, error) = Start(input, arguments);
+Assert.True(code == 0, error);
+return output;
+}
+
+public static (int Code, byte[] Output, string Error) Start(ReadOnlySpan<byte> input, string[] arguments) {
         Require();
         var start = new ProcessStartInfo("capnp", arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-            UseShellExecute = false,
+            RedirectStandardError = true,
+UseShellExecute = false,
         };
         start.Environment["PWD"] = Environment.CurrentDirectory;
         using var process = Process.Start(start)!;
@@ -51,11 +38,11 @@ internal static class Capnp
             process.StandardInput.BaseStream.Write(bytes);
             process.StandardInput.Close();
         });
-        using var output = new MemoryStream();
+        var error = process.StandardError.ReadToEndAsync();
+using var output = new MemoryStream();
         process.StandardOutput.BaseStream.CopyTo(output);
         feeding.Wait();
         process.WaitForExit();
-        Assert.Equal(0, process.ExitCode);
-        return output.ToArray();
+        return (process.ExitCode, output.ToArray(), error.Result);
     }
 }

@@ -7,7 +7,7 @@ public sealed class CommandLineTests
     {
         var options = CommandLine.Parse([]);
 
-        Assert.Equal((".", "public", false), (options.Output, options.Access, options.RunCapnp));
+        Assert.Equal((".", "public", false), (options.Output, options.Access, options.Schemas.Count > 0));
     }
 
     [Fact]
@@ -30,9 +30,10 @@ public sealed class CommandLineTests
             "y.capnp",
         ]);
 
-        Assert.Equal(("o", "A.B", "internal", true), (options.Output, options.Namespace, options.Access, options.RunCapnp));
+        Assert.Equal(("o", "A.B", "internal", true), (options.Output, options.Namespace, options.Access, options.Schemas.Count > 0));
         Assert.Equal("C", options.NamespacesByFile["x/y.capnp"]);
-        Assert.Equal(["-Iinc", "--src-prefix=s"], options.CapnpArguments);
+        Assert.Equal(["inc"], options.ImportFolders);
+Assert.Equal(["s"], options.SourcePrefixes);
         Assert.Equal(["y.capnp"], options.Schemas);
     }
 

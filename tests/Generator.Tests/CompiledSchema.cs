@@ -1,7 +1,7 @@
 using System.Reflection;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Wetware.Generator.Emit;
+using Wetware.Compiler.Emit;
 
 namespace Wetware.Generator.Tests;
 

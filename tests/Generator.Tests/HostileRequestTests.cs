@@ -1,6 +1,6 @@
 using FsCheck.Fluent;
-using Wetware.Generator.Emit;
-using Wetware.Generator.Request;
+using Wetware.Compiler.Emit;
+using Wetware.Compiler.Request;
 using Wetware.Testing;
 
 namespace Wetware.Generator.Tests;
@@ -47,7 +47,7 @@ public sealed class HostileRequestTests
     public void NothingStandsInsideItself()
     {
         // The node A { B }: the id of A is written into the nested nodes of B, so each contains the other.
-        var request = Capnp.Request(
+        var request = SchemaFolder.Request(
             "@0x8000000000000001; struct A @0x8000000000000002 { struct B @0x8000000000000003 { struct C @0x8000000000000004 {} } }"
         );
         var from = BitConverter.GetBytes(0x8000000000000004UL);
@@ -62,7 +62,7 @@ public sealed class HostileRequestTests
     [Fact]
     public void AFileCannotBeWrittenOutsideTheOutputFolder()
     {
-        var request = Capnp.Request("@0x8000000000000001;", "climb.capnp");
+        var request = SchemaFolder.Request("@0x8000000000000001;", "climb.capnp");
         var escaped = System.Text.Encoding.Latin1.GetString(request).Replace("climb.capnp\0", "../../a.cap\0", StringComparison.Ordinal);
 
         Assert.Equal("a.g.cs", CodeGenerator.Generate(System.Text.Encoding.Latin1.GetBytes(escaped), Options.Default)[0].Path);

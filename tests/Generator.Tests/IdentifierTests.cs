@@ -1,4 +1,4 @@
-using Wetware.Generator.Naming;
+using Wetware.Compiler.Naming;
 
 namespace Wetware.Generator.Tests;
 

@@ -17,19 +17,7 @@ public sealed class MSBuildTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void SchemasAreCompiledWithTheProject()
-    {
-        Capnp.Require();
-        WriteProject();
-
-        var (code, output) = Build(Environment.GetEnvironmentVariable("PATH")!);
-
-        Assert.True(code == 0, output);
-        Assert.True(File.Exists(Path.Combine(_folder.FullName, "obj", "Debug", "net10.0", "capnp", "point.g.cs")), output);
-    }
-
-    [Fact]
-    public void AMissingCompilerIsSaidInWords()
+    public void SchemasAreCompiledWithoutOtherToolsAndAgainWhenAnImportChanges()
     {
         WriteProject();
         var path = Directory.CreateDirectory(Path.Combine(_folder.FullName, "path"));
@@ -38,19 +26,22 @@ public sealed class MSBuildTests : IDisposable
 
         var (code, output) = Build(path.FullName);
 
-        Assert.NotEqual(0, code);
-        Assert.True(
-            output.Contains("error CAPNP0001: the Cap'n Proto compiler 'capnp' is not on the PATH", StringComparison.Ordinal),
-            output
-        );
-    }
+        Assert.True(code == 0, output);
 
-    private void WriteProject()
+File.WriteAllText(Path.Combine(_folder.FullName, "units.capnp"), "@0x9000000000000003;\nusing Meters = Int33;");
+(code, output) = Build(path.FullName);
+
+Assert.NotEqual(0, code);
+Assert.Contains("units.capnp(2,16): error CAPNP0003: 'Int33' is not defined", output, StringComparison.Ordinal);
+}
+
+private void WriteProject()
     {
         var built = AppContext.BaseDirectory;
+File.WriteAllText(Path.Combine(_folder.FullName, "units.capnp"), "@0x9000000000000003;\nusing Meters = Int32;");
         File.WriteAllText(
             Path.Combine(_folder.FullName, "point.capnp"),
-            "@0x9000000000000001;\nusing import \"shape.capnp\".Shape;\nstruct Point { x @0 :Int32; shape @1 :Shape; }"
+            "@0x9000000000000001;\nusing import \"shape.capnp\".Shape;\n" + "struct Point { x @0 :import \"units.capnp\".Meters; shape @1 :Shape; }"
         );
         File.WriteAllText(Path.Combine(_folder.FullName, "shape.capnp"), "@0x9000000000000002;\nenum Shape { round @0; square @1; }");
         File.WriteAllText(

@@ -24,7 +24,6 @@ public sealed class ManifestTests : IDisposable
     [Fact]
     public void SchemasOfDifferentNamespacesImportOneAnother()
     {
-        Capnp.Require();
         File.WriteAllText(Path.Combine(_root.FullName, "a.capnp"), "@0x8000000000000001;\nstruct A { x @0 :UInt8; }");
         File.WriteAllText(
             Path.Combine(_root.FullName, "b.capnp"),

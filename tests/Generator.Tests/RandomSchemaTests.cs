@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Wetware.Capnp;
-using Wetware.Generator.Request;
+using Wetware.Compiler;
 using Wetware.Testing;
 
 namespace Wetware.Generator.Tests;
@@ -34,10 +34,10 @@ public sealed class RandomSchemaTests
     {
         try
         {
-            request = Capnp.Request(schema);
+            request = SchemaFolder.Request(schema);
             return true;
         }
-        catch (RequestException)
+        catch (CompileException)
         {
             request = [];
             return false;

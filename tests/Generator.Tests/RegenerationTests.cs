@@ -7,7 +7,6 @@ public sealed class RegenerationTests
     [Fact]
     public void CheckedInCodeIsWhatTheSchemasSay()
     {
-        Capnp.Require();
         var manifest = Manifest.Load(Path.Combine(Conformance.Root, "schemas", "manifest"), Conformance.Root);
         Assert.NotEmpty(manifest.Entries);
         foreach (var entry in manifest.Entries)

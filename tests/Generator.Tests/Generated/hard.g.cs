@@ -3823,19 +3823,19 @@ internal static class HardConstants
     public const global::Wetware.Generator.Tests.Generated.Hard.Words Word = (global::Wetware.Generator.Tests.Generated.Hard.Words)1;
 
     /// <summary>The constant origin.</summary>
-    public static global::Wetware.Generator.Tests.Generated.Hard.Point.Reader Origin => _origin.Get<global::Wetware.Generator.Tests.Generated.Hard.Point.Reader>();
+    public static global::Wetware.Generator.Tests.Generated.Hard.Point.Reader Origin => _originConstant.Get<global::Wetware.Generator.Tests.Generated.Hard.Point.Reader>();
 
-    private static readonly global::Wetware.Capnp.PointerDefault _origin = new([0, 0, 0, 0, 1, 0, 1, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 58, 0, 0, 0, 111, 114, 105, 103, 105, 110, 0, 0]);
+    private static readonly global::Wetware.Capnp.PointerDefault _originConstant = new([0, 0, 0, 0, 1, 0, 1, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 58, 0, 0, 0, 111, 114, 105, 103, 105, 110, 0, 0]);
 
     /// <summary>The constant path.</summary>
-    public static global::Wetware.Capnp.StructListReader<global::Wetware.Generator.Tests.Generated.Hard.Point.Reader> Path => _path.Get<global::Wetware.Capnp.StructListReader<global::Wetware.Generator.Tests.Generated.Hard.Point.Reader>>();
+    public static global::Wetware.Capnp.StructListReader<global::Wetware.Generator.Tests.Generated.Hard.Point.Reader> Path => _pathConstant.Get<global::Wetware.Capnp.StructListReader<global::Wetware.Generator.Tests.Generated.Hard.Point.Reader>>();
 
-    private static readonly global::Wetware.Capnp.PointerDefault _path = new([1, 0, 0, 0, 55, 0, 0, 0, 12, 0, 0, 0, 1, 0, 1, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 58, 0, 0, 0, 111, 114, 105, 103, 105, 110, 0, 0]);
+    private static readonly global::Wetware.Capnp.PointerDefault _pathConstant = new([1, 0, 0, 0, 55, 0, 0, 0, 12, 0, 0, 0, 1, 0, 1, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 58, 0, 0, 0, 111, 114, 105, 103, 105, 110, 0, 0]);
 
     /// <summary>The constant primes.</summary>
-    public static global::Wetware.Capnp.ScalarListReader<ushort> Primes => _primes.Get<global::Wetware.Capnp.ScalarListReader<ushort>>();
+    public static global::Wetware.Capnp.ScalarListReader<ushort> Primes => _primesConstant.Get<global::Wetware.Capnp.ScalarListReader<ushort>>();
 
-    private static readonly global::Wetware.Capnp.PointerDefault _primes = new([1, 0, 0, 0, 35, 0, 0, 0, 2, 0, 3, 0, 5, 0, 7, 0]);
+    private static readonly global::Wetware.Capnp.PointerDefault _primesConstant = new([1, 0, 0, 0, 35, 0, 0, 0, 2, 0, 3, 0, 5, 0, 7, 0]);
 
     /// <summary>The constant yes.</summary>
     public const bool Yes = true;

@@ -1,0 +1,54 @@
+using System.CommandLine;
+using System.Text;
+using Wetware.Compiler;
+using Wetware.Compiler.Semantics;
+using Wetware.Compiler.Syntax;
+using Wetware.Compiler.Tools;
+
+namespace Wetware.Cli.Schemas;
+
+/// <summary><c>ww capnp id</c>, <c>format</c> and <c>diff</c>.</summary>
+internal static class SchemaCommands
+{
+    public static Command Id()
+    {
+        var command = new Command("id", "Print a new id, for the first line of a schema.");
+        command.SetAction(_ => Console.WriteLine($"@0x{Ids.Random():x};"));
+        return command;
+    }
+
+    public static Command Format()
+    {
+        var files = new Argument<string[]>("schemas") { Description = "The .capnp files.", Arity = ArgumentArity.OneOrMore };
+        var check = new Option<bool>("--check") { Description = "Change nothing. The exit code is 1 if a file would change." };
+        var command = new Command("format", "Lay out schemas in place, and print the names of those that change.") { files, check };
+        return CapnpCommand.With(command, parsed => parsed.GetValue(files)!.Max(path => Format(path, parsed.GetValue(check))));
+    }
+
+    public static Command Diff()
+    {
+        var older = new Argument<string>("old") { Description = "The schema that is in use." };
+        var newer = new Argument<string>("new") { Description = "Its next version." };
+        var imports = CapnpCommand.ImportOption();
+        var command = new Command("diff", "List the changes that break old messages or peers. The exit code is 1 if there are any.") { older, newer, imports };
+        return CapnpCommand.With(command, parsed =>
+        {
+            var compiler = new SchemaCompiler(parsed.GetValue(imports)!, []);
+            var changes = new SchemaDiff(compiler.Compile([parsed.GetValue(older)!]), compiler.Compile([parsed.GetValue(newer)!])).Compare();
+            Console.WriteLine(changes.Count == 0 ? "compatible" : string.Join('\n', changes));
+            return changes.Count == 0 ? ExitCode.Success : ExitCode.Failure;
+        });
+    }
+
+    private static int Format(string path, bool check)
+    {
+        var source = new SchemaCompiler([], []).Open(path);
+        var formatted = Formatter.Format(source);
+        if (Encoding.Latin1.GetString(formatted) == source.Text) { return ExitCode.Success; }
+
+        Console.WriteLine(path);
+        if (!check) { File.WriteAllBytes(path, formatted); }
+
+        return check ? ExitCode.Failure : ExitCode.Success;
+    }
+}

@@ -1,0 +1,39 @@
+using Wetware.Compiler.Naming;
+using Wetware.Compiler.Request;
+
+namespace Wetware.Compiler.Emit;
+
+/// <summary>Generates files from a request. The same request and options always produce the same text.</summary>
+internal static class CodeGenerator
+{
+    /// <summary>Generates one C# file for each requested schema.</summary>
+    /// <param name="request">The framed CodeGeneratorRequest.</param>
+    /// <param name="options">Namespaces and accessibility.</param>
+    /// <exception cref="RequestException">The request is invalid. The message explains the error.</exception>
+    public static IReadOnlyList<GeneratedFile> Generate(ReadOnlyMemory<byte> request, Options options)
+    {
+        var schema = RequestReader.Read(request);
+        var requested = schema.Files.Select(f => f.Id).ToHashSet();
+        var symbols = new SymbolTable(schema, new NamespaceRule(options.Namespace, requested, options.NamespacesByFile));
+        var files = new List<GeneratedFile>();
+        foreach (var file in schema.Files)
+        {
+            var node = symbols.FindNode(file.Id) ?? throw new RequestException($"the request names {file.Path} but does not contain it");
+            files.Add(new GeneratedFile(OutputPath(file.Path), new FileEmitter(symbols, node, options.Access).Emit()));
+        }
+
+        return files;
+    }
+
+    // A path must not leave the output folder.
+    private static string OutputPath(string path)
+    {
+        var relative = path.TrimStart('/');
+        if (relative.Split('/').Contains(".."))
+        {
+            relative = Path.GetFileName(relative);
+        }
+
+        return Path.ChangeExtension(relative, ".g.cs");
+    }
+}

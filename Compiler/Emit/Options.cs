@@ -1,0 +1,31 @@
+namespace Wetware.Compiler.Emit;
+
+/// <summary>The options from the command line.</summary>
+internal sealed record Options
+{
+    public static Options Default { get; } = new();
+
+    /// <summary>The folder for the output. <c>capnp</c> starts its plugins in the requested folder.</summary>
+    public string Output { get; init; } = ".";
+
+    /// <summary>The namespace of files that do not set their own; null for none.</summary>
+    public string? Namespace { get; init; }
+
+    /// <summary>The namespaces of single files, by the end of their paths.</summary>
+    public IReadOnlyDictionary<string, string> NamespacesByFile { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
+
+    /// <summary>The accessibility of the types: public or internal.</summary>
+    public string Access { get; init; } = "public";
+
+    /// <summary>Where imports that begin with / are looked for.</summary>
+public IReadOnlyList<string> ImportFolders { get; init; } = [];
+
+/// <summary>Folders that are cut off the names of the schemas.</summary>
+public IReadOnlyList<string> SourcePrefixes { get; init; } = [];
+
+/// <summary>The file that gets the paths of all files that were read; null for none.</summary>
+public string? InputsFile { get; init; }
+
+/// <summary>The schemas to compile. Without any, a request is read from standard input.</summary>
+    public IReadOnlyList<string> Schemas { get; init; } = [];
+}

@@ -1,0 +1,34 @@
+namespace Wetware.Compiler.Layout;
+
+/// <summary>The slots that a union has taken from the space around it. All its members share them.</summary>
+internal sealed class UnionSpace(ISpace outer)
+{
+    private const int TagSize = 4;
+
+    private int _members;
+
+    public ISpace Outer => outer;
+
+    public int? TagOffset { get; private set; }
+
+    public List<(int Size, int Offset)> Slots { get; } = [];
+
+    public List<int> Pointers { get; } = [];
+
+    /// <summary>The tag comes with the second member, so that an existing field can move into a new union.</summary>
+    public void AddMember()
+    {
+        if (++_members == 2) { AddTag(); }
+    }
+
+    public void AddTag() => TagOffset ??= outer.AddData(TagSize);
+
+    /// <summary>Makes a slot at least as large as a size.</summary>
+    public bool TryGrow(int slot, int wanted)
+    {
+        var (size, offset) = Slots[slot];
+        if (wanted > size && outer.TryGrow(size, offset, wanted - size)) { Slots[slot] = (wanted, offset >> (wanted - size)); }
+
+        return Slots[slot].Size >= wanted;
+    }
+}

@@ -1,0 +1,11 @@
+namespace Wetware.Compiler.Model;
+
+/// <summary>A requested file.</summary>
+/// <param name="Id">The file's node.</param>
+/// <param name="Path">The path that was passed to <c>capnp</c>.</param>
+internal sealed record SchemaFile(ulong Id, string Path)
+{
+public IReadOnlyList<NestedName> Imports { get; init; } = [];
+
+public IReadOnlyList<NameUse> Uses { get; init; } = [];
+}

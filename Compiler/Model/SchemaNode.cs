@@ -1,0 +1,68 @@
+namespace Wetware.Compiler.Model;
+
+/// <summary>A declaration: a file, struct (or group), enum, interface, constant or annotation.</summary>
+internal sealed record SchemaNode
+{
+    public required ulong Id { get; init; }
+
+    public required NodeKind Kind { get; init; }
+
+    /// <summary>The name with its file and scopes, as <c>capnp</c> prints it.</summary>
+    public required string DisplayName { get; init; }
+
+    /// <summary>The last part of <see cref="DisplayName"/>.</summary>
+    public required string Name { get; init; }
+
+    public required ulong ScopeId { get; init; }
+
+    public required IReadOnlyList<string> Parameters { get; init; }
+
+    public required IReadOnlyList<SchemaAnnotation> Annotations { get; init; }
+
+    /// <summary>
+    /// The nested declarations, in the order of the schema text. A request omits unused declarations of imported files, but includes their
+    /// names here.
+    /// </summary>
+    public required IReadOnlyList<NestedName> Nested { get; init; }
+
+    public string? Doc { get; set; }
+
+/// <summary>The name with its scopes, but without its file.</summary>
+public string LocalName => DisplayName[(DisplayName.LastIndexOf(':') + 1)..];
+
+/// <summary>False for a group and for a method's list of parameters or results.</summary>
+public bool IsDeclared => Kind != NodeKind.Struct || (!IsGroup && ScopeId != 0);
+
+// The compiler passes these to other plugins. The C# generator does not read them.
+public bool IsGeneric { get; init; }
+
+public (int Start, int End) Bytes { get; init; }
+
+public int Targets { get; init; }
+
+    // Structs.
+    public int DataWords { get; init; }
+
+    public int Pointers { get; init; }
+
+    public bool IsGroup { get; init; }
+
+    public int DiscriminantCount { get; init; }
+
+    public uint DiscriminantOffset { get; init; }
+
+    public IReadOnlyList<SchemaField> Fields { get; init; } = [];
+
+    // Enums.
+    public IReadOnlyList<SchemaEnumerant> Enumerants { get; init; } = [];
+
+    // Interfaces.
+    public IReadOnlyList<SchemaMethod> Methods { get; init; } = [];
+
+    public IReadOnlyList<SchemaSuperclass> Superclasses { get; init; } = [];
+
+    // Constants (and the type of an annotation).
+    public SchemaType ConstType { get; init; } = new(TypeKind.Void);
+
+    public SchemaValue ConstValue { get; init; } = SchemaValue.Void;
+}

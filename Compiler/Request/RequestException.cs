@@ -1,0 +1,4 @@
+namespace Wetware.Compiler.Request;
+
+/// <summary>The input is not a valid CodeGeneratorRequest. The message is for the user.</summary>
+internal sealed class RequestException(string message) : Exception(message);

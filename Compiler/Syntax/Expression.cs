@@ -1,0 +1,22 @@
+namespace Wetware.Compiler.Syntax;
+
+/// <summary>A type, a value or the use of an annotation. The grammar is the same for all.</summary>
+internal sealed record Expression(ExpressionKind Kind, string Value, int Start, int End)
+{
+    /// <summary>The left side of a member or an application.</summary>
+    public Expression? Left { get; init; }
+
+    /// <summary>The content of the brackets.</summary>
+    public IReadOnlyList<Expression> Items { get; init; } = [];
+
+    /// <summary>The name before '=', for an item in parentheses.</summary>
+    public Token? Label { get; init; }
+
+    /// <summary>The value in the parentheses of a tuple or an application.</summary>
+    public Expression Content => Items is [{ Label: null } only] ? only : this with { Kind = ExpressionKind.Tuple, Left = null };
+
+    /// <summary>The name of the annotation, if this is its use.</summary>
+    public Expression Head => Kind == ExpressionKind.Application ? Left! : this;
+
+    public IEnumerable<Expression> Imports => Kind == ExpressionKind.Import ? [this] : Items.SelectMany(item => item.Imports).Concat(Left?.Imports ?? []);
+}

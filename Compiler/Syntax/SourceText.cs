@@ -1,0 +1,28 @@
+using System.Text;
+
+namespace Wetware.Compiler.Syntax;
+
+/// <summary>The content of a file.</summary>
+/// <param name="path">Where it is, for errors.</param>
+/// <param name="name">Its name in the request: its path below the source prefix or import folder.</param>
+/// <param name="bytes">Its content.</param>
+internal sealed class SourceText(string path, string name, ReadOnlySpan<byte> bytes)
+{
+    public string Path => path;
+
+    public string Name => name;
+
+    /// <summary>One character for each byte, because requests count bytes and literals can contain any.</summary>
+    public string Text { get; } = Encoding.Latin1.GetString(bytes);
+
+    /// <summary>Decodes a part of <see cref="Text"/> as UTF-8.</summary>
+    public static string Decode(string part) => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(part));
+
+    public int LineOf(int offset) => Text.AsSpan(0, offset).Count('\n') + 1;
+
+    public CompileException Error(int offset, string message)
+    {
+        var column = Decode(Text[(Text.AsSpan(0, offset).LastIndexOf('\n') + 1)..offset]).Length + 1;
+        return new CompileException($"{path}({LineOf(offset)},{column}): error CAPNP0003: {message.ReplaceLineEndings(" ")}");
+    }
+}

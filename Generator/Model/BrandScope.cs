@@ -1,7 +1,0 @@
-namespace Wetware.Generator.Model;
-
-/// <summary>The arguments of one declaration within a brand.</summary>
-/// <param name="ScopeId">The declaration.</param>
-/// <param name="Inherit">Whether the arguments are the type parameters themselves, because the reference is inside the declaration.</param>
-/// <param name="Bindings">The arguments otherwise. Null means that an argument is not bound, so it is AnyPointer.</param>
-internal sealed record BrandScope(ulong ScopeId, bool Inherit, IReadOnlyList<SchemaType?> Bindings);

@@ -1,4 +1,0 @@
-namespace Wetware.Generator.Model;
-
-/// <summary>The name and id of a declaration in its scope.</summary>
-internal sealed record NestedName(string Name, ulong Id);

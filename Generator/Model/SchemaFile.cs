@@ -1,6 +1,0 @@
-namespace Wetware.Generator.Model;
-
-/// <summary>A requested file.</summary>
-/// <param name="Id">The file's node.</param>
-/// <param name="Path">The path that was passed to <c>capnp</c>.</param>
-internal sealed record SchemaFile(ulong Id, string Path);

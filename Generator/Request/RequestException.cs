@@ -1,4 +1,0 @@
-namespace Wetware.Generator.Request;
-
-/// <summary>The input is not a valid CodeGeneratorRequest. The message is for the user.</summary>
-internal sealed class RequestException(string message) : Exception(message);

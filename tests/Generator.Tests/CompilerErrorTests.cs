@@ -1,0 +1,50 @@
+using Wetware.Compiler;
+
+namespace Wetware.Generator.Tests;
+
+public sealed class CompilerErrorTests
+{
+    // The sign ^ marks the position of the error.
+    [Theory]
+    [InlineData("struct A { a @0 :^String; }", "did you mean 'Text'?")]
+    [InlineData("struct Point {} struct A { a @0 :^Piont; }", "did you mean 'Point'?")]
+    [InlineData("struct A { a @0 :Text ^}", "expected ';'")]
+    [InlineData("struct A { a ^:Text; }", "an ordinal")]
+    [InlineData("struct A { a @^1 :Text; }", "@0 is missing")]
+    [InlineData("enum A { a @0; b @^0; }", "already the ordinal of 'a'")]
+    [InlineData("struct A {} enum ^A {}", "already defined on line 2")]
+    [InlineData("struct A { ^a_b @0 :Text; }", "camelCase")]
+    [InlineData("struct A { ^union { a @0 :Text; } }", "two members")]
+    [InlineData("const a :UInt8 = ^256;", "from 0 to 255")]
+    [InlineData("const a :UInt64 = ^18446744073709551616;", "64 bits")]
+    [InlineData("const ^a :Int8 = .b; const b :Int8 = .a;", "defined by itself")]
+    [InlineData("using ^A = List(A);", "defined by itself")]
+    [InlineData("interface A extends(^A) {}", "extends itself")]
+    [InlineData("const a :Text = \"ä\"; const b :Text = ^a;", "write '.a'")]
+    [InlineData("using A = ^import \"/none.capnp\";", "-I")]
+    [InlineData("struct A {} const a :A = ^embed \"test.capnp\";", "not a binary message")]
+    [InlineData("struct A(T) { a @0 :A(^Int8); }", "type argument")]
+    [InlineData("annotation a(field) :Void; $^a;", "do not include file")]
+    [InlineData("^// comment", "start with #")]
+    public void AnErrorHasAPositionAndAdvice(string schema, string advice)
+    {
+        var error = Assert.Single(Errors(schema.Replace("^", "", StringComparison.Ordinal)));
+        Assert.Contains($"test.capnp(2,{schema.IndexOf('^', StringComparison.Ordinal) + 1}): error", error, StringComparison.Ordinal);
+        Assert.Contains(advice, error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("struct A { a @0 :X; b @1 :Y; } const c :Bool = 1;")]
+    [InlineData("struct A { a; b @1; } struct {}")]
+    public void IndependentErrorsAreReportedTogether(string schema) => Assert.Equal(3, Errors(schema).Count);
+
+    [Theory]
+    [InlineData("", "struct A {{", 10_000, "nesting")]
+    [InlineData("const a :A = ", "[", 10_000, "nesting")]
+    [InlineData("using A = B", ".C", 10_000, "nesting")]
+    [InlineData("struct P(A, B) {} using T0 = Text;", "using T{1} = P(T{0}, T{0});", 64, "parts")]
+    public void HugeSchemasAreRefused(string start, string part, int count, string limit) =>
+        Assert.Contains(limit, Errors(start + string.Concat(Enumerable.Range(0, count).Select(i => string.Format(part, i, i + 1))))[0], StringComparison.Ordinal);
+
+    private static IReadOnlyList<string> Errors(string schema) => Assert.Throws<CompileException>(() => SchemaFolder.Request(SchemaFolder.Id + schema)).Errors;
+}
