@@ -89,7 +89,7 @@ internal static class Commands
             ProvideCommand.Create(),
             FindCommand.Create(),
             Schemas.CapnpCommand.Create(args),
-DemoCommand.Create(),
+            DemoCommand.Create(),
         };
 
     private static int Complain(string line, int code)

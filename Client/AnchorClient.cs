@@ -24,7 +24,7 @@ public sealed class AnchorClient
                 using var walk = Walk(path, cancellationToken);
                 using var answer = walk.Pipeline.Anchor.Ls(cancellationToken);
                 var names = new List<string>();
-                foreach (var child in (await answer).Children)
+                foreach (var child in (await answer.ConfigureAwait(false)).Children)
                 {
                     names.Add(child.Name.ToString());
                 }
@@ -42,7 +42,7 @@ public sealed class AnchorClient
                 using var walk = Walk(path, cancellationToken);
                 using var cell = walk.Pipeline.Anchor.Cell(cancellationToken);
                 using var answer = cell.Pipeline.Loader.Load(cancellationToken);
-                var results = await answer;
+                var results = await answer.ConfigureAwait(false);
                 return Read(results.Value, results.Version);
             },
             cancellationToken
@@ -85,7 +85,7 @@ public sealed class AnchorClient
                 request.Params.Version = version;
                 request.Params.InitNew().SetData(data.Span);
                 using var answer = request.Send(cancellationToken);
-                return (await answer).Updated;
+                return (await answer.ConfigureAwait(false)).Updated;
             },
             cancellationToken
         );
@@ -98,7 +98,7 @@ public sealed class AnchorClient
                 using var walk = Walk(path, cancellationToken);
                 using var cell = walk.Pipeline.Anchor.Cell(cancellationToken);
                 using var answer = cell.Pipeline.Loader.Load(cancellationToken);
-                var value = (await answer).Value;
+                var value = (await answer.ConfigureAwait(false)).Value;
                 return value.Which == Anchor.Value.Which.Cap && !value.Cap.IsNull ? value.Cap.AddRef() : null;
             },
             cancellationToken
@@ -132,7 +132,7 @@ public sealed class AnchorClient
             {
                 using var walk = Walk(path, cancellationToken);
                 using var cell = walk.Pipeline.Anchor.Cell(cancellationToken);
-                var results = await cell;
+                var results = await cell.ConfigureAwait(false);
                 if (results.Storer.Capability.IsNull)
                 {
                     throw new WetwareException(FailureReason.Invalid, $"nothing can be stored in {path}");
@@ -142,7 +142,7 @@ public sealed class AnchorClient
                 write(request.Params.InitValue());
                 request.Params.Overwrite = overwrite;
                 using var answer = request.Send(cancellationToken);
-                return (await answer).Succeeded;
+                return (await answer.ConfigureAwait(false)).Succeeded;
             },
             cancellationToken
         );

@@ -31,7 +31,7 @@ public sealed class ChannelClient
                 ArgumentOutOfRangeException.ThrowIfNegative(items);
                 ArgumentOutOfRangeException.ThrowIfNegative(bytes);
                 using var answer = _channels().Make((uint)items, (ulong)bytes, cancellationToken);
-                return new RemoteChannel((await answer).Chan.AddRef());
+                return new RemoteChannel((await answer.ConfigureAwait(false)).Chan.AddRef());
             },
             cancellationToken
         );

@@ -33,7 +33,7 @@ public sealed class CrawlClient
                 CrawlSpecCodec.Write(call.Params.InitSpec(), request);
                 call.Params.SetRom(request.Rom.Span);
                 using var answer = call.Send(cancellationToken);
-                return (await answer).Id;
+                return (await answer.ConfigureAwait(false)).Id;
             },
             cancellationToken
         );
@@ -44,7 +44,7 @@ public sealed class CrawlClient
             async () =>
             {
                 using var answer = _service().Status(id, cancellationToken);
-                return Read((await answer).Status);
+                return Read((await answer.ConfigureAwait(false)).Status);
             },
             cancellationToken
         );
@@ -56,7 +56,7 @@ public sealed class CrawlClient
             {
                 using var answer = _service().List(cancellationToken);
                 var crawls = new List<CrawlStatus>();
-                foreach (var wire in (await answer).Crawls)
+                foreach (var wire in (await answer.ConfigureAwait(false)).Crawls)
                 {
                     crawls.Add(Read(wire));
                 }
@@ -72,7 +72,7 @@ public sealed class CrawlClient
             async () =>
             {
                 using var answer = _service().Cancel(id, cancellationToken);
-                await answer;
+                await answer.ConfigureAwait(false);
                 return true;
             },
             cancellationToken
@@ -84,7 +84,7 @@ public sealed class CrawlClient
             async () =>
             {
                 using var answer = _service().Delete(id, cancellationToken);
-                await answer;
+                await answer.ConfigureAwait(false);
                 return true;
             },
             cancellationToken

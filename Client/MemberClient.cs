@@ -28,7 +28,7 @@ public sealed class MemberClient
             async members =>
             {
                 using var answer = members.List(s_group.Value, cancellationToken);
-                return MemberCodec.Read((await answer).View);
+                return MemberCodec.Read((await answer.ConfigureAwait(false)).View);
             },
             cancellationToken
         );
@@ -59,7 +59,7 @@ public sealed class MemberClient
             async () =>
             {
                 using var answer = _source.Current.Members.Revoke(revocation.Span, cancellationToken);
-                await answer;
+                await answer.ConfigureAwait(false);
                 return true;
             },
             cancellationToken
@@ -71,7 +71,7 @@ public sealed class MemberClient
             async members =>
             {
                 using var answer = members.Policy(cancellationToken);
-                var results = await answer;
+                var results = await answer.ConfigureAwait(false);
                 return (results.Text.ToString(), results.Source.ToString());
             },
             cancellationToken
@@ -85,7 +85,7 @@ public sealed class MemberClient
             async members =>
             {
                 using var answer = members.SetPolicy(text, cancellationToken);
-                await answer;
+                await answer.ConfigureAwait(false);
                 return true;
             },
             cancellationToken
@@ -145,7 +145,7 @@ public sealed class MemberClient
                 var request = members.OrderRequest();
                 MemberCodec.Write(request.Params.InitOrder(), order);
                 using var answer = request.Send(cancellationToken);
-                return MemberCodec.Read((await answer).Verdict);
+                return MemberCodec.Read((await answer.ConfigureAwait(false)).Verdict);
             },
             cancellationToken
         );

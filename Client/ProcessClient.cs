@@ -54,7 +54,7 @@ public sealed class ProcessClient
                 request.Session?.Write(call.Params.InitSession(), request.Grant);
                 using var streams = new StandardStreams(request, call.Params.InitStdio());
                 using var answer = call.Send(cancellationToken);
-                var results = await answer;
+                var results = await answer.ConfigureAwait(false);
                 return new RemoteProcess(results.Process.AddRef(), results.Pid, Read(results.Cid.Span));
             },
             cancellationToken
@@ -74,7 +74,7 @@ public sealed class ProcessClient
                 request.Session?.Write(call.Params.InitSession(), request.Grant);
                 using var streams = new StandardStreams(request, call.Params.InitStdio());
                 using var answer = call.Send(cancellationToken);
-                var results = await answer;
+                var results = await answer.ConfigureAwait(false);
                 return new RemoteProcess(results.Process.AddRef(), results.Pid, Read(results.Cid.Span));
             },
             cancellationToken
@@ -87,7 +87,7 @@ public sealed class ProcessClient
             {
                 using var answer = _executor().List(cancellationToken);
                 var processes = new List<ProcessInfo>();
-                foreach (var wire in (await answer).Processes)
+                foreach (var wire in (await answer.ConfigureAwait(false)).Processes)
                 {
                     processes.Add(
                         new ProcessInfo(
@@ -111,7 +111,7 @@ public sealed class ProcessClient
             async () =>
             {
                 using var answer = _executor().Kill(pid, cancellationToken);
-                await answer;
+                await answer.ConfigureAwait(false);
                 return true;
             },
             cancellationToken
@@ -126,7 +126,7 @@ public sealed class ProcessClient
             {
                 using var cache = _executor().Cache(cancellationToken);
                 using var answer = cache.Pipeline.Cache.Put(bytecode.Span, cancellationToken);
-                return Read((await answer).Cid.Span);
+                return Read((await answer.ConfigureAwait(false)).Cid.Span);
             },
             cancellationToken
         );
@@ -138,7 +138,7 @@ public sealed class ProcessClient
             {
                 using var cache = _executor().Cache(cancellationToken);
                 using var answer = cache.Pipeline.Cache.Has(cid.Span, cancellationToken);
-                return (await answer).Has;
+                return (await answer.ConfigureAwait(false)).Has;
             },
             cancellationToken
         );

@@ -37,7 +37,7 @@ public sealed class ProviderSearch : IDisposable
     {
         try
         {
-            var results = await _call;
+            var results = await _call.ConfigureAwait(false);
             Nodes = (int)results.Nodes;
             SilentNodes = (int)results.Silent;
         }

@@ -52,7 +52,7 @@ public sealed class QueueCommands : IQueueCommands
                     async services =>
                     {
                         using var answer = services.Queue.AwaitReady(queue.Value, (uint)time.TotalMilliseconds, cancellationToken);
-                        return (await answer).Ready;
+                        return (await answer.ConfigureAwait(false)).Ready;
                     },
                     cancellationToken
                 ),
@@ -69,7 +69,7 @@ public sealed class QueueCommands : IQueueCommands
                     {
                         var milliseconds = (uint)time.TotalMilliseconds;
                         using var answer = services.Queue.AwaitOffset(queue.Value, offset, milliseconds, cancellationToken);
-                        return (await answer).Reached;
+                        return (await answer.ConfigureAwait(false)).Reached;
                     },
                     cancellationToken
                 ),
@@ -89,7 +89,7 @@ public sealed class QueueCommands : IQueueCommands
                     {
                         var milliseconds = (uint)time.TotalMilliseconds;
                         using var answer = services.Queue.AwaitChanges(bytes.WrittenSpan, milliseconds, cancellationToken);
-                        return QueueCodec.DecodeAnswer((await answer).Reply.ToArray());
+                        return QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray());
                     },
                     cancellationToken
                 ),
@@ -102,7 +102,7 @@ public sealed class QueueCommands : IQueueCommands
             async services =>
             {
                 using var answer = services.Queue.Query(query.Span, cancellationToken);
-                return QueueCodec.DecodeAnswer((await answer).Reply.ToArray());
+                return QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray());
             },
             cancellationToken
         );
@@ -119,7 +119,7 @@ public sealed class QueueCommands : IQueueCommands
         try
         {
             using var answer = services.Queue.Propose(command.Span, cancellationToken);
-            return OutcomeCodec.Read((await answer).Outcome);
+            return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
         }
         catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
         {

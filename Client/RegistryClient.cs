@@ -34,7 +34,7 @@ public sealed class RegistryClient
                 location.Write(request.Params.InitLocation());
                 request.Params.Ttl = Milliseconds(ttl);
                 using var answer = request.Send(cancellationToken);
-                return new ServiceRegistration((await answer).Registration.AddRef());
+                return new ServiceRegistration((await answer.ConfigureAwait(false)).Registration.AddRef());
             },
             cancellationToken
         );

@@ -27,7 +27,7 @@ public sealed class RemoteBackup : IDisposable
             async () =>
             {
                 using var answer = _backup.Read((ulong)offset, (uint)count, cancellationToken);
-                return (await answer).Bytes.ToArray();
+                return (await answer.ConfigureAwait(false)).Bytes.ToArray();
             },
             cancellationToken
         );

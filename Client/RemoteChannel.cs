@@ -53,7 +53,7 @@ public sealed class RemoteChannel : IDisposable
             async () =>
             {
                 using var answer = _channel.Recv(cancellationToken);
-                return Read((await answer).Value);
+                return Read((await answer.ConfigureAwait(false)).Value);
             },
             cancellationToken
         );
@@ -83,7 +83,7 @@ public sealed class RemoteChannel : IDisposable
             async () =>
             {
                 using var answer = _channel.AsCloser().Close(cancellationToken);
-                await answer;
+                await answer.ConfigureAwait(false);
                 return true;
             },
             cancellationToken
@@ -140,7 +140,7 @@ public sealed class RemoteChannel : IDisposable
                 var request = _channel.AsSender().SendRequest();
                 write(request.Params.InitValue());
                 using var answer = request.Send(cancellationToken);
-                await answer;
+                await answer.ConfigureAwait(false);
                 return true;
             },
             cancellationToken
@@ -153,25 +153,25 @@ public sealed class RemoteChannel : IDisposable
             case ChannelRights.Send:
                 using (var answer = _channel.AsSendCloser().NewSender(cancellationToken))
                 {
-                    return (await answer).Sender.Capability.AddRef();
+                    return (await answer.ConfigureAwait(false)).Sender.Capability.AddRef();
                 }
 
             case ChannelRights.SendAndClose:
                 using (var answer = _channel.NewSendCloser(cancellationToken))
                 {
-                    return (await answer).SendCloser.Capability.AddRef();
+                    return (await answer.ConfigureAwait(false)).SendCloser.Capability.AddRef();
                 }
 
             case ChannelRights.Close:
                 using (var answer = _channel.AsSendCloser().NewCloser(cancellationToken))
                 {
-                    return (await answer).Closer.Capability.AddRef();
+                    return (await answer.ConfigureAwait(false)).Closer.Capability.AddRef();
                 }
 
             case ChannelRights.Receive:
                 using (var answer = _channel.NewRecver(cancellationToken))
                 {
-                    return (await answer).Recver.Capability.AddRef();
+                    return (await answer.ConfigureAwait(false)).Recver.Capability.AddRef();
                 }
 
             default:

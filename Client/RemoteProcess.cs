@@ -31,7 +31,7 @@ public sealed class RemoteProcess : IDisposable
             async () =>
             {
                 using var answer = _process.Wait(cancellationToken);
-                var end = await answer;
+                var end = await answer.ConfigureAwait(false);
                 return new ProcessOutcome(end.ExitCode, (ProcessEnding)end.Ending, end.Reason.ToString());
             },
             cancellationToken
@@ -44,7 +44,7 @@ public sealed class RemoteProcess : IDisposable
             async () =>
             {
                 using var answer = _process.Kill(cancellationToken);
-                await answer;
+                await answer.ConfigureAwait(false);
                 return true;
             },
             cancellationToken

@@ -22,7 +22,7 @@ public sealed class ServiceRegistration : IDisposable
             async () =>
             {
                 using var answer = _registration.Renew(RegistryClient.Milliseconds(ttl), cancellationToken);
-                await answer;
+                await answer.ConfigureAwait(false);
                 return true;
             },
             cancellationToken

@@ -25,7 +25,7 @@ public sealed class TopicClient
             {
                 QueueFailures.Require("a message of a topic", message.Length, ExceededLimit.Of(ProtocolLimits.TopicMessageBytesMax));
                 using var joined = await JoinAsync(topic, cancellationToken).ConfigureAwait(false);
-                await joined.PublishAsync(message.Span).ConfigureAwait(false);
+                await joined.PublishAsync(message.Span, cancellationToken).ConfigureAwait(false);
                 await joined.Capability.WhenStreamIdleAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
                 return true;
             },
@@ -50,7 +50,7 @@ public sealed class TopicClient
                 {
                     // Calls arrive in order, so the subscription exists when this call is answered.
                     using var name = joined.Name(cancellationToken);
-                    await name;
+                    await name.ConfigureAwait(false);
                     return subscription;
                 }
                 catch
@@ -66,6 +66,6 @@ public sealed class TopicClient
     {
         ArgumentNullException.ThrowIfNull(topic);
         using var answer = _router().Join(topic, cancellationToken);
-        return (await answer).Topic.AddRef();
+        return (await answer.ConfigureAwait(false)).Topic.AddRef();
     }
 }

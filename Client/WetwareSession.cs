@@ -144,7 +144,7 @@ public sealed class WetwareSession
                 QueryCodec.Write(request.Params.InitSelector(), query);
                 QueryCodec.Write(request.Params.InitConstraints(QueryCodec.ConstraintCount(query)), query);
                 using var answer = request.Send(cancellationToken);
-                var results = await answer;
+                var results = await answer.ConfigureAwait(false);
                 return results.Found ? RecordCodec.Read(results.Record) : null;
             },
             cancellationToken
@@ -204,7 +204,7 @@ public sealed class WetwareSession
             {
                 using var answer = _source.Current.Members.Status(cancellationToken);
                 var groups = new List<GroupStatus>();
-                foreach (var wire in (await answer).Groups)
+                foreach (var wire in (await answer.ConfigureAwait(false)).Groups)
                 {
                     groups.Add(
                         new GroupStatus
@@ -240,7 +240,7 @@ public sealed class WetwareSession
             async () =>
             {
                 using var answer = _source.Current.Members.Backup(QueueGroup, index, cancellationToken);
-                var results = await answer;
+                var results = await answer.ConfigureAwait(false);
                 return new RemoteBackup(results.Backup.AddRef(), results.Index, (long)results.Size);
             },
             cancellationToken

@@ -5,19 +5,34 @@ internal sealed class ErrorList
 {
     private readonly List<string> _errors = [];
 
-    public void Add(CompileException fault) => _errors.AddRange([.. fault.Errors.Except(_errors).Take(CompilerLimits.ErrorsMax - _errors.Count)]);
+    public void Add(CompileException fault) =>
+        _errors.AddRange([.. fault.Errors.Except(_errors).Take(CompilerLimits.ErrorsMax - _errors.Count)]);
 
     /// <summary>Runs a step, and records its error. Returns whether it had none.</summary>
     public bool Try(Action step)
     {
-        if (_errors.Count == CompilerLimits.ErrorsMax) { ThrowIfAny(); }
+        if (_errors.Count == CompilerLimits.ErrorsMax)
+        {
+            ThrowIfAny();
+        }
 
-        try { step(); return true; }
-        catch (CompileException fault) { Add(fault); return false; }
+        try
+        {
+            step();
+            return true;
+        }
+        catch (CompileException fault)
+        {
+            Add(fault);
+            return false;
+        }
     }
 
     public void ThrowIfAny()
     {
-        if (_errors.Count > 0) { throw new CompileException(_errors); }
+        if (_errors.Count > 0)
+        {
+            throw new CompileException(_errors);
+        }
     }
 }

@@ -23,7 +23,11 @@ internal sealed class SchemaCompiler(IReadOnlyList<string> importFolders, IReadO
         var buffer = new byte[1 << 16];
         while (stream.Read(buffer) is > 0 and var count)
         {
-            content.Write(buffer, 0, content.Length + count <= bytesMax ? count : throw new IOException($"{name} is larger than {bytesMax >> 20} MiB"));
+            content.Write(
+                buffer,
+                0,
+                content.Length + count <= bytesMax ? count : throw new IOException($"{name} is larger than {bytesMax >> 20} MiB")
+            );
         }
 
         return content.ToArray();
@@ -31,26 +35,37 @@ internal sealed class SchemaCompiler(IReadOnlyList<string> importFolders, IReadO
 
     /// <exception cref="CompileException">The schemas have errors.</exception>
     /// <exception cref="IOException">A requested file cannot be read.</exception>
-    public SchemaRequest Compile(IEnumerable<string> paths, bool requiresIds = true) => new Compilation(Find, requiresIds).Compile([.. paths.Select(Open).Distinct()]);
+    public SchemaRequest Compile(IEnumerable<string> paths, bool requiresIds = true) =>
+        new Compilation(Find, requiresIds).Compile([.. paths.Select(Open).Distinct()]);
 
     /// <summary>Reads a requested file. Standard schemas can be requested by the names of their imports.</summary>
-    public SourceText Open(string path) => Read(path, NameOf(path)) ?? (path.StartsWith('/') ? Standard(path[1..]) : null) ?? throw new IOException($"there is no file '{path}'");
+    public SourceText Open(string path) =>
+        Read(path, NameOf(path))
+        ?? (path.StartsWith('/') ? Standard(path[1..]) : null)
+        ?? throw new IOException($"there is no file '{path}'");
 
     private string NameOf(string path)
     {
         var full = Path.GetFullPath(Path.Combine(".", path));
         return (Below(sourcePrefixes) ?? Below(["."]) ?? Below(importFolders) ?? full[Path.GetPathRoot(full)!.Length..]).Replace('\\', '/');
 
-        string? Below(IEnumerable<string> folders) => folders.Select(folder => Path.GetRelativePath(Path.Combine(".", folder), full))
-            .Where(name => !Path.IsPathRooted(name) && !name.StartsWith(".." + Path.DirectorySeparatorChar, StringComparison.Ordinal)).MinBy(name => name.Length);
+        string? Below(IEnumerable<string> folders) =>
+            folders
+                .Select(folder => Path.GetRelativePath(Path.Combine(".", folder), full))
+                .Where(name => !Path.IsPathRooted(name) && !name.StartsWith(".." + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+                .MinBy(name => name.Length);
     }
 
     private SourceText? Find(SourceText from, string path)
     {
-        if (!path.StartsWith('/')) { return Read(Path.Join(Path.GetDirectoryName(from.Path), path), Normalize($"{from.Name}/../{path}")); }
+        if (!path.StartsWith('/'))
+        {
+            return Read(Path.Join(Path.GetDirectoryName(from.Path), path), Normalize($"{from.Name}/../{path}"));
+        }
 
         var name = Normalize(path);
-        return importFolders.Select(folder => Read(Path.Join(folder, name), name)).FirstOrDefault(file => file is not null) ?? Standard(name);
+        return importFolders.Select(folder => Read(Path.Join(folder, name), name)).FirstOrDefault(file => file is not null)
+            ?? Standard(name);
     }
 
     private static string Normalize(string name)
@@ -58,8 +73,14 @@ internal sealed class SchemaCompiler(IReadOnlyList<string> importFolders, IReadO
         var parts = new List<string>();
         foreach (var part in name.Split('/').Where(part => part is not ("" or ".")))
         {
-            if (part == ".." && parts is [.., not ".."]) { parts.RemoveAt(parts.Count - 1); }
-            else { parts.Add(part); }
+            if (part == ".." && parts is [.., not ".."])
+            {
+                parts.RemoveAt(parts.Count - 1);
+            }
+            else
+            {
+                parts.Add(part);
+            }
         }
 
         return string.Join('/', parts);
@@ -67,7 +88,10 @@ internal sealed class SchemaCompiler(IReadOnlyList<string> importFolders, IReadO
 
     private SourceText? Read(string path, string name)
     {
-        if (!File.Exists(path)) { return null; }
+        if (!File.Exists(path))
+        {
+            return null;
+        }
 
         var full = Path.GetFullPath(path);
         if (!_files.TryGetValue(full, out var source))
@@ -81,7 +105,10 @@ internal sealed class SchemaCompiler(IReadOnlyList<string> importFolders, IReadO
 
     private SourceText? Standard(string name)
     {
-        using var stream = name.Length == 0 || _standard.ContainsKey(name) ? null : typeof(SchemaCompiler).Assembly.GetManifestResourceStream(name);
-        return stream is null ? _standard.GetValueOrDefault(name) : _standard[name] = new SourceText("/" + name, name, ReadAll(stream, name, CompilerLimits.FileBytesMax));
+        using var stream =
+            name.Length == 0 || _standard.ContainsKey(name) ? null : typeof(SchemaCompiler).Assembly.GetManifestResourceStream(name);
+        return stream is null
+            ? _standard.GetValueOrDefault(name)
+            : _standard[name] = new SourceText("/" + name, name, ReadAll(stream, name, CompilerLimits.FileBytesMax)) { IsStandard = true };
     }
 }

@@ -1,5 +1,5 @@
-using Wetware.Compiler.Naming;
 using Wetware.Compiler.Emit;
+using Wetware.Compiler.Naming;
 
 namespace Wetware.Generator;
 
@@ -37,7 +37,7 @@ internal static class CommandLine
         {
             Namespace = Environment.GetEnvironmentVariable("CAPNPC_CSHARP_NAMESPACE") is { Length: > 0 } name ? Namespace(name) : null,
             NamespacesByFile = byFile,
-            
+
             Schemas = files,
         };
         for (var at = compiles ? 1 : 0; at < arguments.Length; at++)
@@ -60,8 +60,10 @@ internal static class CommandLine
                     options = options with { ImportFolders = [.. options.ImportFolders, ValueOf(arguments, ref at)] };
                     break;
                 case "--src-prefix" when compiles:
-                    options = options with { SourcePrefixes = [.. options.SourcePrefixes, ValueOf(arguments, ref at)] }; break;
-case "--inputs" when compiles: options = options with { InputsFile = ValueOf(arguments, ref at) };
+                    options = options with { SourcePrefixes = [.. options.SourcePrefixes, ValueOf(arguments, ref at)] };
+                    break;
+                case "--inputs" when compiles:
+                    options = options with { InputsFile = ValueOf(arguments, ref at) };
                     break;
                 case var file when compiles && !file.StartsWith('-'):
                     files.Add(file);
@@ -89,9 +91,7 @@ case "--inputs" when compiles: options = options with { InputsFile = ValueOf(arg
     }
 
     private static string Namespace(string name) =>
-        Identifiers.IsNamespace(name)
-            ? name
-            : throw new UsageException($"'{name}' is not a C# namespace");
+        Identifiers.IsNamespace(name) ? name : throw new UsageException($"'{name}' is not a C# namespace");
 
     private static string Access(string name) =>
         name is "public" or "internal" ? name : throw new UsageException($"--access must be public or internal, not '{name}'");

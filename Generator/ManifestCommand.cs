@@ -80,8 +80,12 @@ internal static class ManifestCommand
             file.WriteTo(root);
             return 0;
         }
-        catch (CompileException fault) { Console.Error.WriteLine(fault.Message); return 1; }
-catch (RequestException fault)
+        catch (CompileException fault)
+        {
+            Console.Error.WriteLine(fault.Message);
+            return 1;
+        }
+        catch (RequestException fault)
         {
             Console.Error.WriteLine($"capnpc-csharp : error CAPNP0001: {entry.Schema}: {fault.Message}");
             return 1;

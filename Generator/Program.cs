@@ -1,7 +1,7 @@
 using Wetware.Compiler;
-using Wetware.Generator;
 using Wetware.Compiler.Emit;
 using Wetware.Compiler.Request;
+using Wetware.Generator;
 
 if (args is ["--help"] or ["-h"])
 {
@@ -24,14 +24,27 @@ try
 
     var options = CommandLine.Parse(args);
     var compiler = new SchemaCompiler(options.ImportFolders, options.SourcePrefixes);
-var request = options.Schemas.Count > 0 ? RequestWriter.Write(compiler.Compile(options.Schemas)) : SchemaCompiler.ReadAll(Console.OpenStandardInput(), "the request", CompilerLimits.InputBytesMax);
-foreach (var file in CodeGenerator.Generate(request, options)) { file.WriteTo(options.Output); }
+    var request =
+        options.Schemas.Count > 0
+            ? RequestWriter.Write(compiler.Compile(options.Schemas))
+            : SchemaCompiler.ReadAll(Console.OpenStandardInput(), "the request", CompilerLimits.InputBytesMax);
+    foreach (var file in CodeGenerator.Generate(request, options))
+    {
+        file.WriteTo(options.Output);
+    }
 
-if (options.InputsFile is not null) { await File.WriteAllLinesAsync(options.InputsFile, compiler.Inputs); }
+    if (options.InputsFile is not null)
+    {
+        await File.WriteAllLinesAsync(options.InputsFile, compiler.Inputs);
+    }
 
-return 0;
+    return 0;
 }
-catch (CompileException fault) { Console.Error.WriteLine(fault.Message); return 1; }
+catch (CompileException fault)
+{
+    Console.Error.WriteLine(fault.Message);
+    return 1;
+}
 catch (UsageException fault)
 {
     await Console.Error.WriteLineAsync($"capnpc-csharp : error CAPNP0002: {fault.Message}; see capnpc-csharp --help").ConfigureAwait(false);

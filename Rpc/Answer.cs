@@ -36,17 +36,23 @@ public readonly struct Answer : IDisposable
     public Capability GetCapability(PipelinePath path) => Live.GetPipelined(path);
 
     /// <summary>
-    /// Waits for the results. Code after the await runs on the connection's receiving thread, unless <see
-    /// cref="RpcOptions.RunContinuationsAsynchronously"/> is set. It must not block or loop there.
+    /// Waits for the results. Code after the await continues in the current context. Without one, it runs where <see
+    /// cref="RpcOptions.RunContinuationsAsynchronously"/> says. A canceled call throws <see cref="OperationCanceledException"/>.
     /// </summary>
-    public Awaiter GetAwaiter() => new(this);
+    public Awaiter GetAwaiter() => new(this, capturesContext: true);
+
+    /// <summary>Chooses whether an await continues in the current context, as for a task.</summary>
+    public Awaiter ConfigureAwait(bool continueOnCapturedContext) => new(this, continueOnCapturedContext);
+
+    /// <summary>The results as a task, for <c>Task.WhenAll</c> and the like. The answer must still be disposed, after their use.</summary>
+    public async Task<Answer> AsTask() => await ConfigureAwait(false);
 
     /// <summary>Waits for the end of the call, and disposes the answer.</summary>
     public async Task WhenDoneAsync()
     {
         using (this)
         {
-            await this;
+            await ConfigureAwait(false);
         }
     }
 
@@ -55,8 +61,12 @@ public readonly struct Answer : IDisposable
 
     /// <summary>The awaiter that the compiler uses.</summary>
     /// <param name="answer">The answer.</param>
-    public readonly struct Awaiter(Answer answer) : ICriticalNotifyCompletion
+    /// <param name="capturesContext">Whether to continue in the current synchronization context or task scheduler.</param>
+    public readonly struct Awaiter(Answer answer, bool capturesContext) : ICriticalNotifyCompletion
     {
+        /// <summary>Makes the result of <see cref="ConfigureAwait"/> awaitable.</summary>
+        public Awaiter GetAwaiter() => this;
+
         /// <summary>Whether the results are there.</summary>
         public bool IsCompleted => answer.IsCompleted;
 
@@ -68,9 +78,27 @@ public readonly struct Answer : IDisposable
         }
 
         /// <inheritdoc/>
-        public void OnCompleted(Action continuation) => answer._call.OnSettled(continuation, answer._version);
+        public void OnCompleted(Action continuation) => Arrival().OnCompleted(continuation);
 
         /// <inheritdoc/>
-        public void UnsafeOnCompleted(Action continuation) => answer._call.OnSettled(continuation, answer._version);
+        public void UnsafeOnCompleted(Action continuation)
+        {
+            if (capturesContext && AwaitContext.Exists)
+            {
+                Arrival().UnsafeOnCompleted(continuation);
+            }
+            else
+            {
+                answer._call.OnSettled(continuation, answer._version);
+            }
+        }
+
+        // A task knows all the rules for contexts.
+        private ConfiguredTaskAwaitable.ConfiguredTaskAwaiter Arrival()
+        {
+            var arrived = new TaskCompletionSource();
+            answer._call.OnSettled(arrived.SetResult, answer._version);
+            return arrived.Task.ConfigureAwait(capturesContext).GetAwaiter();
+        }
     }
 }

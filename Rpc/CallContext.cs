@@ -35,6 +35,9 @@ public abstract class CallContext
     /// <summary>The method's ordinal.</summary>
     public ushort MethodId { get; private protected set; }
 
+    /// <summary>The method as <c>Interface/method</c>; null if this process has no generated code for it.</summary>
+    public string? MethodName => MethodNames.Find(InterfaceId, MethodId)?.Name;
+
     /// <summary>Signaled when the caller no longer wants the results, or is disconnected.</summary>
     public CancellationToken Cancellation
     {
@@ -141,7 +144,7 @@ public abstract class CallContext
     {
         if (IsCanceled)
         {
-            Fail(new RpcException("the call was canceled"));
+            Fail(RpcException.Canceled());
             return;
         }
 
@@ -293,7 +296,7 @@ public abstract class CallContext
         }
 
         source?.Cancel();
-        tail?.CancelAsTail(version);
+        tail?.Abort(version);
         waitsFor?.Dismiss(this);
     }
 

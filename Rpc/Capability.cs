@@ -14,13 +14,18 @@ public sealed class Capability : ICapability
     // Represents every null pointer. Disposing it has no effect.
     private static readonly Capability s_null = new(BrokenHook.Null());
 
-    private readonly LeakDetector.Watch? _watch;
+    private readonly System.Diagnostics.StackTrace? _origin = LeakDetector.Origin();
     private ClientHook? _hook;
 
-    internal Capability(ClientHook hook)
+    internal Capability(ClientHook hook) => _hook = hook;
+
+    /// <summary>Releases a reference that was not disposed, and reports it to <see cref="LeakDetector"/>.</summary>
+    ~Capability()
     {
-        _hook = hook;
-        _watch = LeakDetector.Begin(hook);
+        if (_hook is not (null or BrokenHook))
+        {
+            LeakDetector.Lost(this, _origin);
+        }
     }
 
     /// <summary>Whether this is the null capability, which represents a null pointer in a message.</summary>
@@ -64,7 +69,7 @@ public sealed class Capability : ICapability
     }
 
     /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
-    public Capability AddRef() => new(Hook.AddReference());
+    public Capability AddRef() => new(ShareHook());
 
     ICapability ICapability.AddReference() => AddRef();
 
@@ -118,16 +123,29 @@ public sealed class Capability : ICapability
     /// <summary>Starts a request. Generated clients call this.</summary>
     /// <param name="interfaceId">The interface that declares the method.</param>
     /// <param name="methodId">The method's ordinal.</param>
-    public Request NewRequest(ulong interfaceId, ushort methodId) => Request.Start(Hook, interfaceId, methodId);
+    public Request NewRequest(ulong interfaceId, ushort methodId)
+    {
+        var request = Request.Start(Hook, interfaceId, methodId);
+        GC.KeepAlive(this);
+        return request;
+    }
 
     /// <summary>Gives the reference back.</summary>
     public void Dispose()
     {
         if (!ReferenceEquals(this, s_null) && Interlocked.Exchange(ref _hook, null) is { } hook)
         {
+            GC.SuppressFinalize(this);
             hook.Release();
-            _watch?.Dispose();
         }
+    }
+
+    /// <summary>Adds a reference to the hook. The finalizer must not release the last one meanwhile.</summary>
+    internal ClientHook ShareHook()
+    {
+        var hook = Hook.AddReference();
+        GC.KeepAlive(this);
+        return hook;
     }
 
     private static async Task SettleAsync(CapabilityPromise source, Task<Capability> promise)

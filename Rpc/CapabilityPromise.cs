@@ -23,7 +23,7 @@ public sealed class CapabilityPromise : IDisposable
     public bool Resolve(Capability capability)
     {
         ArgumentNullException.ThrowIfNull(capability);
-        return Decide(capability.Hook.AddReference());
+        return Decide(capability.ShareHook());
     }
 
     /// <summary>Breaks the promise: waiting and later calls fail with this error.</summary>

@@ -1,44 +1,46 @@
 using System.Diagnostics;
-using Wetware.Rpc.Hooks;
 
 namespace Wetware.Rpc;
 
-/// <summary>
-/// Finds references that were collected without being disposed. The runtime configuration switch <c>Wetware.Rpc.LeakDetection</c> turns it
-/// on. When off, it costs one field per reference.
-/// </summary>
+/// <summary>Releases and counts the references that the garbage collector finds without having been disposed.</summary>
 public static class LeakDetector
 {
+    private const string Switch = "Wetware.Rpc.LeakDetection";
+
     private static long s_found;
 
-    /// <summary>
-    /// Raised once per lost reference, with the stack that created it. While the event has a handler, every new reference records its
-    /// stack, which takes some microseconds. Runs on the finalizer thread: a handler must neither wait nor throw.
-    /// </summary>
+    /// <summary>Raised on the thread pool once for each lost reference, with its origin. A handler must not throw.</summary>
     public static event Action<string>? Found;
 
-    /// <summary>Whether references are watched. Decided when the process starts.</summary>
-    public static bool IsOn { get; } = AppContext.TryGetSwitch("Wetware.Rpc.LeakDetection", out var isOn) && isOn;
+    /// <summary>
+    /// Whether each reference records the stack that creates it, while <see cref="Found"/> has a handler. That takes some microseconds. The
+    /// runtime configuration switch <c>Wetware.Rpc.LeakDetection</c> turns it on.
+    /// </summary>
+    public static bool IsOn { get; } = AppContext.TryGetSwitch(Switch, out var isOn) && isOn;
 
     /// <summary>The number of lost references since the start.</summary>
     public static long Count => Volatile.Read(ref s_found);
 
-    /// <summary>Starts to watch a reference. The null capability is not watched.</summary>
-    /// <returns>The watch, to be disposed with the reference; null if the reference is not watched.</returns>
-    internal static Watch? Begin(ClientHook hook) => IsOn && hook is not BrokenHook ? new Watch() : null;
+    internal static StackTrace? Origin() => IsOn && Found is not null ? new StackTrace(skipFrames: 2, fNeedFileInfo: false) : null;
 
-    /// <summary>An object that lives as long as the reference that it watches.</summary>
-    internal sealed class Watch : IDisposable
+    /// <summary>A release can send a message and dispose a server, which the finalizer's thread must not wait for.</summary>
+    internal static void Lost(IDisposable reference, StackTrace? origin) =>
+        ThreadPool.UnsafeQueueUserWorkItem(_ => Release(reference, origin), null);
+
+    private static void Release(IDisposable reference, StackTrace? origin)
     {
-        private readonly StackTrace? _made = Found is null ? null : new StackTrace(fNeedFileInfo: false);
-
-        ~Watch()
+        var report = origin?.ToString() ?? $"the runtime switch {Switch} shows where it was created";
+        Interlocked.Increment(ref s_found);
+        try
         {
-            Interlocked.Increment(ref s_found);
-            Found?.Invoke(_made?.ToString() ?? "created before the event had a handler");
+            reference.Dispose();
+        }
+        catch (Exception failure)
+        {
+            // The server may use other references that were lost and released with it.
+            report += $"; disposing its server failed: {failure.Message}";
         }
 
-        /// <summary>The reference was disposed.</summary>
-        public void Dispose() => GC.SuppressFinalize(this);
+        Found?.Invoke(report);
     }
 }

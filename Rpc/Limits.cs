@@ -170,4 +170,16 @@ public static class Limits
 
     /// <summary>Bytes of the largest congestion window: 100 Gbit/s over 80 ms. A stream never has more in flight.</summary>
     public const long WindowBytesMax = 1L << 30;
+
+    /// <summary>Threads that each receive for one unencrypted socket. With more, switching costs more than polling.</summary>
+    internal const int ReceiveThreadsMax = 16;
+
+    /// <summary>Ready sockets that a shared thread takes from the system at once. The others come first in its next round.</summary>
+    internal const int PolledSocketsPerRound = 256;
+
+    /// <summary>Milliseconds between two looks at a draining connection. Looking keeps all cost away from the path of calls.</summary>
+    internal const int DrainPauseMilliseconds = 10;
+
+    /// <summary>Milliseconds before the next accept after one has failed. Without free descriptors, it would fail again at once.</summary>
+    public const int AcceptPauseMilliseconds = 100;
 }

@@ -40,7 +40,7 @@ public sealed class ReconnectingCapability : IDisposable
             using var answer = request.Send(call.Cancellation);
             try
             {
-                await answer;
+                await answer.ConfigureAwait(false);
             }
             catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
             {
@@ -90,8 +90,7 @@ public sealed class ReconnectingCapability : IDisposable
             try
             {
                 // Runs on another thread, because the caller holds the gate.
-                await Task.Yield();
-                return await connect().ConfigureAwait(false);
+                return await Task.Run(connect).ConfigureAwait(false);
             }
             catch (Exception failure) when (failure is not RpcException)
             {

@@ -30,23 +30,37 @@ public readonly struct Request : IDisposable
     {
         var call = Live;
         var answer = new Answer(call);
+        if (cancellationToken.IsCancellationRequested)
+        {
+            // No object starts a canceled call, and no connection sends it.
+            call.Cancel();
+        }
+
         call.Send();
         call.CancelWith(cancellationToken);
         return answer;
     }
 
     /// <summary>Sends the request as part of a stream, and drops its results.</summary>
+    /// <param name="cancellationToken">Stops the wait. The request is sent, unless the token was canceled before.</param>
     /// <returns>Completes when the next request of the stream may be sent. Fails once any of them has failed.</returns>
-    public ValueTask SendStreamingAsync()
+    public ValueTask SendStreamingAsync(CancellationToken cancellationToken = default)
     {
         var call = Live;
+        if (cancellationToken.IsCancellationRequested)
+        {
+            call.Dispose(_version);
+            return ValueTask.FromCanceled(cancellationToken);
+        }
+
         if (call.Destination.StreamError is { } error)
         {
             call.Dispose(_version);
             return ValueTask.FromException(error);
         }
 
-        return call.Destination.Stream.SendAsync(call, call.Params!.SizeBytes);
+        var room = call.Destination.Stream.SendAsync(call, call.Params!.SizeBytes);
+        return room.IsCompleted || !cancellationToken.CanBeCanceled ? room : new(room.AsTask().WaitAsync(cancellationToken));
     }
 
     /// <summary>Makes the parameters' struct.</summary>

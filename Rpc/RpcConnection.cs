@@ -17,7 +17,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
 
     private RpcConnection(FrameTransport transport, RpcOptions options)
     {
-        _bootstrap = options.Bootstrap?.Hook.AddReference()
+        _bootstrap = options.Bootstrap?.ShareHook()
             ?? new BrokenHook(new RpcException(RpcErrorType.Unimplemented, "this peer offers no bootstrap capability"));
         _core = new LinkCore(this, transport, options.Validated(), _bootstrap);
         Silence = options.SilenceMax is { } silence
@@ -103,6 +103,30 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     public TClient Bootstrap<TClient>()
         where TClient : struct, ICapabilityClient<TClient> => TClient.From(Bootstrap());
 
+    /// <summary>
+    /// Closes the connection when no call is in progress in either direction. Meanwhile, new calls to the bootstrap capability fail as
+    /// disconnected. Other capabilities still work, because calls in progress may need their callbacks and streams.
+    /// </summary>
+    /// <param name="cancellationToken">The deadline. It closes the connection at once, and does not throw.</param>
+    public async Task DrainAsync(CancellationToken cancellationToken)
+    {
+        using var deadline = cancellationToken.Register(Dispose);
+        _core.Effects.Refuse(_bootstrap);
+        do
+        {
+            while (IsBusy())
+            {
+                await Task.Delay(Limits.DrainPauseMilliseconds, CancellationToken.None).ConfigureAwait(false);
+            }
+
+            // Closing a socket can discard what it has not sent. The answer to a last question proves that all answers have arrived.
+            using var last = Bootstrap();
+            await Task.WhenAny(last.WhenSettledAsync(), Closed).ConfigureAwait(false);
+        } while (IsBusy());
+
+        Dispose();
+    }
+
     /// <summary>Ends the connection. Calls in progress in both directions fail as disconnected.</summary>
     public void Dispose() => End(new CloseReason(CloseKind.Local, "this side closed the connection"));
 
@@ -136,6 +160,14 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         }
 
         End(reason);
+    }
+
+    private bool IsBusy()
+    {
+        lock (_core.Gate)
+        {
+            return _core.Tables.Closed is null && (_core.Budget.Bytes > 0 || _core.Tables.Questions.Count > 0);
+        }
     }
 
     private CloseReason Silent(TimeSpan silence) =>

@@ -88,6 +88,8 @@ public sealed class RpcException : WetwareException
     /// <summary>A copy without cause and stack trace, which take several KB, for a peer that may never finish its call.</summary>
     internal RpcException WithoutCause() => new(Type, Reason, Limit, Message, RemoteTrace, null);
 
+    internal static RpcException Canceled() => new("the call was canceled");
+
     internal static RpcException Disconnected(string message) => new(RpcErrorType.Disconnected, message);
 
     internal static RpcException Unimplemented(ulong interfaceId, ushort methodId) =>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Wetware.Rpc.Transport;
@@ -13,11 +12,14 @@ public sealed class RpcListener : IDisposable
 {
     private const int Backlog = 512;
     private readonly Socket _socket;
+    private readonly ConnectionGroup _connections = new();
+    private volatile bool _isDraining;
+    private int _isDisposed;
 
-    private RpcListener(Socket socket) => _socket = socket;
+    private RpcListener(Socket socket) => (_socket, EndPoint) = (socket, socket.LocalEndPoint!);
 
     /// <summary>The end point, with the port that the system chose if the requested port was 0.</summary>
-    public EndPoint EndPoint => _socket.LocalEndPoint!;
+    public EndPoint EndPoint { get; }
 
     /// <summary>Starts to listen.</summary>
     /// <param name="endPoint">An address and port (0 chooses one), or a path.</param>
@@ -60,40 +62,45 @@ public sealed class RpcListener : IDisposable
     /// <param name="cancellationToken">Stops accepting, and closes the accepted connections.</param>
     public async Task ServeAsync(RpcOptions options, CancellationToken cancellationToken = default)
     {
-        var connections = new ConcurrentDictionary<RpcConnection, byte>();
-        try
+        while (true)
         {
-            while (true)
+            try
             {
-                var socket = await AcceptAsync(cancellationToken).ConfigureAwait(false);
-                var connection = RpcConnection.Start(Transports.FromSocket(socket), options);
-                connections.TryAdd(connection, 0);
-                _ = ForgetAsync(connection, connections);
+                _connections.Start(Transports.FromSocket(await AcceptAsync(cancellationToken).ConfigureAwait(false)), options);
+            }
+            catch (SocketException)
+            {
+                // The peer has gone already, or the process has no free descriptor. Clients wait in the backlog meanwhile.
+                await Task.Delay(Limits.AcceptPauseMilliseconds, CancellationToken.None).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException)
+            {
+                break;
             }
         }
-        catch (OperationCanceledException)
+
+        if (!_isDraining)
         {
-            foreach (var connection in connections.Keys)
-            {
-                connection.Dispose();
-            }
+            _connections.Dispose();
         }
+    }
+
+    /// <summary>Stops listening, and drains the connections of <see cref="ServeAsync"/> (<see cref="RpcConnection.DrainAsync"/>).</summary>
+    /// <param name="cancellationToken">The deadline. It closes the remaining connections, and does not throw.</param>
+    public Task DrainAsync(CancellationToken cancellationToken)
+    {
+        _isDraining = true;
+        Dispose();
+        return _connections.DrainAsync(cancellationToken);
     }
 
     /// <summary>Stops listening. Accepted connections stay open.</summary>
     public void Dispose()
     {
-        var path = (_socket.LocalEndPoint as UnixDomainSocketEndPoint)?.ToString();
         _socket.Dispose();
-        if (path is not null)
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 0 && EndPoint is UnixDomainSocketEndPoint path)
         {
-            File.Delete(path);
+            File.Delete(path.ToString());
         }
-    }
-
-    private static async Task ForgetAsync(RpcConnection connection, ConcurrentDictionary<RpcConnection, byte> connections)
-    {
-        await connection.Closed.ConfigureAwait(false);
-        connections.TryRemove(connection, out _);
     }
 }

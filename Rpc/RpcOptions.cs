@@ -9,6 +9,9 @@ public sealed record RpcOptions
     /// <summary>The defaults.</summary>
     public static RpcOptions Default { get; } = new();
 
+    /// <summary>The defaults with the lowest latency: code after an await runs on the receiving thread, and must not block.</summary>
+    public static RpcOptions Inline { get; } = new() { RunContinuationsAsynchronously = false };
+
     /// <summary>
     /// The capability that the peer receives as bootstrap capability; null for none. Borrowed: the connection adds a reference.
     /// </summary>
@@ -59,11 +62,17 @@ public sealed record RpcOptions
     public MemoryQuota? Memory { get; init; }
 
     /// <summary>
-    /// Whether code after the await of an answer runs on the thread pool. If false, it runs on the connection's receiving thread, which
-    /// saves a thread switch per call. While it runs there, the connection receives nothing: the code must not loop or block. If it blocks
-    /// for another answer of the same connection, it never continues.
+    /// Whether code after the await of an answer or of a stream's window runs on the thread pool. If false, it runs on the receiving
+    /// thread, which saves a thread switch per call. While it runs there, that thread receives nothing: the code must not
+    /// loop or block. If it blocks for another answer, it may never continue.
     /// </summary>
-    public bool RunContinuationsAsynchronously { get; init; }
+    public bool RunContinuationsAsynchronously { get; init; } = true;
+
+    /// <summary>
+    /// An unencrypted socket gets its own receiving thread while the process has fewer of them than this. Otherwise it shares one, on
+    /// Linux. A thread of its own saves a system call for each message, and keeps a slow handler from delaying other connections.
+    /// </summary>
+    public int ReceiveThreadsMax { get; init; } = Limits.ReceiveThreadsMax;
 
     /// <summary>
     /// How long the peer may send nothing while calls of this side wait for it. Then the connection ends, and the calls fail as
@@ -99,6 +108,7 @@ public sealed record RpcOptions
             && HeldResultBytesMax > 0
             && BuildingResultBytesMax > 0
             && ExportsMax > 0
+            && ReceiveThreadsMax >= 0
             && SilenceMax is not { Ticks: <= 0 }
             && FlowControl is not null;
         return fits ? this : throw new InvalidOperationException("an RPC option is out of range: " + this);

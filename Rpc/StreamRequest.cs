@@ -20,8 +20,9 @@ public struct StreamRequest<TParams> : IDisposable
     public TParams Params;
 
     /// <summary>Sends the request at once.</summary>
+    /// <param name="cancellationToken">Stops the wait. The request is sent, unless the token was canceled before.</param>
     /// <returns>Completes when the next request of the stream may be sent. Fails once any of them has failed.</returns>
-    public readonly ValueTask SendAsync() => _request.SendStreamingAsync();
+    public readonly ValueTask SendAsync(CancellationToken cancellationToken = default) => _request.SendStreamingAsync(cancellationToken);
 
     /// <summary>Drops a request that was not sent.</summary>
     public readonly void Dispose() => _request.Dispose();

@@ -31,10 +31,16 @@ public readonly struct Answer<TResults, TPipeline>(Answer untyped) : IDisposable
     public TPipeline Pipeline => TPipeline.Of(untyped, PipelinePath.Root);
 
     /// <summary>
-    /// Waits for the results. Code after the await runs on the connection's receiving thread, unless <see
-    /// cref="RpcOptions.RunContinuationsAsynchronously"/> is set. It must not block or loop there.
+    /// Waits for the results. Code after the await continues in the current context. Without one, it runs where <see
+    /// cref="RpcOptions.RunContinuationsAsynchronously"/> says. A canceled call throws <see cref="OperationCanceledException"/>.
     /// </summary>
-    public Awaiter GetAwaiter() => new(untyped);
+    public Awaiter GetAwaiter() => new(untyped, capturesContext: true);
+
+    /// <summary>Chooses whether an await continues in the current context, as for a task.</summary>
+    public Awaiter ConfigureAwait(bool continueOnCapturedContext) => new(untyped, continueOnCapturedContext);
+
+    /// <summary>The results as a task, for <c>Task.WhenAll</c> and the like. The answer must still be disposed, after their use.</summary>
+    public async Task<TResults> AsTask() => await ConfigureAwait(false);
 
     /// <summary>Waits for the end of the call, ignores the results, and disposes the answer.</summary>
     public Task WhenDoneAsync() => untyped.WhenDoneAsync();
@@ -46,7 +52,7 @@ public readonly struct Answer<TResults, TPipeline>(Answer untyped) : IDisposable
         ArgumentNullException.ThrowIfNull(select);
         using (untyped)
         {
-            return select(await this);
+            return select(await ConfigureAwait(false));
         }
     }
 
@@ -55,8 +61,12 @@ public readonly struct Answer<TResults, TPipeline>(Answer untyped) : IDisposable
 
     /// <summary>The awaiter that the compiler uses.</summary>
     /// <param name="untyped">The answer.</param>
-    public readonly struct Awaiter(Answer untyped) : ICriticalNotifyCompletion
+    /// <param name="capturesContext">Whether to continue in the current synchronization context or task scheduler.</param>
+    public readonly struct Awaiter(Answer untyped, bool capturesContext) : ICriticalNotifyCompletion
     {
+        /// <summary>Makes the result of <see cref="ConfigureAwait"/> awaitable.</summary>
+        public Awaiter GetAwaiter() => this;
+
         /// <summary>Whether the results are there.</summary>
         public bool IsCompleted => untyped.IsCompleted;
 
@@ -64,9 +74,9 @@ public readonly struct Answer<TResults, TPipeline>(Answer untyped) : IDisposable
         public TResults GetResult() => TResults.Read(untyped.Results);
 
         /// <inheritdoc/>
-        public void OnCompleted(Action continuation) => untyped.GetAwaiter().OnCompleted(continuation);
+        public void OnCompleted(Action continuation) => untyped.ConfigureAwait(capturesContext).OnCompleted(continuation);
 
         /// <inheritdoc/>
-        public void UnsafeOnCompleted(Action continuation) => untyped.GetAwaiter().UnsafeOnCompleted(continuation);
+        public void UnsafeOnCompleted(Action continuation) => untyped.ConfigureAwait(capturesContext).UnsafeOnCompleted(continuation);
     }
 }

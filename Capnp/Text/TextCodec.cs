@@ -24,15 +24,15 @@ public static class TextCodec
     }
 
     /// <summary>Prints a value of any type on one line.</summary>
-/// <inheritdoc cref="Encode(DynamicStructReader)" path="/exception"/>
-public static string Encode(DynamicValue value)
-{
-var output = new StringBuilder();
-new TextPrinter(output).Value(value, 0);
-return output.ToString();
-}
+    /// <inheritdoc cref="Encode(DynamicStructReader)" path="/exception"/>
+    public static string Encode(DynamicValue value)
+    {
+        var output = new StringBuilder();
+        new TextPrinter(output).Value(value, 0);
+        return output.ToString();
+    }
 
-/// <summary>Reads a struct.</summary>
+    /// <summary>Reads a struct.</summary>
     /// <param name="text">The text in parentheses.</param>
     /// <param name="target">A new struct, which is filled.</param>
     /// <exception cref="SchemaException">The text is malformed or does not match the schema.</exception>

@@ -16,12 +16,20 @@ internal static class CapnpCommand
     public static Command Create(string[] arguments)
     {
         var command = new Command(Name, "Compile, format and compare Cap'n Proto schemas, and convert messages.");
-        if (Array.Exists(arguments, argument => argument.Contains(Name, StringComparison.Ordinal))) { AddSubcommands(command); }
+        if (Array.Exists(arguments, argument => argument.Contains(Name, StringComparison.Ordinal)))
+        {
+            AddSubcommands(command);
+        }
 
         return command;
     }
 
-    public static Option<string[]> ImportOption() => new("--import-path", "-I") { Description = "Where to look for imports that begin with /. The standard schemas are built in.", HelpName = "folder" };
+    public static Option<string[]> ImportOption() =>
+        new("--import-path", "-I")
+        {
+            Description = "Where to look for imports that begin with /. The standard schemas are built in.",
+            HelpName = "folder",
+        };
 
     /// <summary>Sets the action of a subcommand, and reports the errors of schemas and messages.</summary>
     public static Command With(Command command, Func<ParseResult, int> action)
@@ -32,9 +40,19 @@ internal static class CapnpCommand
 
     private static int Run(Func<ParseResult, int> action, ParseResult parsed)
     {
-        try { return action(parsed); }
-        catch (CompileException fault) { Console.Error.WriteLine(fault.Message); return ExitCode.Failure; }
-        catch (Exception fault) when (fault is SchemaException or DecodeException or RequestException or JsonException) { throw new CommandException(fault.Message); }
+        try
+        {
+            return action(parsed);
+        }
+        catch (CompileException fault)
+        {
+            Console.Error.WriteLine(fault.Message);
+            return ExitCode.Failure;
+        }
+        catch (Exception fault) when (fault is SchemaException or DecodeException or RequestException or JsonException)
+        {
+            throw new CommandException(fault.Message);
+        }
     }
 
     private static void AddSubcommands(Command command)
@@ -42,7 +60,9 @@ internal static class CapnpCommand
         command.Add(CompileCommand.Create());
         command.Add(MessageCommands.Convert());
         command.Add(MessageCommands.Text("decode", "Print the binary messages of standard input as text.", binary => (binary, "text")));
-        command.Add(MessageCommands.Text("encode", "Write the text messages of standard input in binary form.", binary => ("text", binary)));
+        command.Add(
+            MessageCommands.Text("encode", "Write the text messages of standard input in binary form.", binary => ("text", binary))
+        );
         command.Add(MessageCommands.Eval());
         command.Add(SchemaCommands.Id());
         command.Add(SchemaCommands.Format());

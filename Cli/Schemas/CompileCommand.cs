@@ -13,7 +13,12 @@ internal static class CompileCommand
     public static Command Create()
     {
         var files = new Argument<string[]>("schemas") { Description = "The .capnp files.", Arity = ArgumentArity.OneOrMore };
-        var output = new Option<string>("--output", "-o") { Description = "Where to write x.g.cs. With -, print the CodeGeneratorRequest, for a pipe to any plugin.", HelpName = "folder", DefaultValueFactory = _ => "." };
+        var output = new Option<string>("--output", "-o")
+        {
+            Description = "Where to write x.g.cs. With -, print the CodeGeneratorRequest, for a pipe to any plugin.",
+            HelpName = "folder",
+            DefaultValueFactory = _ => ".",
+        };
         var name = new Option<string>("--namespace") { Description = "The namespace of files that set none. [default: the file's name]" };
         var hidden = new Option<bool>("--internal") { Description = "Make the types internal." };
         var check = new Option<bool>("--check") { Description = "Only report errors." };
@@ -22,11 +27,22 @@ internal static class CompileCommand
         var command = new Command("compile", "Generate C# from schemas.") { files, output, name, hidden, check, prefixes, imports };
         return CapnpCommand.With(command, parsed =>
         {
-            var options = new Options { Output = parsed.GetValue(output)!, Namespace = parsed.GetValue(name), Access = parsed.GetValue(hidden) ? "internal" : "public" };
-            if (options.Namespace is { } given && !Identifiers.IsNamespace(given)) { throw new WetwareOptionsException($"'{given}' is not a C# namespace"); }
+            var options = new Options
+            {
+                Output = parsed.GetValue(output)!,
+                Namespace = parsed.GetValue(name),
+                Access = parsed.GetValue(hidden) ? "internal" : "public",
+            };
+            if (options.Namespace is { } given && !Identifiers.IsNamespace(given))
+            {
+                throw new WetwareOptionsException($"'{given}' is not a C# namespace");
+            }
 
             var schema = new SchemaCompiler(parsed.GetValue(imports)!, parsed.GetValue(prefixes)!).Compile(parsed.GetValue(files)!);
-            if (!parsed.GetValue(check)) { Write(RequestWriter.Write(schema), options); }
+            if (!parsed.GetValue(check))
+            {
+                Write(RequestWriter.Write(schema), options);
+            }
 
             return ExitCode.Success;
         });
@@ -41,6 +57,9 @@ internal static class CompileCommand
             return;
         }
 
-        foreach (var file in CodeGenerator.Generate(request, options)) { Console.WriteLine(file.WriteTo(options.Output)); }
+        foreach (var file in CodeGenerator.Generate(request, options))
+        {
+            Console.WriteLine(file.WriteTo(options.Output));
+        }
     }
 }

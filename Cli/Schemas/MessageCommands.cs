@@ -14,8 +14,11 @@ internal static class MessageCommands
     {
         var formats = new Argument<string>("from:to") { Description = $"Two of {Formats}. Text and json need a schema and a type." };
         var command = new Command("convert", "Convert the messages of standard input to another format.") { formats };
-        return Converting(command, ArgumentArity.ZeroOrOne, parsed => parsed.GetValue(formats)!.Split(':') is [var from, var to]
-            ? (Format(from), Format(to)) : throw new WetwareOptionsException("name two formats with a colon between them, such as binary:json"));
+        return Converting(command, ArgumentArity.ZeroOrOne, parsed =>
+            parsed.GetValue(formats)!.Split(':') is [var from, var to]
+                ? (Format(from), Format(to))
+                : throw new WetwareOptionsException("name two formats with a colon between them, such as binary:json")
+        );
     }
 
     /// <summary>A short form of convert, between text and a binary format.</summary>
@@ -23,17 +26,27 @@ internal static class MessageCommands
     {
         var packed = new Option<bool>("--packed", "-p") { Description = "The binary form is packed." };
         var flat = new Option<bool>("--flat") { Description = "The binary form is one segment without a table." };
-        return Converting(new Command(name, description) { packed, flat }, ArgumentArity.ExactOne, parsed => direction((parsed.GetValue(flat), parsed.GetValue(packed)) switch
-        {
-            (true, true) => "flat-packed", (true, false) => "flat", (false, true) => "packed", _ => "binary",
-        }));
+        return Converting(new Command(name, description) { packed, flat }, ArgumentArity.ExactlyOne, parsed => direction(
+                (parsed.GetValue(flat), parsed.GetValue(packed)) switch
+                {
+                    (true, true) => "flat-packed",
+                    (true, false) => "flat",
+                    (false, true) => "packed",
+                    _ => "binary",
+                }
+            ));
     }
 
     public static Command Eval()
     {
         var file = new Argument<string>("schema") { Description = "The .capnp file. It needs no id." };
         var name = new Argument<string>("name") { Description = "A constant or a part of it, such as config.servers[0].port." };
-        var format = new Option<string>("--output", "-o") { Description = $"One of {Formats}.", HelpName = "format", DefaultValueFactory = _ => "text" };
+        var format = new Option<string>("--output", "-o")
+        {
+            Description = $"One of {Formats}.",
+            HelpName = "format",
+            DefaultValueFactory = _ => "text",
+        };
         var (oneLine, imports) = (ShortOption(), CapnpCommand.ImportOption());
         return CapnpCommand.With(new Command("eval", "Print a constant of a schema.") { file, name, format, oneLine, imports }, parsed =>
         {
@@ -59,14 +72,19 @@ internal static class MessageCommands
             var type = parsed.GetValue(name) is { } root ? Load(parsed.GetValue(file)!, parsed.GetValue(imports)!).Struct(root) : null;
             using var input = Console.OpenStandardInput();
             using var output = new BufferedStream(Console.OpenStandardOutput());
-            new MessageConverter(type, to, parsed.GetValue(oneLine), output).Convert(from, SchemaCompiler.ReadAll(input, "the input", CompilerLimits.InputBytesMax));
+            new MessageConverter(type, to, parsed.GetValue(oneLine), output).Convert(
+                from,
+                SchemaCompiler.ReadAll(input, "the input", CompilerLimits.InputBytesMax)
+            );
             return ExitCode.Success;
         });
     }
 
     private static Option<bool> ShortOption() => new("--short") { Description = "Print each message of text or json on one line." };
 
-    private static LoadedSchema Load(string path, string[] imports) => new(new SchemaCompiler(imports, []).Compile([path], requiresIds: false));
+    private static LoadedSchema Load(string path, string[] imports) =>
+        new(new SchemaCompiler(imports, []).Compile([path], requiresIds: false));
 
-    private static string Format(string name) => Formats.Split(", ").Contains(name) ? name : throw new WetwareOptionsException($"'{name}' is not one of {Formats}");
+    private static string Format(string name) =>
+        Formats.Split(", ").Contains(name) ? name : throw new WetwareOptionsException($"'{name}' is not one of {Formats}");
 }

@@ -30,11 +30,19 @@ internal static class SchemaCommands
         var older = new Argument<string>("old") { Description = "The schema that is in use." };
         var newer = new Argument<string>("new") { Description = "Its next version." };
         var imports = CapnpCommand.ImportOption();
-        var command = new Command("diff", "List the changes that break old messages or peers. The exit code is 1 if there are any.") { older, newer, imports };
+        var command = new Command("diff", "List the changes that break old messages or peers. The exit code is 1 if there are any.")
+        {
+            older,
+            newer,
+            imports,
+        };
         return CapnpCommand.With(command, parsed =>
         {
             var compiler = new SchemaCompiler(parsed.GetValue(imports)!, []);
-            var changes = new SchemaDiff(compiler.Compile([parsed.GetValue(older)!]), compiler.Compile([parsed.GetValue(newer)!])).Compare();
+            var changes = new SchemaDiff(
+                compiler.Compile([parsed.GetValue(older)!]),
+                compiler.Compile([parsed.GetValue(newer)!])
+            ).Compare();
             Console.WriteLine(changes.Count == 0 ? "compatible" : string.Join('\n', changes));
             return changes.Count == 0 ? ExitCode.Success : ExitCode.Failure;
         });
@@ -44,10 +52,16 @@ internal static class SchemaCommands
     {
         var source = new SchemaCompiler([], []).Open(path);
         var formatted = Formatter.Format(source);
-        if (Encoding.Latin1.GetString(formatted) == source.Text) { return ExitCode.Success; }
+        if (Encoding.Latin1.GetString(formatted) == source.Text)
+        {
+            return ExitCode.Success;
+        }
 
         Console.WriteLine(path);
-        if (!check) { File.WriteAllBytes(path, formatted); }
+        if (!check)
+        {
+            File.WriteAllBytes(path, formatted);
+        }
 
         return check ? ExitCode.Failure : ExitCode.Success;
     }

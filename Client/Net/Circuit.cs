@@ -60,7 +60,7 @@ internal sealed class Circuit : Stream
         request.Params.SetPeer(peer.Bytes);
         request.Params.SetBack(back);
         using var answer = request.Send(cancellationToken);
-        return new Circuit(pipe.Reader.AsStream(), (await answer).Forth.AddRef(), owned);
+        return new Circuit(pipe.Reader.AsStream(), (await answer.ConfigureAwait(false)).Forth.AddRef(), owned);
     }
 
     /// <summary>The name of this service in sessions and policies.</summary>
@@ -76,7 +76,7 @@ internal sealed class Circuit : Stream
             for (var rest = buffer; rest.Length > 0; )
             {
                 var chunk = rest[..Math.Min(rest.Length, ChunkBytesMax)];
-                await _forth.WriteAsync(chunk.Span).ConfigureAwait(false);
+                await _forth.WriteAsync(chunk.Span, cancellationToken).ConfigureAwait(false);
                 rest = rest[chunk.Length..];
             }
         }

@@ -135,14 +135,14 @@ internal sealed class RemoteNode : IAsyncDisposable
     public async Task<HeldSession> NewSessionAsync(SessionRequest request, CancellationToken cancellationToken)
     {
         using var answer = LogIn(_connection, _dialer, _secured, isPeer: false, request, cancellationToken);
-        return HeldSession.From((await answer).Session);
+        return HeldSession.From((await answer.ConfigureAwait(false)).Session);
     }
 
     /// <summary>Asks the node what it knows now.</summary>
     public async Task<NodeDirections> AskAsync(CancellationToken cancellationToken)
     {
         using var answer = _guide.Directions(cancellationToken);
-        return NodeDirections.Read((await answer).Directions);
+        return NodeDirections.Read((await answer.ConfigureAwait(false)).Directions);
     }
 
     /// <summary>Ends the connection. The garbage collector frees the session, because calls may be reading it.</summary>
@@ -185,6 +185,7 @@ internal sealed class RemoteNode : IAsyncDisposable
             RpcOptions.Default with
             {
                 RunContinuationsAsynchronously = dialer.ContinuesElsewhere,
+                ReceiveThreadsMax = Rpc.Limits.TlsThreadsMax,
                 SilenceMax = s_silenceMax,
                 Memory = dialer.NewQuota?.Invoke(),
             }
@@ -192,7 +193,7 @@ internal sealed class RemoteNode : IAsyncDisposable
         try
         {
             using var answer = LogIn(connection, dialer, secured, dialer.IsPeer, SessionRequest.Own, cancellationToken);
-            var results = await answer;
+            var results = await answer.ConfigureAwait(false);
             var authority =
                 dialer.IsPeer || secured.Peer.IsNone ? PeerId.None : MembershipCertificate.SignerOf(dialer.Key.Certificate.Span);
             if (!authority.IsNone && !NodeCredentials.Prove(results.Credentials, secured.Peer, authority, dialer.Namespace))

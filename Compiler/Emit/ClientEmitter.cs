@@ -138,12 +138,8 @@ internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol
         }
 
         var streaming = method.Method.IsStreaming;
-        if (!streaming)
-        {
-            list.Add(Cancellation);
-        }
-
-        var send = streaming ? "SendAsync()" : "Send(cancellationToken)";
+        list.Add(Cancellation);
+        var send = streaming ? "SendAsync(cancellationToken)" : "Send(cancellationToken)";
         var head = $"public {answer} {(streaming ? method.Handler : method.Name)}{generic.List}({string.Join(", ", list)})";
         DocWriter.Summary(code, method.Method.Doc, $"Calls {method.Method.Name}.");
         if (fill.Count == 0)

@@ -11,8 +11,8 @@ internal static class ConstantEmitter
         var type = symbol.Node.ConstType;
         var value = symbol.Node.ConstValue;
         // A constant is outside the generic reader and builder, so its type parameters are not bound.
-var types = new TypeNames(symbols, symbol, View.Reader);
-type = SchemaBrand.None.Substitute(type);
+        var types = new TypeNames(symbols, symbol, View.Reader);
+        type = SchemaBrand.None.Substitute(type);
         code.Blank();
         DocWriter.Summary(code, symbol.Node.Doc, $"The constant {symbol.Node.Name}.");
         switch (type.Kind)

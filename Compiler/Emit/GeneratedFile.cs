@@ -5,12 +5,12 @@ namespace Wetware.Compiler.Emit;
 /// <param name="Text">Its whole text.</param>
 internal sealed record GeneratedFile(string Path, string Text)
 {
-/// <summary>Writes the file below a folder, and returns its path.</summary>
-public string WriteTo(string folder)
-{
-var path = System.IO.Path.Combine(folder, Path);
-new FileInfo(path).Directory!.Create();
-File.WriteAllText(path, Text);
-return path;
-}
+    /// <summary>Writes the file below a folder, and returns its path.</summary>
+    public string WriteTo(string folder)
+    {
+        var path = System.IO.Path.Combine(folder, Path);
+        new FileInfo(path).Directory!.Create();
+        File.WriteAllText(path, Text);
+        return path;
+    }
 }

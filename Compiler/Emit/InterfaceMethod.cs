@@ -49,7 +49,7 @@ internal sealed record InterfaceMethod
             {
                 var name = SymbolTable.NameOf(method.Name, method.Annotations);
                 var generic = MethodGenerics.Of(symbol, method).Names.Any(pair => pair.Reader == name || pair.Builder == name);
-name = taken.Take(generic ? name + "_" : name, "Request", "Async");
+                name = taken.Take(generic ? name + "_" : name, "Request", "Async");
 
                 methods.Add(
                     new InterfaceMethod
@@ -87,7 +87,8 @@ name = taken.Take(generic ? name + "_" : name, "Request", "Async");
         "Client",
         "IServer",
         "Capability",
-        "InterfaceId", "TypeId",
+        "InterfaceId",
+        "TypeId",
         "From",
         "Serve",
         "AddRef",

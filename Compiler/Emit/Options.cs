@@ -18,14 +18,14 @@ internal sealed record Options
     public string Access { get; init; } = "public";
 
     /// <summary>Where imports that begin with / are looked for.</summary>
-public IReadOnlyList<string> ImportFolders { get; init; } = [];
+    public IReadOnlyList<string> ImportFolders { get; init; } = [];
 
-/// <summary>Folders that are cut off the names of the schemas.</summary>
-public IReadOnlyList<string> SourcePrefixes { get; init; } = [];
+    /// <summary>Folders that are cut off the names of the schemas.</summary>
+    public IReadOnlyList<string> SourcePrefixes { get; init; } = [];
 
-/// <summary>The file that gets the paths of all files that were read; null for none.</summary>
-public string? InputsFile { get; init; }
+    /// <summary>The file that gets the paths of all files that were read; null for none.</summary>
+    public string? InputsFile { get; init; }
 
-/// <summary>The schemas to compile. Without any, a request is read from standard input.</summary>
+    /// <summary>The schemas to compile. Without any, a request is read from standard input.</summary>
     public IReadOnlyList<string> Schemas { get; init; } = [];
 }

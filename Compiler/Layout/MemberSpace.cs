@@ -16,7 +16,10 @@ internal sealed class MemberSpace(UnionSpace union) : ISpace
     public int AddPointer()
     {
         Join();
-        if (_pointers == union.Pointers.Count) { union.Pointers.Add(union.Outer.AddPointer()); }
+        if (_pointers == union.Pointers.Count)
+        {
+            union.Pointers.Add(union.Outer.AddPointer());
+        }
 
         return union.Pointers[_pointers++];
     }
@@ -28,7 +31,10 @@ internal sealed class MemberSpace(UnionSpace union) : ISpace
         var slots = Enumerable.Range(0, union.Slots.Count);
         var slot = slots.Where(i => Fit(i, size) is not null).OrderBy(i => Fit(i, size)).FirstOrDefault(-1);
         slot = slot >= 0 ? slot : slots.FirstOrDefault(i => union.TryGrow(i, PrefixWith(i, size)), union.Slots.Count);
-        if (slot == union.Slots.Count) { union.Slots.Add((size, union.Outer.AddData(size))); }
+        if (slot == union.Slots.Count)
+        {
+            union.Slots.Add((size, union.Outer.AddData(size)));
+        }
 
         return StartOf(slot, size) + Take(slot, size);
     }
@@ -38,15 +44,25 @@ internal sealed class MemberSpace(UnionSpace union) : ISpace
     {
         var slot = union.Slots.FindIndex(s => s.Size >= size && offset >> (s.Size - size) == s.Offset);
         var used = _used[slot];
-        if (used.Size != size) { return used.Padding.TryGrow(size, offset - StartOf(slot, size), doublings); }
+        if (used.Size != size)
+        {
+            return used.Padding.TryGrow(size, offset - StartOf(slot, size), doublings);
+        }
 
         return union.TryGrow(slot, size + doublings)
-            ? throw new NotSupportedException("compilers disagree about the offset of this field (capnproto issue 344); declare the union's largest field first") : false;
+            ? throw new NotSupportedException(
+                "compilers disagree about the offset of this field (capnproto issue 344); declare the union's largest field first"
+            )
+            : false;
     }
 
     private void Join()
     {
-        if (!_joined) { _joined = true; union.AddMember(); }
+        if (!_joined)
+        {
+            _joined = true;
+            union.AddMember();
+        }
     }
 
     private int StartOf(int slot, int size) => union.Slots[slot].Offset << (union.Slots[slot].Size - size);
@@ -58,12 +74,18 @@ internal sealed class MemberSpace(UnionSpace union) : ISpace
     private int? Fit(int slot, int size)
     {
         var hasRoom = PrefixWith(slot, size) <= union.Slots[slot].Size;
-        return _used.TryGetValue(slot, out var used) ? used.Padding.Fit(size) ?? (hasRoom ? Math.Max(used.Size, size) : null) : hasRoom ? union.Slots[slot].Size : null;
+        return _used.TryGetValue(slot, out var used) ? used.Padding.Fit(size) ?? (hasRoom ? Math.Max(used.Size, size) : null)
+            : hasRoom ? union.Slots[slot].Size
+            : null;
     }
 
     private int Take(int slot, int size)
     {
-        if (!_used.TryGetValue(slot, out var used)) { _used[slot] = (size, new Padding()); return 0; }
+        if (!_used.TryGetValue(slot, out var used))
+        {
+            _used[slot] = (size, new Padding());
+            return 0;
+        }
 
         if (used.Padding.Fit(size) is null)
         {

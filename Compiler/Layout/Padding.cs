@@ -15,7 +15,10 @@ internal sealed class Padding
 
     public int? Take(int size)
     {
-        if (Fit(size) is not { } fit) { return null; }
+        if (Fit(size) is not { } fit)
+        {
+            return null;
+        }
 
         var offset = _gaps[fit] << (fit - size);
         _gaps[fit] = 0;
@@ -35,7 +38,10 @@ internal sealed class Padding
 
     public bool TryGrow(int size, int offset, int doublings)
     {
-        if (size + doublings > WordSize || Enumerable.Range(0, doublings).Any(i => _gaps[size + i] != (offset >> i) + 1)) { return false; }
+        if (size + doublings > WordSize || Enumerable.Range(0, doublings).Any(i => _gaps[size + i] != (offset >> i) + 1))
+        {
+            return false;
+        }
 
         Array.Clear(_gaps, size, doublings);
         return true;

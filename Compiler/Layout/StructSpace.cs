@@ -13,7 +13,10 @@ internal sealed class StructSpace : ISpace
 
     public int AddData(int size)
     {
-        if (_padding.Take(size) is { } gap) { return gap; }
+        if (_padding.Take(size) is { } gap)
+        {
+            return gap;
+        }
 
         var offset = DataWords++ << (Padding.WordSize - size);
         _padding.FreeAfter(size, offset, Padding.WordSize);

@@ -18,7 +18,10 @@ internal sealed class UnionSpace(ISpace outer)
     /// <summary>The tag comes with the second member, so that an existing field can move into a new union.</summary>
     public void AddMember()
     {
-        if (++_members == 2) { AddTag(); }
+        if (++_members == 2)
+        {
+            AddTag();
+        }
     }
 
     public void AddTag() => TagOffset ??= outer.AddData(TagSize);
@@ -27,7 +30,10 @@ internal sealed class UnionSpace(ISpace outer)
     public bool TryGrow(int slot, int wanted)
     {
         var (size, offset) = Slots[slot];
-        if (wanted > size && outer.TryGrow(size, offset, wanted - size)) { Slots[slot] = (wanted, offset >> (wanted - size)); }
+        if (wanted > size && outer.TryGrow(size, offset, wanted - size))
+        {
+            Slots[slot] = (wanted, offset >> (wanted - size));
+        }
 
         return Slots[slot].Size >= wanted;
     }

@@ -58,6 +58,4 @@ internal sealed record SchemaBrand(IReadOnlyList<BrandScope> Scopes)
 
         return new SchemaBrand(scopes);
     }
-
-
 }

@@ -26,11 +26,11 @@ internal sealed class SchemaField
     /// <summary>The slot's default.</summary>
     public SchemaValue Default { get; init; } = SchemaValue.Void;
 
-/// <summary>Whether the text states the default. Only the compiler sets this.</summary>
-public bool StatesDefault { get; init; }
+    /// <summary>Whether the text states the default. Only the compiler sets this.</summary>
+    public bool StatesDefault { get; init; }
 
-/// <summary>Null for a group. Only the compiler sets this.</summary>
-public ushort? Ordinal { get; init; }
+    /// <summary>Null for a group. Only the compiler sets this.</summary>
+    public ushort? Ordinal { get; init; }
 
     public string? Doc { get; set; }
 

@@ -5,7 +5,7 @@ namespace Wetware.Compiler.Model;
 /// <param name="Path">The path that was passed to <c>capnp</c>.</param>
 internal sealed record SchemaFile(ulong Id, string Path)
 {
-public IReadOnlyList<NestedName> Imports { get; init; } = [];
+    public IReadOnlyList<NestedName> Imports { get; init; } = [];
 
-public IReadOnlyList<NameUse> Uses { get; init; } = [];
+    public IReadOnlyList<NameUse> Uses { get; init; } = [];
 }

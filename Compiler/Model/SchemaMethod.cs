@@ -26,7 +26,7 @@ internal sealed class SchemaMethod
     /// <summary>Whether the method was declared <c>-> stream</c>.</summary>
     public bool IsStreaming => ResultsId == WellKnownIds.StreamResult;
 
-public SchemaType Params => new(TypeKind.Struct) { TypeId = ParamsId, Brand = ParamsBrand };
+    public SchemaType Params => new(TypeKind.Struct) { TypeId = ParamsId, Brand = ParamsBrand };
 
-public SchemaType Results => new(TypeKind.Struct) { TypeId = ResultsId, Brand = ResultsBrand };
+    public SchemaType Results => new(TypeKind.Struct) { TypeId = ResultsId, Brand = ResultsBrand };
 }

@@ -27,18 +27,18 @@ internal sealed record SchemaNode
 
     public string? Doc { get; set; }
 
-/// <summary>The name with its scopes, but without its file.</summary>
-public string LocalName => DisplayName[(DisplayName.LastIndexOf(':') + 1)..];
+    /// <summary>The name with its scopes, but without its file.</summary>
+    public string LocalName => DisplayName[(DisplayName.LastIndexOf(':') + 1)..];
 
-/// <summary>False for a group and for a method's list of parameters or results.</summary>
-public bool IsDeclared => Kind != NodeKind.Struct || (!IsGroup && ScopeId != 0);
+    /// <summary>False for a group and for a method's list of parameters or results.</summary>
+    public bool IsDeclared => Kind != NodeKind.Struct || (!IsGroup && ScopeId != 0);
 
-// The compiler passes these to other plugins. The C# generator does not read them.
-public bool IsGeneric { get; init; }
+    // The compiler passes these to other plugins. The C# generator does not read them.
+    public bool IsGeneric { get; init; }
 
-public (int Start, int End) Bytes { get; init; }
+    public (int Start, int End) Bytes { get; init; }
 
-public int Targets { get; init; }
+    public int Targets { get; init; }
 
     // Structs.
     public int DataWords { get; init; }

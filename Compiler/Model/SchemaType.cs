@@ -25,30 +25,54 @@ internal sealed record SchemaType(TypeKind Kind)
     public bool IsPointer =>
         Kind is TypeKind.Text or TypeKind.Data or TypeKind.List or TypeKind.Struct or TypeKind.Interface or TypeKind.AnyPointer;
 
-public bool IsParameter => Any is AnyKind.Parameter or AnyKind.MethodParameter;
+    public bool IsParameter => Any is AnyKind.Parameter or AnyKind.MethodParameter;
 
-public bool IsInteger => Kind is >= TypeKind.Int8 and <= TypeKind.UInt64;
+    public bool IsInteger => Kind is >= TypeKind.Int8 and <= TypeKind.UInt64;
 
-/// <summary>The values of an integer type.</summary>
-public (Int128 Min, Int128 Max) Range => Kind <= TypeKind.Int64 ? (-(Int128.One << (Bits - 1)), (Int128.One << (Bits - 1)) - 1) : (0, (Int128.One << Bits) - 1);
+    /// <summary>The values of an integer type.</summary>
+    public (Int128 Min, Int128 Max) Range =>
+        Kind <= TypeKind.Int64 ? (-(Int128.One << (Bits - 1)), (Int128.One << (Bits - 1)) - 1) : (0, (Int128.One << Bits) - 1);
 
-/// <summary>The width in the data section.</summary>
-public int Bits => Kind switch { TypeKind.Bool => 1, TypeKind.Int8 or TypeKind.UInt8 => 8, TypeKind.Int16 or TypeKind.UInt16 or TypeKind.Enum => 16, TypeKind.Int32 or TypeKind.UInt32 or TypeKind.Float32 => 32, TypeKind.Int64 or TypeKind.UInt64 or TypeKind.Float64 => 64, _ => 0 };
+    /// <summary>The width in the data section.</summary>
+    public int Bits =>
+        Kind switch
+        {
+            TypeKind.Bool => 1,
+            TypeKind.Int8 or TypeKind.UInt8 => 8,
+            TypeKind.Int16 or TypeKind.UInt16 or TypeKind.Enum => 16,
+            TypeKind.Int32 or TypeKind.UInt32 or TypeKind.Float32 => 32,
+            TypeKind.Int64 or TypeKind.UInt64 or TypeKind.Float64 => 64,
+            _ => 0,
+        };
 
-/// <summary>The element of a list, or the bound type arguments.</summary>
-public IEnumerable<SchemaType> Arguments => Element is null ? Brand.Scopes.SelectMany(scope => scope.Bindings).OfType<SchemaType>() : [Element];
+    /// <summary>The element of a list, or the bound type arguments.</summary>
+    public IEnumerable<SchemaType> Arguments =>
+        Element is null ? Brand.Scopes.SelectMany(scope => scope.Bindings).OfType<SchemaType>() : [Element];
 
-/// <summary>This type and all types inside it.</summary>
-public IEnumerable<SchemaType> Parts => Arguments.SelectMany(argument => argument.Parts).Prepend(this);
+    /// <summary>This type and all types inside it.</summary>
+    public IEnumerable<SchemaType> Parts => Arguments.SelectMany(argument => argument.Parts).Prepend(this);
 
-/// <summary>The type parameter with a name; null if there is none. The scope of a method's parameters is zero.</summary>
-public static SchemaType? Parameter(ulong scope, IReadOnlyList<string> names, string name) =>
-names.ToList().IndexOf(name) is >= 0 and var index ? new(TypeKind.AnyPointer) { Any = scope == 0 ? AnyKind.MethodParameter : AnyKind.Parameter, ParameterScope = scope, ParameterIndex = index } : null;
+    /// <summary>The type parameter with a name; null if there is none. The scope of a method's parameters is zero.</summary>
+    public static SchemaType? Parameter(ulong scope, IReadOnlyList<string> names, string name) =>
+        names.ToList().IndexOf(name) is >= 0 and var index
+            ? new(TypeKind.AnyPointer)
+            {
+                Any = scope == 0 ? AnyKind.MethodParameter : AnyKind.Parameter,
+                ParameterScope = scope,
+                ParameterIndex = index,
+            }
+            : null;
 
-/// <summary>The type in the notation of schemas.</summary>
-public string Describe(Func<ulong, string> nameOf)
-{
-var name = Any switch { AnyKind.Anything => TypeId == 0 ? Kind.ToString() : nameOf(TypeId), AnyKind.Struct or AnyKind.List => $"Any{Any}", AnyKind.Capability => "Capability", _ => $"type parameter {ParameterIndex + 1}" };
-return Arguments.Any() ? $"{name}({string.Join(", ", Arguments.Select(argument => argument.Describe(nameOf)))})" : name;
-}
+    /// <summary>The type in the notation of schemas.</summary>
+    public string Describe(Func<ulong, string> nameOf)
+    {
+        var name = Any switch
+        {
+            AnyKind.Anything => TypeId == 0 ? Kind.ToString() : nameOf(TypeId),
+            AnyKind.Struct or AnyKind.List => $"Any{Any}",
+            AnyKind.Capability => "Capability",
+            _ => $"type parameter {ParameterIndex + 1}",
+        };
+        return Arguments.Any() ? $"{name}({string.Join(", ", Arguments.Select(argument => argument.Describe(nameOf)))})" : name;
+    }
 }

@@ -160,5 +160,5 @@ internal static class Identifiers
     /// <summary>The default namespace of a file: its name without folder and extension.</summary>
     public static string NamespaceOf(string path) => Pascal(Path.GetFileNameWithoutExtension(path));
 
-public static bool IsNamespace(string text) => Array.TrueForAll(text.Split('.'), IsIdentifier);
+    public static bool IsNamespace(string text) => Array.TrueForAll(text.Split('.'), IsIdentifier);
 }

@@ -7,12 +7,15 @@ internal sealed class NameSet(IEnumerable<string> reserved)
 
     /// <summary>Returns the name, or the first free one that is derived from it, and marks it as used.</summary>
     /// <param name="name">The wanted name.</param>
-/// <param name="suffixes">The name must also be free with each of these, and is then used with them.</param>
-public string Take(string name, params string[] suffixes)
-{
-while (_taken.Contains(name) || Array.Exists(suffixes, suffix => _taken.Contains(name + suffix))) { name += "_"; }
+    /// <param name="suffixes">The name must also be free with each of these, and is then used with them.</param>
+    public string Take(string name, params string[] suffixes)
+    {
+        while (_taken.Contains(name) || Array.Exists(suffixes, suffix => _taken.Contains(name + suffix)))
+        {
+            name += "_";
+        }
 
-_taken.UnionWith([name, .. suffixes.Select(suffix => name + suffix)]);
-return name;
-}
+        _taken.UnionWith([name, .. suffixes.Select(suffix => name + suffix)]);
+        return name;
+    }
 }

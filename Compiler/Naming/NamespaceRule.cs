@@ -1,5 +1,5 @@
-using Wetware.Compiler.Request;
 using Wetware.Compiler.Model;
+using Wetware.Compiler.Request;
 
 namespace Wetware.Compiler.Naming;
 
@@ -19,7 +19,9 @@ internal sealed record NamespaceRule(string? Requested, IReadOnlySet<ulong> Requ
             if (annotation.Id == WellKnownIds.CSharpNamespace && annotation.Value.Bytes is { } bytes)
             {
                 var annotated = System.Text.Encoding.UTF8.GetString(bytes);
-return Identifiers.IsNamespace(annotated) ? annotated : throw new RequestException($"{file.DisplayName} is annotated with '{annotated}', which is not a C# namespace");
+                return Identifiers.IsNamespace(annotated)
+                    ? annotated
+                    : throw new RequestException($"{file.DisplayName} is annotated with '{annotated}', which is not a C# namespace");
             }
         }
 
@@ -32,17 +34,21 @@ return Identifiers.IsNamespace(annotated) ? annotated : throw new RequestExcepti
         }
 
         return (RequestedFiles.Contains(file.Id) ? Requested : Shipped(file.Id)) ?? Identifiers.NamespaceOf(file.DisplayName);
-}
+    }
 
-// The packages contain the code of the standard schemas.
-private static string? Shipped(ulong file) => file switch {
-0xa93fc509624c72d9 => "Wetware.Capnp.Schema", // schema
-0x8ef99297a43a5e34 or 0xd04299800d6725ba => "Wetware.Capnp.Standard", // json, json-rpc
-0x86c366a91393f3f8 => "Wetware.Rpc", // stream
-0xb312981b2552a250 => "Wetware.Rpc.Vat.Generated", // rpc
-0xa184c7885cdaf2a1 => "Wetware.Rpc.Vat.Generated.TwoParty", // rpc-twoparty
-0xb8630836983feed7 or 0x8f5d14e1c273738d or 0xb665280aaff2e632 => "Wetware.Rpc.Standard", // persistent, byte-stream, http
-_ => null };
+    // The packages contain the code of the standard schemas.
+    private static string? Shipped(ulong file) =>
+        file switch
+        {
+            0xa93fc509624c72d9 => "Wetware.Capnp.Schema", // schema
+            0x8ef99297a43a5e34 or 0xd04299800d6725ba => "Wetware.Capnp.Standard.Generated", // json, json-rpc
+            0x86c366a91393f3f8 => "Wetware.Rpc", // stream
+            0xb312981b2552a250 => "Wetware.Rpc.Vat.Generated", // rpc
+            0xa184c7885cdaf2a1 => "Wetware.Rpc.Vat.Generated.TwoParty", // rpc-twoparty
+            0xb8630836983feed7 => "Wetware.Rpc.Standard.Generated", // persistent
+            0x8f5d14e1c273738d or 0xb665280aaff2e632 => "Wetware.Rpc.Standard.Generated", // byte-stream, http-over-capnp
+            _ => null,
+        };
 
     private static bool EndsWithPath(string path, string end) =>
         path.EndsWith(end, StringComparison.Ordinal) && (path.Length == end.Length || path[^(end.Length + 1)] == '/');

@@ -24,6 +24,6 @@ internal sealed class Symbol
     /// <summary>The fully qualified name.</summary>
     public string FullName => Parent is null ? $"global::{Namespace}.{Name}" : $"{Parent.FullName}.{Name}";
 
-/// <summary>All names that C# type parameters can have here. No member may have one of them.</summary>
-public IEnumerable<string> TypeParameterNames => Parameters.SelectMany(p => (string[])[p.Name, p.Name + "Reader", p.Name + "Builder"]);
+    /// <summary>All names that C# type parameters can have here. No member may have one of them.</summary>
+    public IEnumerable<string> TypeParameterNames => Parameters.SelectMany(p => (string[])[p.Name, p.Name + "Reader", p.Name + "Builder"]);
 }

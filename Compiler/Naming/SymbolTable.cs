@@ -10,9 +10,18 @@ namespace Wetware.Compiler.Naming;
 internal sealed class SymbolTable
 {
     // The members of every C# class, and those of the classes for structs and interfaces.
-private static readonly string[] ObjectMembers = ["Equals", "ReferenceEquals", "GetHashCode", "GetType", "ToString", "MemberwiseClone", "Finalize"];
-private static readonly string[] StructMembers = ["Reader", "Builder", "Pipeline", "Which", "TypeId"];
-private static readonly string[] InterfaceMembers = ["Client", "IServer", "TypeId"];
+    private static readonly string[] ObjectMembers =
+    [
+        "Equals",
+        "ReferenceEquals",
+        "GetHashCode",
+        "GetType",
+        "ToString",
+        "MemberwiseClone",
+        "Finalize",
+    ];
+    private static readonly string[] StructMembers = ["Reader", "Builder", "Pipeline", "Which", "TypeId"];
+    private static readonly string[] InterfaceMembers = ["Client", "IServer", "TypeId"];
 
     private readonly SchemaRequest _request;
     private readonly NamespaceRule _namespaces;
@@ -147,15 +156,23 @@ private static readonly string[] InterfaceMembers = ["Client", "IServer", "TypeI
         }
 
         names = _scopes[scope.Id] = [];
-        var taken = new NameSet(scope.Kind == NodeKind.File ? [] : [.. ObjectMembers, .. StructMembers, .. InterfaceMembers, OwnName(scope)]);
+        var taken = new NameSet(
+            scope.Kind == NodeKind.File ? [] : [.. ObjectMembers, .. StructMembers, .. InterfaceMembers, OwnName(scope)]
+        );
         foreach (var nested in scope.Nested)
         {
             var node = FindNode(nested.Id);
             var name = NameOf(nested.Name, node?.Annotations ?? []);
 
-// A class cannot have the name of one of its members, and the constants of a file are members of a class.
-var members = node?.Kind switch { NodeKind.Struct => StructMembers, NodeKind.Interface => InterfaceMembers, NodeKind.Const => ObjectMembers, _ => [] };
-names[nested.Id] = taken.Take(members.Contains(name) ? name + "_" : name);
+            // A class cannot have the name of one of its members, and the constants of a file are members of a class.
+            var members = node?.Kind switch
+            {
+                NodeKind.Struct => StructMembers,
+                NodeKind.Interface => InterfaceMembers,
+                NodeKind.Const => ObjectMembers,
+                _ => [],
+            };
+            names[nested.Id] = taken.Take(members.Contains(name) ? name + "_" : name);
         }
 
         foreach (var method in scope.Methods)

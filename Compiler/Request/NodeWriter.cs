@@ -15,15 +15,30 @@ internal static class NodeWriter
         target.DisplayNamePrefixLength = (uint)Encoding.UTF8.GetByteCount(node.DisplayName[..^node.Name.Length]);
         ListWriter.UnlessEmpty(node.Parameters, target.InitParameters, (to, name) => to.SetName(name));
         ListWriter.UnlessEmpty(node.Annotations, target.InitAnnotations, WriteAnnotation);
-        if (node.IsDeclared) { ListWriter.Always(node.Nested, target.InitNestedNodes, (to, nested) => { to.Id = nested.Id; to.SetName(nested.Name); }); }
+        if (node.IsDeclared)
+        {
+            ListWriter.Always(node.Nested, target.InitNestedNodes, (to, nested) =>
+            {
+                to.Id = nested.Id;
+                to.SetName(nested.Name);
+            });
+        }
 
         switch (node.Kind)
         {
-            case NodeKind.Struct: WriteStruct(target.InitStruct(), node); break;
-            case NodeKind.Enum: ListWriter.Always(node.Enumerants, target.InitEnum().InitEnumerants, WriteEnumerant); break;
+            case NodeKind.Struct:
+                WriteStruct(target.InitStruct(), node);
+                break;
+            case NodeKind.Enum:
+                ListWriter.Always(node.Enumerants, target.InitEnum().InitEnumerants, WriteEnumerant);
+                break;
             case NodeKind.Interface:
                 ListWriter.Always(node.Methods, target.InitInterface().InitMethods, WriteMethod);
-                ListWriter.Always(node.Superclasses, target.Interface.InitSuperclasses, (to, above) => { to.Id = above.Id; TypeWriter.WriteBrand(to.InitBrand, above.Brand); });
+                ListWriter.Always(node.Superclasses, target.Interface.InitSuperclasses, (to, above) =>
+                {
+                    to.Id = above.Id;
+                    TypeWriter.WriteBrand(to.InitBrand, above.Brand);
+                });
                 break;
             case NodeKind.Const:
                 TypeWriter.Write(target.InitConst().InitType(), node.ConstType);
@@ -56,9 +71,18 @@ internal static class NodeWriter
         target.SetName(field.Name);
         (target.CodeOrder, target.DiscriminantValue) = ((ushort)field.CodeOrder, field.Discriminant);
         ListWriter.UnlessEmpty(field.Annotations, target.InitAnnotations, WriteAnnotation);
-        if (field.Ordinal is { } ordinal) { var number = target.Ordinal; number.Explicit = ordinal; }
+        if (field.Ordinal is { } ordinal)
+        {
+            var number = target.Ordinal;
+            number.Explicit = ordinal;
+        }
 
-        if (field.IsGroup) { var group = target.InitGroup(); group.TypeId = field.GroupId; return; }
+        if (field.IsGroup)
+        {
+            var group = target.InitGroup();
+            group.TypeId = field.GroupId;
+            return;
+        }
 
         var slot = target.InitSlot();
         (slot.Offset, slot.HadExplicitDefault) = (field.Offset, field.StatesDefault);

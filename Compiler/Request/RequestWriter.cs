@@ -25,13 +25,19 @@ internal static class RequestWriter
     private static void WriteSource(Node.SourceInfo.Builder target, SchemaNode node)
     {
         (target.Id, target.StartByte, target.EndByte) = (node.Id, (uint)node.Bytes.Start, (uint)node.Bytes.End);
-        if (node.Doc is not null) { target.SetDocComment(node.Doc); }
+        if (node.Doc is not null)
+        {
+            target.SetDocComment(node.Doc);
+        }
 
         string?[] docs = [.. node.Fields.Select(f => f.Doc), .. node.Enumerants.Select(e => e.Doc), .. node.Methods.Select(m => m.Doc)];
         if (docs.Length > 0 || node.Kind is NodeKind.Enum or NodeKind.Interface)
         {
             var members = target.InitMembers(docs.Length);
-            foreach (var (index, doc) in docs.Index().Where(doc => doc.Item is not null)) { members[index].SetDocComment(doc); }
+            foreach (var (index, doc) in docs.Index().Where(doc => doc.Item is not null))
+            {
+                members[index].SetDocComment(doc);
+            }
         }
     }
 
@@ -39,7 +45,13 @@ internal static class RequestWriter
     {
         target.Id = file.Id;
         target.SetFilename(file.Path);
-        ListWriter.Always(file.Imports, target.InitImports, (to, import) => { to.Id = import.Id; to.SetName(import.Name); });
-        ListWriter.Always(file.Uses, target.InitFileSourceInfo().InitIdentifiers, (to, use) => (to.StartByte, to.EndByte, to.TypeId) = ((uint)use.Start, (uint)use.End, use.Id));
+        ListWriter.Always(file.Imports, target.InitImports, (to, import) =>
+        {
+            to.Id = import.Id;
+            to.SetName(import.Name);
+        });
+        ListWriter.Always(file.Uses, target.InitFileSourceInfo().InitIdentifiers, (to, use) =>
+            (to.StartByte, to.EndByte, to.TypeId) = ((uint)use.Start, (uint)use.End, use.Id)
+        );
     }
 }

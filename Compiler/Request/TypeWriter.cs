@@ -11,23 +11,38 @@ internal static class TypeWriter
         target.Raw.SetUInt16(0, (ushort)type.Kind);
         switch (type.Kind)
         {
-            case TypeKind.List: Write(target.List.InitElementType(), type.Element!); break;
+            case TypeKind.List:
+                Write(target.List.InitElementType(), type.Element!);
+                break;
             case TypeKind.Enum or TypeKind.Struct or TypeKind.Interface:
                 // The three groups have the same layout.
-                var named = target.Struct; named.TypeId = type.TypeId;
+                var named = target.Struct;
+                named.TypeId = type.TypeId;
                 WriteBrand(named.InitBrand, type.Brand);
                 break;
-            case TypeKind.AnyPointer: WriteAny(target.AnyPointer, type); break;
+            case TypeKind.AnyPointer:
+                WriteAny(target.AnyPointer, type);
+                break;
         }
     }
 
     public static void WriteBrand(Func<Brand.Builder> init, SchemaBrand brand) =>
-        ListWriter.UnlessEmpty(brand.Scopes, count => init().InitScopes(count), (target, scope) =>
-        {
-            target.ScopeId = scope.ScopeId;
-            if (scope.Inherit) { target.SetInherit(); }
-            else { ListWriter.Always(scope.Bindings, target.InitBind, (to, type) => Write(to.InitType(), type!)); }
-        });
+        ListWriter.UnlessEmpty(
+            brand.Scopes,
+            count => init().InitScopes(count),
+            (target, scope) =>
+            {
+                target.ScopeId = scope.ScopeId;
+                if (scope.Inherit)
+                {
+                    target.SetInherit();
+                }
+                else
+                {
+                    ListWriter.Always(scope.Bindings, target.InitBind, (to, type) => Write(to.InitType(), type!));
+                }
+            }
+        );
 
     public static void WriteValue(Value.Builder target, SchemaValue value)
     {
@@ -41,10 +56,19 @@ internal static class TypeWriter
     {
         switch (type.Any)
         {
-            case AnyKind.Struct: target.Unconstrained.SetStruct(); break;
-            case AnyKind.List: target.Unconstrained.SetList(); break;
-            case AnyKind.Capability: target.Unconstrained.SetCapability(); break;
-            case AnyKind.MethodParameter: var own = target.InitImplicitMethodParameter(); own.ParameterIndex = (ushort)type.ParameterIndex; break;
+            case AnyKind.Struct:
+                target.Unconstrained.SetStruct();
+                break;
+            case AnyKind.List:
+                target.Unconstrained.SetList();
+                break;
+            case AnyKind.Capability:
+                target.Unconstrained.SetCapability();
+                break;
+            case AnyKind.MethodParameter:
+                var own = target.InitImplicitMethodParameter();
+                own.ParameterIndex = (ushort)type.ParameterIndex;
+                break;
             case AnyKind.Parameter:
                 var parameter = target.InitParameter();
                 (parameter.ScopeId, parameter.ParameterIndex) = (type.ParameterScope, (ushort)type.ParameterIndex);

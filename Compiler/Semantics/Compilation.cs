@@ -23,24 +23,40 @@ internal sealed class Compilation
     /// <exception cref="CompileException">The schemas have errors.</exception>
     public SchemaRequest Compile(IReadOnlyList<SourceText> sources)
     {
-        foreach (var source in sources) { _errors.Try(() => Want(_files.Load(source))); }
+        var requested = new List<Scope>();
+        foreach (var source in sources)
+        {
+            _errors.Try(() => requested.Add(_files.Load(source)));
+        }
+
+        requested.ForEach(Want);
 
         var seen = new HashSet<ulong>();
         while (_wanted.TryDequeue(out var id))
         {
-            if (seen.Add(id) && _files.Scopes.TryGetValue(id, out var scope)) { _errors.Try(() => Add(scope)); }
+            if (seen.Add(id) && _files.Scopes.TryGetValue(id, out var scope))
+            {
+                _errors.Try(() => Add(scope));
+            }
         }
 
         _errors.ThrowIfAny();
-        return new SchemaRequest(_nodes, [.. sources.Select(source => Describe(_files.Load(source)))]);
+        return new SchemaRequest(_nodes, requested.ConvertAll(Describe));
     }
 
     private void Want(Scope scope)
     {
-        if (scope.IsAlias) { _errors.Try(() => _resolver.TargetOf(scope)); return; }
+        if (scope.IsAlias)
+        {
+            _errors.Try(() => _resolver.TargetOf(scope));
+            return;
+        }
 
         _wanted.Enqueue(scope.Id);
-        foreach (var member in scope.Members.Values) { Want(member); }
+        foreach (var member in scope.Members.Values)
+        {
+            Want(member);
+        }
     }
 
     private void Add(Scope scope)
@@ -48,20 +64,43 @@ internal sealed class Compilation
         foreach (var node in new NodeCompiler(scope, _files, _resolver, _values, _errors).Compile())
         {
             _nodes[node.Id] = node;
-            foreach (var id in DependenciesOf(node)) { _wanted.Enqueue(id); }
+            foreach (var id in DependenciesOf(node))
+            {
+                _wanted.Enqueue(id);
+            }
         }
     }
 
     private static IEnumerable<ulong> DependenciesOf(SchemaNode node)
     {
-        SchemaType[] types = [node.ConstType, .. node.Fields.Select(field => field.Type), .. node.Superclasses.Select(above => above.Type), .. node.Methods.Select(method => method.Params), .. node.Methods.Select(method => method.Results)];
-        SchemaAnnotation[] annotations = [.. node.Annotations, .. node.Fields.SelectMany(field => field.Annotations), .. node.Enumerants.SelectMany(enumerant => enumerant.Annotations), .. node.Methods.SelectMany(method => method.Annotations)];
+        SchemaType[] types =
+        [
+            node.ConstType,
+            .. node.Fields.Select(field => field.Type),
+            .. node.Superclasses.Select(above => above.Type),
+            .. node.Methods.Select(method => method.Params),
+            .. node.Methods.Select(method => method.Results),
+        ];
+        SchemaAnnotation[] annotations =
+        [
+            .. node.Annotations,
+            .. node.Fields.SelectMany(field => field.Annotations),
+            .. node.Enumerants.SelectMany(enumerant => enumerant.Annotations),
+            .. node.Methods.SelectMany(method => method.Annotations),
+        ];
         return [node.ScopeId, .. types.SelectMany(type => type.Parts).Select(type => type.TypeId), .. annotations.Select(use => use.Id)];
     }
 
-    private SchemaFile Describe(Scope file) => new(file.Id, file.Source.Name)
-    {
-        Imports = [.. file.Syntax.Imports.DistinctBy(path => path.Value).OrderBy(path => path.Value, StringComparer.Ordinal).Select(path => new NestedName(path.Value, _files.Import(file, path).Id))],
-        Uses = [.. file.Uses.OrderBy(use => (use.Start, use.End))],
-    };
+    private SchemaFile Describe(Scope file) =>
+        new(file.Id, file.Source.Name)
+        {
+            Imports =
+            [
+                .. file
+                    .Syntax.Imports.DistinctBy(path => path.Value)
+                    .OrderBy(path => path.Value, StringComparer.Ordinal)
+                    .Select(path => new NestedName(path.Value, _files.Import(file, path).Id)),
+            ],
+            Uses = [.. file.Uses.OrderBy(use => (use.Start, use.End))],
+        };
 }

@@ -34,62 +34,86 @@ internal sealed class Evaluator
     public Constant ValueOf(Scope constant) => _constants.Of(constant);
 
     public SchemaValue DefaultOf(Scope scope, Shape field) =>
-        field is { Syntax.Value: null } or { Type.IsPointer: true, Syntax: { Kind: DeclarationKind.Param, Value: { Kind: ExpressionKind.Name, Value: "null" } } }
-            ? new(field.Type?.Kind ?? TypeKind.Void, 0, null) : Evaluate(scope, field.Syntax.Value!, field.Type!);
+        field
+            is { Syntax.Value: null }
+                or { Type.IsPointer: true, Syntax: { Kind: DeclarationKind.Param, Value: { Kind: ExpressionKind.Name, Value: "null" } } }
+            ? new(field.Type?.Kind ?? TypeKind.Void, 0, null)
+            : Evaluate(scope, field.Syntax.Value!, field.Type!);
 
     public SchemaValue Evaluate(Scope scope, Expression value, SchemaType type)
     {
-        if (type.IsParameter) { throw scope.Error(value, "a type parameter cannot have a value, because its type is not known"); }
+        if (type.IsParameter)
+        {
+            throw scope.Error(value, "a type parameter cannot have a value, because its type is not known");
+        }
 
         var found = Literal(scope, value, type);
-        return found.As(type) ?? (type.Kind == TypeKind.Struct ? Struct(scope, value, type, found).Value : throw Mismatch(scope, value, type));
+        return found.As(type)
+            ?? (type.Kind == TypeKind.Struct ? Struct(scope, value, type, found).Value : throw Mismatch(scope, value, type));
     }
 
     private CompileException Mismatch(Scope scope, Expression value, SchemaType type) =>
-        scope.Error(value, $"expected a value of type {_resolver.Describe(type)}{(type.IsInteger ? $", from {type.Range.Min} to {type.Range.Max}" : "")}");
+        scope.Error(
+            value,
+            $"expected a value of type {_resolver.Describe(type)}{(type.IsInteger ? $", from {type.Range.Min} to {type.Range.Max}" : "")}"
+        );
 
-    private Constant Literal(Scope scope, Expression value, SchemaType type) => (value.Kind, type.Kind) switch
-    {
-        (ExpressionKind.Integer, _) when ulong.TryParse(value.Value, CultureInfo.InvariantCulture, out var n) => Constant.Of(TypeKind.UInt64, n),
-        (ExpressionKind.Integer, _) when long.TryParse(value.Value, CultureInfo.InvariantCulture, out var n) => Constant.Of(TypeKind.Int64, (ulong)n),
-        (ExpressionKind.Float, _) => Constant.Of(double.Parse(value.Value, CultureInfo.InvariantCulture)),
-        (ExpressionKind.Text or ExpressionKind.Data, TypeKind.Data) => Blob(TypeKind.Data, value.Value),
-        (ExpressionKind.Text, _) => Blob(TypeKind.Text, value.Value),
-        (ExpressionKind.Embed, TypeKind.Text or TypeKind.Data) => Blob(type.Kind, _files.Read(scope, value).Text),
-        (ExpressionKind.Embed, TypeKind.Struct) => Embedded(scope, value, type),
-        (ExpressionKind.List, TypeKind.List) => List(scope, value, type),
-        (ExpressionKind.Tuple, TypeKind.Struct) => Struct(scope, value, type, null),
-        (ExpressionKind.Name, TypeKind.Enum) => Enumerant(scope, value, type),
-        (ExpressionKind.Name, _) => Word(scope, value),
-        (ExpressionKind.FileName or ExpressionKind.Member or ExpressionKind.Application, _) => Named(scope, value),
-        _ => throw Mismatch(scope, value, type),
-    };
+    private Constant Literal(Scope scope, Expression value, SchemaType type) =>
+        (value.Kind, type.Kind) switch
+        {
+            (ExpressionKind.Integer, _) when ulong.TryParse(value.Value, CultureInfo.InvariantCulture, out var n) => Constant.Of(
+                TypeKind.UInt64,
+                n
+            ),
+            (ExpressionKind.Integer, _) when long.TryParse(value.Value, CultureInfo.InvariantCulture, out var n) => Constant.Of(
+                TypeKind.Int64,
+                (ulong)n
+            ),
+            (ExpressionKind.Float, _) => Constant.Of(double.Parse(value.Value, CultureInfo.InvariantCulture)),
+            (ExpressionKind.Text or ExpressionKind.Data, TypeKind.Data) => Blob(TypeKind.Data, value.Value),
+            (ExpressionKind.Text, _) => Blob(TypeKind.Text, value.Value),
+            (ExpressionKind.Embed, TypeKind.Text or TypeKind.Data) => Blob(type.Kind, _files.Read(scope, value).Text),
+            (ExpressionKind.Embed, TypeKind.Struct) => Embedded(scope, value, type),
+            (ExpressionKind.List, TypeKind.List) => List(scope, value, type),
+            (ExpressionKind.Tuple, TypeKind.Struct) => Struct(scope, value, type, null),
+            (ExpressionKind.Name, TypeKind.Enum) => Enumerant(scope, value, type),
+            (ExpressionKind.Name, _) => Word(scope, value),
+            (ExpressionKind.FileName or ExpressionKind.Member or ExpressionKind.Application, _) => Named(scope, value),
+            _ => throw Mismatch(scope, value, type),
+        };
 
     private static Constant Blob(TypeKind kind, string bytes) => Constant.Of(kind, 0, Encoding.Latin1.GetBytes(bytes));
 
-    private Constant Word(Scope scope, Expression word) => word.Value switch
-    {
-        "void" => Constant.Of(TypeKind.Void),
-        "false" => Constant.Of(TypeKind.Bool),
-        "true" => Constant.Of(TypeKind.Bool, 1),
-        "inf" => Constant.Of(double.PositiveInfinity),
-        "nan" => Constant.Of(TypeKind.Float64, NaN),
-        _ => Named(scope, word),
-    };
+    private Constant Word(Scope scope, Expression word) =>
+        word.Value switch
+        {
+            "void" => Constant.Of(TypeKind.Void),
+            "false" => Constant.Of(TypeKind.Bool),
+            "true" => Constant.Of(TypeKind.Bool, 1),
+            "inf" => Constant.Of(double.PositiveInfinity),
+            "nan" => Constant.Of(TypeKind.Float64, NaN),
+            _ => Named(scope, word),
+        };
 
     private Constant Named(Scope scope, Expression name)
     {
         var (target, brand) = _resolver.Find(DeclarationKind.Const, scope, name);
         return name.Kind == ExpressionKind.Name
             ? throw scope.Error(name, $"the name of a constant needs its scope: write '{target.Parent!.Syntax.Name}.{target.Syntax.Name}'")
-            : ValueOf(target) with { Type = brand.Substitute(ValueOf(target).Type) };
+            : ValueOf(target) with
+            {
+                Type = brand.Substitute(ValueOf(target).Type),
+            };
     }
 
     private Constant Enumerant(Scope scope, Expression name, SchemaType type)
     {
         var syntax = _files.Scopes[type.TypeId].Syntax;
         var found = syntax.Members.Find(member => member.Name == name.Value)
-            ?? throw scope.Error(name, $"'{syntax.Name}' has no value '{name.Value}'{Spelling.Advice(name.Value, syntax.Members.Select(m => m.Name))}");
+            ?? throw scope.Error(
+                name,
+                $"'{syntax.Name}' has no value '{name.Value}'{Spelling.Advice(name.Value, syntax.Members.Select(m => m.Name))}"
+            );
         return new(type, new(TypeKind.Enum, found.Number!.Value, null));
     }
 
@@ -102,7 +126,10 @@ internal sealed class Evaluator
             var root = message.Root.GetStruct();
             return Encode(scope, path, type, 8 * WireMeasure.Words(root), target => target.Set(root));
         }
-        catch (DecodeException fault) { throw scope.Error(path, $"'{path.Value}' is not a binary message: {fault.Message}"); }
+        catch (DecodeException fault)
+        {
+            throw scope.Error(path, $"'{path.Value}' is not a binary message: {fault.Message}");
+        }
     }
 
     private Constant List(Scope scope, Expression list, SchemaType type)
@@ -130,21 +157,36 @@ internal sealed class Evaluator
     }
 
     // A single value in the place of a struct or a group is the value of its first field.
-    private IEnumerable<(Shape Field, SchemaValue Value)> Assignments(Scope scope, Expression value, SchemaType type, Shape shape, Constant? single)
+    private IEnumerable<(Shape Field, SchemaValue Value)> Assignments(
+        Scope scope,
+        Expression value,
+        SchemaType type,
+        Shape shape,
+        Constant? single
+    )
     {
-        if (value.Kind == ExpressionKind.Tuple) { return value.Items.SelectMany(item => Assignment(scope, item, type, shape)); }
+        if (value.Kind == ExpressionKind.Tuple)
+        {
+            return value.Items.SelectMany(item => Assignment(scope, item, type, shape));
+        }
 
         single ??= Literal(scope, value, type);
         return shape.Fields.Values.FirstOrDefault() is { Type: { } first } field && single.As(type.Brand.Substitute(first)) is { } fits
-            ? [(field, fits)] : throw scope.Error(value, $"expected a value of '{shape.Syntax.Name}', as in (field = value)");
+            ? [(field, fits)]
+            : throw scope.Error(value, $"expected a value of '{shape.Syntax.Name}', as in (field = value)");
     }
 
     private IEnumerable<(Shape Field, SchemaValue Value)> Assignment(Scope scope, Expression item, SchemaType type, Shape shape)
     {
         var label = item.Label ?? throw scope.Error(item, "the value needs the name of its field, as in (field = value)");
         var field = shape.Fields.GetValueOrDefault(label.Value)
-            ?? throw scope.Source.Error(label.Start, $"'{shape.Syntax.Name}' has no field '{label.Value}'{Spelling.Advice(label.Value, shape.Fields.Keys)}");
-        return field.Type is null ? Assignments(scope, item, type, field, null).Prepend((field, SchemaValue.Void)) : [(field, Evaluate(scope, item, type.Brand.Substitute(field.Type)))];
+            ?? throw scope.Source.Error(
+                label.Start,
+                $"'{shape.Syntax.Name}' has no field '{label.Value}'{Spelling.Advice(label.Value, shape.Fields.Keys)}"
+            );
+        return field.Type is null
+            ? Assignments(scope, item, type, field, null).Prepend((field, SchemaValue.Void))
+            : [(field, Evaluate(scope, item, type.Brand.Substitute(field.Type)))];
     }
 
     private StructSize SizeOf(SchemaType type)
@@ -157,9 +199,13 @@ internal sealed class Evaluator
     {
         try
         {
-            return (_bytes += bytes) <= CompilerLimits.ValueBytesMax ? Constant.Of(type, ValueEncoder.Encode(bytes, fill))
+            return (_bytes += bytes) <= CompilerLimits.ValueBytesMax
+                ? Constant.Of(type, ValueEncoder.Encode(bytes, fill))
                 : throw scope.Error(value, $"the values need more than {CompilerLimits.ValueBytesMax >> 20} MiB");
         }
-        catch (DecodeException fault) { throw scope.Error(value, $"the value could not be read again: {fault.Message}"); }
+        catch (DecodeException fault)
+        {
+            throw scope.Error(value, $"the value could not be read again: {fault.Message}");
+        }
     }
 }

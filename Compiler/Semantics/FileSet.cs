@@ -28,14 +28,26 @@ internal sealed class FileSet(Func<SourceText, string, SourceText?> find, bool r
             var place = path.Value.StartsWith('/') ? "in the import folders; add one with -I or ImportPath" : "relative to this file";
             return find(from.Source, path.Value) ?? throw from.Error(path, $"there is no '{path.Value}' {place}");
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException) { throw from.Error(path, fault.Message); }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            throw from.Error(path, fault.Message);
+        }
     }
 
     private Scope Parse(SourceText source)
     {
         var syntax = Parser.Parse(source);
         var file = new Scope(source, syntax, null, syntax.Number ?? Ids.Random());
-        if (syntax.Number is null && requiresIds) { errors.Add(source.Error(0, $"the file has no id; add this line: @0x{file.Id:x};")); }
+        if (syntax.Number is null && requiresIds)
+        {
+            errors.Add(source.Error(0, $"the file has no id; add this line: @0x{file.Id:x};"));
+        }
+
+        // Many projects have their own copy of a standard schema, which other standard schemas import too. The first one counts.
+        if (_scopes.GetValueOrDefault(file.Id) is { Parent: null } copy && (copy.Source.IsStandard || source.IsStandard))
+        {
+            return copy;
+        }
 
         Register(file);
         return file;
@@ -43,8 +55,17 @@ internal sealed class FileSet(Func<SourceText, string, SourceText?> find, bool r
 
     private void Register(Scope scope)
     {
-        if (!_scopes.TryAdd(scope.Id, scope)) { throw scope.Source.Error(scope.Syntax.NumberStart, $"@0x{scope.Id:x} is already the id of {_scopes[scope.Id].DisplayName}; 'ww capnp id' prints a new id"); }
+        if (!_scopes.TryAdd(scope.Id, scope))
+        {
+            throw scope.Source.Error(
+                scope.Syntax.NumberStart,
+                $"@0x{scope.Id:x} is already the id of {_scopes[scope.Id].DisplayName}; 'ww capnp id' prints a new id"
+            );
+        }
 
-        foreach (var member in scope.Members.Values.Where(member => !member.IsAlias)) { Register(member); }
+        foreach (var member in scope.Members.Values.Where(member => !member.IsAlias))
+        {
+            Register(member);
+        }
     }
 }

@@ -16,7 +16,8 @@ internal static class Ids
 
     public static ulong OfGroup(ulong parent, int index) => Derive(parent, [(byte)index, (byte)(index >> 8)]);
 
-    public static ulong OfParameters(ulong parent, int method, bool results) => Derive(parent, [(byte)method, (byte)(method >> 8), (byte)(results ? 1 : 0)]);
+    public static ulong OfParameters(ulong parent, int method, bool results) =>
+        Derive(parent, [(byte)method, (byte)(method >> 8), (byte)(results ? 1 : 0)]);
 
     [SuppressMessage("Security", "CA5351", Justification = "The format defines ids by MD5. They protect nothing.")]
     private static ulong Derive(ulong parent, ReadOnlySpan<byte> suffix)

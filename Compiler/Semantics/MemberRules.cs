@@ -13,7 +13,10 @@ internal sealed class MemberRules(Scope scope, ErrorList errors)
         {
             if (member.Number != next)
             {
-                var fault = member.Number < next ? $"@{member.Number} is already the ordinal of '{previous}'" : $"@{next} is missing; ordinals start at 0 and have no gaps";
+                var fault =
+                    member.Number < next
+                        ? $"@{member.Number} is already the ordinal of '{previous}'"
+                        : $"@{next} is missing; ordinals start at 0 and have no gaps";
                 errors.Add(scope.Source.Error(member.NumberStart, fault));
             }
 
@@ -21,29 +24,42 @@ internal sealed class MemberRules(Scope scope, ErrorList errors)
         }
     }
 
-    private static IEnumerable<Declaration> Numbered(Declaration parent) => parent.Members.SelectMany(member => member.Kind switch
-    {
-        DeclarationKind.Field or DeclarationKind.Enumerant or DeclarationKind.Method => [member],
-        DeclarationKind.Union when member.Number is not null => Numbered(member).Append(member),
-        DeclarationKind.Union or DeclarationKind.Group => Numbered(member),
-        _ => [],
-    });
+    private static IEnumerable<Declaration> Numbered(Declaration parent) =>
+        parent.Members.SelectMany(member =>
+            member.Kind switch
+            {
+                DeclarationKind.Field or DeclarationKind.Enumerant or DeclarationKind.Method => [member],
+                DeclarationKind.Union when member.Number is not null => Numbered(member).Append(member),
+                DeclarationKind.Union or DeclarationKind.Group => Numbered(member),
+                _ => [],
+            }
+        );
 
     private void CheckNames(Declaration parent, Dictionary<string, Declaration> names)
     {
         foreach (var member in parent.Members)
         {
             var name = member.Name.Length == 0 ? "an unnamed union" : $"'{member.Name}'";
-            var fault = names.TryAdd(member.Name, member) ? FaultOf(member, parent) : $"{name} is already defined on line {scope.Source.LineOf(names[member.Name].Start)}";
-            if (fault is not null) { errors.Add(scope.Error(member, fault)); }
+            var fault = names.TryAdd(member.Name, member)
+                ? FaultOf(member, parent)
+                : $"{name} is already defined on line {scope.Source.LineOf(names[member.Name].Start)}";
+            if (fault is not null)
+            {
+                errors.Add(scope.Error(member, fault));
+            }
 
-            if (member.Kind is DeclarationKind.Union or DeclarationKind.Group) { CheckNames(member, member.Name.Length == 0 ? names : []); }
+            if (member.Kind is DeclarationKind.Union or DeclarationKind.Group)
+            {
+                CheckNames(member, member.Name.Length == 0 ? names : []);
+            }
         }
     }
 
     private static string? FaultOf(Declaration member, Declaration parent)
     {
-        var isType = member.IsType || member is { Kind: DeclarationKind.Using, Type: { Kind: ExpressionKind.Import } or { Value: not [>= 'a' and <= 'z', ..] } };
+        var isType =
+            member.IsType
+            || member is { Kind: DeclarationKind.Using, Type: { Kind: ExpressionKind.Import } or { Value: not [>= 'a' and <= 'z', ..] } };
         return member switch
         {
             { Kind: DeclarationKind.Param } => null,
@@ -51,7 +67,8 @@ internal sealed class MemberRules(Scope scope, ErrorList errors)
             { Kind: DeclarationKind.Group, Members.Count: 0 } => "a group needs at least one member",
             { Name: "" } => parent.Kind == DeclarationKind.Union ? "a union inside a union needs a name" : null,
             _ when member.Name.Contains('_', StringComparison.Ordinal) => $"'{member.Name}' contains an underscore; use camelCase",
-            _ when char.IsAsciiLetterUpper(member.Name[0]) != isType => $"'{member.Name}' must start with {(isType ? "an upper" : "a lower")}-case letter",
+            _ when char.IsAsciiLetterUpper(member.Name[0]) != isType =>
+                $"'{member.Name}' must start with {(isType ? "an upper" : "a lower")}-case letter",
             _ => null,
         };
     }

@@ -3,7 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Compiler.Semantics;
 
 /// <summary>Computes something once for each declaration, when it is first needed, and finds circular definitions.</summary>
-internal sealed class Memo<T>(Func<Scope, T> compute) where T : class
+internal sealed class Memo<T>(Func<Scope, T> compute)
+    where T : class
 {
     // Both parts are null during the computation.
     private readonly Dictionary<Scope, (T? Value, CompileException? Fault)> _known = [];
@@ -14,9 +15,14 @@ internal sealed class Memo<T>(Func<Scope, T> compute) where T : class
         {
             try
             {
-                _known[scope] = RuntimeHelpers.TryEnsureSufficientExecutionStack() ? (compute(scope), null) : (null, scope.Error(scope.Syntax, "the chain of definitions is too long"));
+                _known[scope] = RuntimeHelpers.TryEnsureSufficientExecutionStack()
+                    ? (compute(scope), null)
+                    : (null, scope.Error(scope.Syntax, "the chain of definitions is too long"));
             }
-            catch (CompileException error) { _known[scope] = (null, error); }
+            catch (CompileException error)
+            {
+                _known[scope] = (null, error);
+            }
         }
 
         var (value, fault) = _known[scope];

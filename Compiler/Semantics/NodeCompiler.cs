@@ -17,47 +17,90 @@ internal sealed class NodeCompiler(Scope scope, FileSet files, Resolver resolver
             Kind = Enum.Parse<NodeKind>(_syntax.Kind.ToString()),
             ScopeId = scope.Parent?.Id ?? 0,
             Annotations = Annotations(_syntax),
-            Nested = [.. scope.Members.Values.Where(member => !member.IsAlias).Select(member => new NestedName(member.Syntax.Name, member.Id))],
+            Nested =
+            [
+                .. scope.Members.Values.Where(member => !member.IsAlias).Select(member => new NestedName(member.Syntax.Name, member.Id)),
+            ],
         };
-        _nodes.Add(node.Kind switch
-        {
-            NodeKind.Struct => Struct(node, values.ShapeOf(scope)),
-            NodeKind.Enum => node with { Enumerants = Members(DeclarationKind.Enumerant, Enumerant) },
-            NodeKind.Interface => node with { Superclasses = Each(_syntax.Superclasses, Superclass), Methods = Members(DeclarationKind.Method, Method) },
-            NodeKind.Const => node with { ConstType = values.ValueOf(scope).Type, ConstValue = values.ValueOf(scope).Value },
-            NodeKind.Annotation => node with { ConstType = resolver.TypeOf(scope, _syntax.Type!), Targets = _syntax.Targets },
-            _ => node,
-        });
+        _nodes.Add(
+            node.Kind switch
+            {
+                NodeKind.Struct => Struct(node, values.ShapeOf(scope)),
+                NodeKind.Enum => node with { Enumerants = Members(DeclarationKind.Enumerant, Enumerant) },
+                NodeKind.Interface => node with
+                {
+                    Superclasses = Each(_syntax.Superclasses, Superclass),
+                    Methods = Members(DeclarationKind.Method, Method),
+                },
+                NodeKind.Const => node with { ConstType = values.ValueOf(scope).Type, ConstValue = values.ValueOf(scope).Value },
+                NodeKind.Annotation => node with { ConstType = resolver.TypeOf(scope, _syntax.Type!), Targets = _syntax.Targets },
+                _ => node,
+            }
+        );
         return _nodes;
     }
 
-    private SchemaNode Node(Declaration syntax, ulong id, string displayName) => new()
-    {
-        Id = id, Kind = NodeKind.Struct, DisplayName = displayName, Name = displayName[(displayName.AsSpan().LastIndexOfAny('.', ':') + 1)..],
-        ScopeId = 0, Parameters = syntax.TypeParameters, IsGeneric = scope.Brand.Scopes.Count > 0, Annotations = [], Nested = [], Doc = syntax.Doc, Bytes = (syntax.Start, syntax.End),
-    };
+    private SchemaNode Node(Declaration syntax, ulong id, string displayName) =>
+        new()
+        {
+            Id = id,
+            Kind = NodeKind.Struct,
+            DisplayName = displayName,
+            Name = displayName[(displayName.AsSpan().LastIndexOfAny('.', ':') + 1)..],
+            ScopeId = 0,
+            Parameters = syntax.TypeParameters,
+            IsGeneric = scope.Brand.Scopes.Count > 0,
+            Annotations = [],
+            Nested = [],
+            Doc = syntax.Doc,
+            Bytes = (syntax.Start, syntax.End),
+        };
 
-    private SchemaNode Struct(SchemaNode node, Shape shape) => node with
-    {
-        DataWords = shape.Sections.DataWords, Pointers = shape.Sections.Pointers, IsGroup = shape.Parent is not null,
-        DiscriminantCount = shape.DiscriminantCount, DiscriminantOffset = (uint)(shape.Union?.TagOffset ?? 0),
-        Fields = Each(shape.Fields.Values.Index(), field => Field(node, field.Item, field.Index)),
-    };
+    private SchemaNode Struct(SchemaNode node, Shape shape) =>
+        node with
+        {
+            DataWords = shape.Sections.DataWords,
+            Pointers = shape.Sections.Pointers,
+            IsGroup = shape.Parent is not null,
+            DiscriminantCount = shape.DiscriminantCount,
+            DiscriminantOffset = (uint)(shape.Union?.TagOffset ?? 0),
+            Fields = Each(shape.Fields.Values.Index(), field => Field(node, field.Item, field.Index)),
+        };
 
     private SchemaField Field(SchemaNode parent, Shape field, int index)
     {
         var syntax = field.Syntax;
         var group = field.Type is null ? Ids.OfGroup(parent.Id, index) : 0;
-        if (group != 0) { _nodes.Add(Struct(Node(syntax, group, $"{parent.DisplayName}.{syntax.Name}") with { ScopeId = parent.Id }, field)); }
+        if (group != 0)
+        {
+            _nodes.Add(Struct(Node(syntax, group, $"{parent.DisplayName}.{syntax.Name}") with { ScopeId = parent.Id }, field));
+        }
 
         return new()
         {
-            Name = syntax.Name, CodeOrder = field.CodeOrder, Ordinal = (ushort?)syntax.Number, Discriminant = field.Discriminant, Annotations = Annotations(syntax), GroupId = group,
-            Offset = (uint)field.Offset, Type = field.Type ?? new(TypeKind.Void), Default = values.DefaultOf(scope, field), StatesDefault = syntax.Value is not null, Doc = syntax.Doc,
+            Name = syntax.Name,
+            CodeOrder = field.CodeOrder,
+            Ordinal = (ushort?)syntax.Number,
+            Discriminant = field.Discriminant,
+            Annotations = Annotations(syntax),
+            GroupId = group,
+            Offset = (uint)field.Offset,
+            Type = field.Type ?? new(TypeKind.Void),
+            Default = values.DefaultOf(scope, field),
+            StatesDefault = syntax.Value is not null,
+            Doc = syntax.Doc,
         };
     }
 
-    private SchemaEnumerant Enumerant(Declaration syntax, int codeOrder) => new() { Name = syntax.Name, Ordinal = (int)syntax.Number!, CodeOrder = codeOrder, Annotations = Annotations(syntax), Doc = syntax.Doc };
+    private SchemaEnumerant Enumerant(Declaration syntax, int codeOrder) =>
+        new()
+        {
+            Name = syntax.Name,
+            Ordinal = (int)syntax.Number!,
+            CodeOrder = codeOrder,
+            Annotations = Annotations(syntax),
+            Doc = syntax.Doc,
+        };
 
     private SchemaSuperclass Superclass(Expression name)
     {
@@ -65,7 +108,10 @@ internal sealed class NodeCompiler(Scope scope, FileSet files, Resolver resolver
         var (seen, waiting) = (new HashSet<Scope>(), new Queue<Scope>([target]));
         while (waiting.TryDequeue(out var next))
         {
-            foreach (var above in seen.Add(next) ? next.Syntax.Superclasses : []) { waiting.Enqueue(resolver.Find(DeclarationKind.Interface, next, above).Target); }
+            foreach (var above in seen.Add(next) ? next.Syntax.Superclasses : [])
+            {
+                waiting.Enqueue(resolver.Find(DeclarationKind.Interface, next, above).Target);
+            }
         }
 
         return seen.Contains(scope) ? throw scope.Error(name, $"'{_syntax.Name}' extends itself") : new(target.Id, brand);
@@ -76,8 +122,16 @@ internal sealed class NodeCompiler(Scope scope, FileSet files, Resolver resolver
         var (parameters, results) = (Parameters(syntax, results: false), Parameters(syntax, results: true));
         return new()
         {
-            Name = syntax.Name, Ordinal = (int)syntax.Number!, CodeOrder = codeOrder, ImplicitParameters = syntax.TypeParameters,
-            ParamsId = parameters.Id, ParamsBrand = parameters.Brand, ResultsId = results.Id, ResultsBrand = results.Brand, Annotations = Annotations(syntax), Doc = syntax.Doc,
+            Name = syntax.Name,
+            Ordinal = (int)syntax.Number!,
+            CodeOrder = codeOrder,
+            ImplicitParameters = syntax.TypeParameters,
+            ParamsId = parameters.Id,
+            ParamsBrand = parameters.Brand,
+            ResultsId = results.Id,
+            ResultsBrand = results.Brand,
+            Annotations = Annotations(syntax),
+            Doc = syntax.Doc,
         };
     }
 
@@ -87,7 +141,8 @@ internal sealed class NodeCompiler(Scope scope, FileSet files, Resolver resolver
         if (list.Kind == DeclarationKind.Stream)
         {
             return files.Import(scope, list.Type!).Members.Values.Any(member => member.Id == WellKnownIds.StreamResult)
-                ? (WellKnownIds.StreamResult, SchemaBrand.None) : throw scope.Error(list, "the /capnp/stream.capnp in the import folders does not declare StreamResult");
+                ? (WellKnownIds.StreamResult, SchemaBrand.None)
+                : throw scope.Error(list, "the /capnp/stream.capnp in the import folders does not declare StreamResult");
         }
 
         if (list.Type is not null)
@@ -108,21 +163,31 @@ internal sealed class NodeCompiler(Scope scope, FileSet files, Resolver resolver
     private SchemaAnnotation Annotation(Declaration on, Expression use)
     {
         var (target, brand) = resolver.Find(DeclarationKind.Annotation, scope, use.Head);
-        if ((target.Syntax.Targets & (1 << (int)on.Kind)) == 0) { throw scope.Error(use, $"the targets of '{use.Value}' do not include {on.Kind.ToString().ToLowerInvariant()}"); }
+        if ((target.Syntax.Targets & (1 << (int)on.Kind)) == 0)
+        {
+            throw scope.Error(use, $"the targets of '{use.Value}' do not include {on.Kind.ToString().ToLowerInvariant()}");
+        }
 
         var type = brand.Substitute(resolver.TypeOf(target, target.Syntax.Type!));
-        var value = use.Kind == ExpressionKind.Application ? values.Evaluate(scope, use.Content, type)
-            : type.Kind == TypeKind.Void ? SchemaValue.Void : throw scope.Error(use, $"'{use.Value}' needs a value of type {resolver.Describe(type)}");
+        var value =
+            use.Kind == ExpressionKind.Application ? values.Evaluate(scope, use.Content, type)
+            : type.Kind == TypeKind.Void ? SchemaValue.Void
+            : throw scope.Error(use, $"'{use.Value}' needs a value of type {resolver.Describe(type)}");
         return new(target.Id, value, brand);
     }
 
     private List<T> Members<T>(DeclarationKind kind, Func<Declaration, int, T> compile) =>
-        Each(_syntax.Members.Where(member => member.Kind == kind).Index().OrderBy(member => member.Item.Number), member => compile(member.Item, member.Index));
+        Each(_syntax.Members.Where(member => member.Kind == kind).Index().OrderBy(member => member.Item.Number), member =>
+            compile(member.Item, member.Index)
+        );
 
     private List<T> Each<TSource, T>(IEnumerable<TSource> sources, Func<TSource, T> compile)
     {
         var compiled = new List<T>();
-        foreach (var source in sources) { errors.Try(() => compiled.Add(compile(source))); }
+        foreach (var source in sources)
+        {
+            errors.Try(() => compiled.Add(compile(source)));
+        }
 
         return compiled;
     }

@@ -13,8 +13,14 @@ internal sealed class Resolver
     private const ulong VoidId = 1014;
     private const ulong AnyPointerId = 1030;
 
-    private static readonly Dictionary<string, SchemaType> BuiltIn = Enum.GetValues<TypeKind>().Where(kind => kind <= TypeKind.List).Select(kind => new SchemaType(kind))
-        .Concat(Enum.GetValues<AnyKind>().Where(any => any <= AnyKind.Capability).Select(any => new SchemaType(TypeKind.AnyPointer) { Any = any }))
+    private static readonly Dictionary<string, SchemaType> BuiltIn = Enum.GetValues<TypeKind>()
+        .Where(kind => kind <= TypeKind.List)
+        .Select(kind => new SchemaType(kind))
+        .Concat(
+            Enum.GetValues<AnyKind>()
+                .Where(any => any <= AnyKind.Capability)
+                .Select(any => new SchemaType(TypeKind.AnyPointer) { Any = any })
+        )
         .ToDictionary(type => type.Describe(_ => ""));
 
     private readonly FileSet _files;
@@ -45,17 +51,26 @@ internal sealed class Resolver
                     "a list cannot contain AnyPointer, AnyStruct or a type parameter; put the element in a struct",
                 _ => null,
             };
-            if (fault is not null) { throw scope.Error(name, fault); }
+            if (fault is not null)
+            {
+                throw scope.Error(name, fault);
+            }
         }
 
         return type;
     }
 
     /// <summary>Resolves a name that must refer to a certain kind of declaration.</summary>
-    public (Scope Target, SchemaBrand Brand) Find(DeclarationKind kind, Scope scope, Expression name, Func<string, SchemaType?>? locals = null)
+    public (Scope Target, SchemaBrand Brand) Find(
+        DeclarationKind kind,
+        Scope scope,
+        Expression name,
+        Func<string, SchemaType?>? locals = null
+    )
     {
         var type = Resolve(scope, name, locals);
-        return ScopeOf(type) is { } target && target.Syntax.Kind == kind ? (target, type.Brand)
+        return ScopeOf(type) is { } target && target.Syntax.Kind == kind
+            ? (target, type.Brand)
             : throw scope.Error(name, $"'{name.Value}' is not declared as {kind.ToString().ToLowerInvariant()}");
     }
 
@@ -67,9 +82,14 @@ internal sealed class Resolver
         var type = name.Kind switch
         {
             ExpressionKind.Name => locals?.Invoke(name.Value) ?? Lookup(scope, name),
-            ExpressionKind.FileName => Member(scope.File, SchemaBrand.None, name.Value) ?? throw scope.Error(name, $"'{name.Value}' is not defined{Spelling.Advice(name.Value, scope.File.Members.Keys)}"),
+            ExpressionKind.FileName => Member(scope.File, SchemaBrand.None, name.Value)
+                ?? throw scope.Error(name, $"'{name.Value}' is not defined{Spelling.Advice(name.Value, scope.File.Members.Keys)}"),
             ExpressionKind.Import => Reference(_files.Import(scope, name), SchemaBrand.None),
-            ExpressionKind.Member => Member(ScopeOf(left!), left!.Brand, name.Value) ?? throw scope.Source.Error(name.End - name.Value.Length, $"'{name.Left!.Value}' has no member '{name.Value}'{Spelling.Advice(name.Value, ScopeOf(left)?.Members.Keys)}"),
+            ExpressionKind.Member => Member(ScopeOf(left!), left!.Brand, name.Value)
+                ?? throw scope.Source.Error(
+                    name.End - name.Value.Length,
+                    $"'{name.Left!.Value}' has no member '{name.Value}'{Spelling.Advice(name.Value, ScopeOf(left)?.Members.Keys)}"
+                ),
             ExpressionKind.Application => Apply(scope, name, left!, [.. name.Items.Select(item => TypeOf(scope, item, locals))]),
             _ => throw scope.Error(name, "expected a name, but found a value"),
         };
@@ -79,7 +99,9 @@ internal sealed class Resolver
             scope.File.Uses.Add(new(name.Start, name.End, type.TypeId == 0 ? builtIn : type.TypeId));
         }
 
-        return type.Parts.Skip(CompilerLimits.TypePartsMax).Any() ? throw scope.Error(name, $"the type has more than {CompilerLimits.TypePartsMax} parts") : type;
+        return type.Parts.Skip(CompilerLimits.TypePartsMax).Any()
+            ? throw scope.Error(name, $"the type has more than {CompilerLimits.TypePartsMax} parts")
+            : type;
     }
 
     private SchemaType Lookup(Scope from, Expression name)
@@ -87,37 +109,65 @@ internal sealed class Resolver
         IEnumerable<string> visible = BuiltIn.Keys;
         for (var scope = from; scope is not null; scope = scope.Parent)
         {
-            if ((Member(scope, scope.Brand, name.Value) ?? SchemaType.Parameter(scope.Id, scope.Syntax.TypeParameters, name.Value)) is { } found) { return found; }
+            if (
+                (Member(scope, scope.Brand, name.Value) ?? SchemaType.Parameter(scope.Id, scope.Syntax.TypeParameters, name.Value)) is
+                { } found
+            )
+            {
+                return found;
+            }
 
             visible = visible.Concat(scope.Members.Keys);
         }
 
-        return BuiltIn.GetValueOrDefault(name.Value) ?? throw from.Error(name, $"'{name.Value}' is not defined{Spelling.Advice(name.Value, visible)}");
+        return BuiltIn.GetValueOrDefault(name.Value)
+            ?? throw from.Error(name, $"'{name.Value}' is not defined{Spelling.Advice(name.Value, visible)}");
     }
 
     private SchemaType? Member(Scope? scope, SchemaBrand brand, string name) =>
-        scope is null || !scope.Members.TryGetValue(name, out var member) ? null : member.IsAlias ? brand.Substitute(TargetOf(member)) : Reference(member, brand);
+        scope is null || !scope.Members.TryGetValue(name, out var member) ? null
+        : member.IsAlias ? brand.Substitute(TargetOf(member))
+        : Reference(member, brand);
 
     private static SchemaType Reference(Scope target, SchemaBrand brand)
     {
-        var kind = target.Syntax.Kind switch { DeclarationKind.Enum => TypeKind.Enum, DeclarationKind.Interface => TypeKind.Interface, _ => TypeKind.Struct };
+        var kind = target.Syntax.Kind switch
+        {
+            DeclarationKind.Enum => TypeKind.Enum,
+            DeclarationKind.Interface => TypeKind.Interface,
+            _ => TypeKind.Struct,
+        };
         return new(kind) { TypeId = target.Id, Brand = brand };
     }
 
     private SchemaType Apply(Scope scope, Expression use, SchemaType generic, SchemaType[] arguments)
     {
-        if (generic.Element is not null || generic.Brand.Find(generic.TypeId) is not null) { throw scope.Error(use, $"'{use.Value}' has its type arguments already"); }
+        if (generic.Element is not null || generic.Brand.Find(generic.TypeId) is not null)
+        {
+            throw scope.Error(use, $"'{use.Value}' has its type arguments already");
+        }
 
         var count = generic.Kind == TypeKind.List ? 1 : ScopeOf(generic)?.Syntax.TypeParameters.Count ?? 0;
-        if (count != arguments.Length) { throw scope.Error(use, $"'{use.Value}' takes {count} type argument{(count == 1 ? "" : "s")}, not {arguments.Length}"); }
+        if (count != arguments.Length)
+        {
+            throw scope.Error(use, $"'{use.Value}' takes {count} type argument{(count == 1 ? "" : "s")}, not {arguments.Length}");
+        }
 
         foreach (var (item, type) in use.Items.Zip(arguments))
         {
-            if (item.Label is { } label) { throw scope.Source.Error(label.Start, "type arguments have no names"); }
+            if (item.Label is { } label)
+            {
+                throw scope.Source.Error(label.Start, "type arguments have no names");
+            }
 
-            if (generic.Kind != TypeKind.List && (!type.IsPointer || type.Any is AnyKind.Struct or AnyKind.List or AnyKind.Capability)) { throw scope.Error(item, "a type argument must be a struct, an interface, a list, Text, Data or AnyPointer"); }
+            if (generic.Kind != TypeKind.List && (!type.IsPointer || type.Any is AnyKind.Struct or AnyKind.List or AnyKind.Capability))
+            {
+                throw scope.Error(item, "a type argument must be a struct, an interface, a list, Text, Data or AnyPointer");
+            }
         }
 
-        return count == 0 ? generic : generic.Kind == TypeKind.List ? generic with { Element = arguments[0] } : generic with { Brand = new([new(generic.TypeId, false, arguments), .. generic.Brand.Scopes]) };
+        return count == 0 ? generic
+            : generic.Kind == TypeKind.List ? generic with { Element = arguments[0] }
+            : generic with { Brand = new([new(generic.TypeId, false, arguments), .. generic.Brand.Scopes]) };
     }
 }

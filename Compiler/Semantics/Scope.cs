@@ -14,7 +14,10 @@ internal sealed class Scope
         Brand = syntax.TypeParameters.Count == 0 ? Brand : new([new(id, true, []), .. Brand.Scopes]);
         foreach (var member in syntax.Members)
         {
-            if (member.IsType || member.Kind is DeclarationKind.Const or DeclarationKind.Annotation or DeclarationKind.Using) { Members.TryAdd(member.Name, new Scope(source, member, this, member.Number ?? Ids.OfChild(id, member.Name))); }
+            if (member.IsType || member.Kind is DeclarationKind.Const or DeclarationKind.Annotation or DeclarationKind.Using)
+            {
+                Members.TryAdd(member.Name, new Scope(source, member, this, member.Number ?? Ids.OfChild(id, member.Name)));
+            }
         }
     }
 

@@ -18,11 +18,20 @@ internal sealed class ShapeBuilder(Scope scope, Func<Expression, SchemaType> typ
         _errors.ThrowIfAny();
         foreach (var member in _members.Where(member => member.Syntax.Number is not null).OrderBy(member => member.Syntax.Number))
         {
-            try { member.Enlist(); Place(member); }
-            catch (NotSupportedException fault) { throw scope.Error(member.Syntax, fault.Message); }
+            try
+            {
+                member.Enlist();
+                Place(member);
+            }
+            catch (NotSupportedException fault)
+            {
+                throw scope.Error(member.Syntax, fault.Message);
+            }
         }
 
-        return Math.Max(root.Sections.DataWords, root.Sections.Pointers) <= ushort.MaxValue ? root : throw scope.Error(syntax, "a struct has at most 65535 words of data and 65535 pointers");
+        return Math.Max(root.Sections.DataWords, root.Sections.Pointers) <= ushort.MaxValue
+            ? root
+            : throw scope.Error(syntax, "a struct has at most 65535 words of data and 65535 pointers");
     }
 
     private int Collect(Shape parent, Declaration block, int codeOrder)
@@ -30,10 +39,17 @@ internal sealed class ShapeBuilder(Scope scope, Func<Expression, SchemaType> typ
         var union = block.Kind == DeclarationKind.Union ? parent.Union = new UnionSpace(parent.Space) : null;
         foreach (var member in block.Members)
         {
-            if (member.Name.Length == 0) { codeOrder = Collect(parent, member, codeOrder); }
+            if (member.Name.Length == 0)
+            {
+                codeOrder = Collect(parent, member, codeOrder);
+            }
             else if (member.Kind is DeclarationKind.Field or DeclarationKind.Param or DeclarationKind.Union or DeclarationKind.Group)
             {
-                var shape = new Shape(member, parent, union is null ? parent.Space : new MemberSpace(union)) { CodeOrder = codeOrder++, InUnion = union is not null };
+                var shape = new Shape(member, parent, union is null ? parent.Space : new MemberSpace(union))
+                {
+                    CodeOrder = codeOrder++,
+                    InUnion = union is not null,
+                };
                 _errors.Try(() => shape.Type = member.Type is null ? null : typeOf(member.Type));
                 _members.Add(shape);
                 Collect(shape, member, 0);
@@ -49,9 +65,15 @@ internal sealed class ShapeBuilder(Scope scope, Func<Expression, SchemaType> typ
         {
             case null when member.Union!.TagOffset is not null:
                 throw scope.Error(member.Syntax, "at most one member of a union can have a lower ordinal than the union");
-            case null: member.Union!.AddTag(); break;
-            case { Kind: TypeKind.Void }: member.Space.AddVoid(); break;
-            case var type: member.Offset = type.IsPointer ? member.Space.AddPointer() : member.Space.AddData(int.Log2(type.Bits)); break;
+            case null:
+                member.Union!.AddTag();
+                break;
+            case { Kind: TypeKind.Void }:
+                member.Space.AddVoid();
+                break;
+            case var type:
+                member.Offset = type.IsPointer ? member.Space.AddPointer() : member.Space.AddData(int.Log2(type.Bits));
+                break;
         }
     }
 }

@@ -8,7 +8,14 @@ internal static class Spelling
     {
         var meant = wrong.ToUpperInvariant() switch
         {
-            "STRING" => "Text", "BYTES" => "Data", "INT" => "Int32", "LONG" => "Int64", "DOUBLE" => "Float64", "BOOLEAN" => "Bool", "OBJECT" => "AnyPointer", _ => wrong,
+            "STRING" => "Text",
+            "BYTES" => "Data",
+            "INT" => "Int32",
+            "LONG" => "Int64",
+            "DOUBLE" => "Float64",
+            "BOOLEAN" => "Bool",
+            "OBJECT" => "AnyPointer",
+            _ => wrong,
         };
         var best = known?.MinBy(name => Difference(name, meant));
         return best is not null && Difference(best, meant) <= Math.Min(2, meant.Length / 2) ? $"; did you mean '{best}'?" : "";

@@ -23,20 +23,38 @@ internal static class ValueEncoder
         var width = element.Bits switch
         {
             0 => element.IsPointer ? ElementSize.Pointer : ElementSize.Void,
-            1 => ElementSize.Bit, 8 => ElementSize.Byte, 16 => ElementSize.TwoBytes, 32 => ElementSize.FourBytes, _ => ElementSize.EightBytes,
+            1 => ElementSize.Bit,
+            8 => ElementSize.Byte,
+            16 => ElementSize.TwoBytes,
+            32 => ElementSize.FourBytes,
+            _ => ElementSize.EightBytes,
         };
         var list = element.Kind == TypeKind.Struct ? target.InitStructList(size, items.Length) : target.InitList(width, items.Length);
         foreach (var (i, item) in items.Index())
         {
             switch (list.ElementSize)
             {
-                case ElementSize.InlineComposite: item.Read(root => list.GetStruct(i).CopyFrom(root.GetStruct())); break;
-                case ElementSize.Pointer: item.WriteTo(list.GetPointer(i)); break;
-                case ElementSize.Bit: list.SetBool(i, item.Bits != 0); break;
-                case ElementSize.Byte: list.SetScalar(i, (byte)item.Bits); break;
-                case ElementSize.TwoBytes: list.SetScalar(i, (ushort)item.Bits); break;
-                case ElementSize.FourBytes: list.SetScalar(i, (uint)item.Bits); break;
-                case ElementSize.EightBytes: list.SetScalar(i, item.Bits); break;
+                case ElementSize.InlineComposite:
+                    item.Read(root => list.GetStruct(i).CopyFrom(root.GetStruct()));
+                    break;
+                case ElementSize.Pointer:
+                    item.WriteTo(list.GetPointer(i));
+                    break;
+                case ElementSize.Bit:
+                    list.SetBool(i, item.Bits != 0);
+                    break;
+                case ElementSize.Byte:
+                    list.SetScalar(i, (byte)item.Bits);
+                    break;
+                case ElementSize.TwoBytes:
+                    list.SetScalar(i, (ushort)item.Bits);
+                    break;
+                case ElementSize.FourBytes:
+                    list.SetScalar(i, (uint)item.Bits);
+                    break;
+                case ElementSize.EightBytes:
+                    list.SetScalar(i, item.Bits);
+                    break;
             }
         }
     }
@@ -44,10 +62,19 @@ internal static class ValueEncoder
     /// <summary>Selects a field in its union, and writes its stored value. A group is cleared.</summary>
     public static void WriteField(StructBuilder target, Shape field, SchemaValue value)
     {
-        if (field.InUnion) { target.SetUInt16(field.Parent!.Union!.TagOffset!.Value, field.Discriminant); }
+        if (field.InUnion)
+        {
+            target.SetUInt16(field.Parent!.Union!.TagOffset!.Value, field.Discriminant);
+        }
 
-        if (field.Type is not null) { (value with { Kind = value.Bytes is null ? field.Type.Kind : value.Kind }).WriteTo(target, field.Offset); }
+        if (field.Type is not null)
+        {
+            (value with { Kind = value.Bytes is null ? field.Type.Kind : value.Kind }).WriteTo(target, field.Offset);
+        }
 
-        foreach (var inner in field.Fields.Values.Where(inner => !inner.InUnion || inner.Discriminant == 0)) { WriteField(target, inner, SchemaValue.Void); }
+        foreach (var inner in field.Fields.Values.Where(inner => !inner.InUnion || inner.Discriminant == 0))
+        {
+            WriteField(target, inner, SchemaValue.Void);
+        }
     }
 }

@@ -42,6 +42,9 @@ internal sealed class Declaration(DeclarationKind kind, int start)
 
     /// <summary>The imports that generated code depends on. Those in values are not among them.</summary>
     public IEnumerable<Expression> Imports =>
-        Superclasses.Concat(Annotations.Select(use => use.Head)).Append(Kind == DeclarationKind.Annotation ? null : Type)
-        .SelectMany(expression => expression?.Imports ?? []).Concat(Members.SelectMany(member => member.Imports));
+        Superclasses
+            .Concat(Annotations.Select(use => use.Head))
+            .Append(Kind == DeclarationKind.Annotation ? null : Type)
+            .SelectMany(expression => expression?.Imports ?? [])
+            .Concat(Members.SelectMany(member => member.Imports));
 }

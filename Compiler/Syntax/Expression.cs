@@ -18,5 +18,6 @@ internal sealed record Expression(ExpressionKind Kind, string Value, int Start, 
     /// <summary>The name of the annotation, if this is its use.</summary>
     public Expression Head => Kind == ExpressionKind.Application ? Left! : this;
 
-    public IEnumerable<Expression> Imports => Kind == ExpressionKind.Import ? [this] : Items.SelectMany(item => item.Imports).Concat(Left?.Imports ?? []);
+    public IEnumerable<Expression> Imports =>
+        Kind == ExpressionKind.Import ? [this] : Items.SelectMany(item => item.Imports).Concat(Left?.Imports ?? []);
 }

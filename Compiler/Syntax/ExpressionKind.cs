@@ -1,4 +1,18 @@
 namespace Wetware.Compiler.Syntax;
 
 /// <summary>The kinds of expressions. A file name is <c>.a</c>, a member is <c>A.b</c>, and an application is <c>A(B)</c>.</summary>
-internal enum ExpressionKind { Integer, Float, Text, Data, List, Tuple, Import, Embed, Name, FileName, Member, Application }
+internal enum ExpressionKind
+{
+    Integer,
+    Float,
+    Text,
+    Data,
+    List,
+    Tuple,
+    Import,
+    Embed,
+    Name,
+    FileName,
+    Member,
+    Application,
+}

@@ -12,16 +12,28 @@ internal sealed class ExpressionParser(TokenCursor tokens)
         while (true)
         {
             tokens.CheckDepth(depth++);
-            if (tokens.Take(".")) { left = new(ExpressionKind.Member, Name(), left.Start, tokens.End) { Left = left }; }
-            else if (tokens.Take("(")) { left = Tuple(left.Start, depth) with { Kind = ExpressionKind.Application, Value = left.Value, Left = left }; }
-            else { return left; }
+            if (tokens.Take("."))
+            {
+                left = new(ExpressionKind.Member, Name(), left.Start, tokens.End) { Left = left };
+            }
+            else if (tokens.Take("("))
+            {
+                left = Tuple(left.Start, depth) with { Kind = ExpressionKind.Application, Value = left.Value, Left = left };
+            }
+            else
+            {
+                return left;
+            }
         }
     }
 
     private Expression First(int depth)
     {
         var token = tokens.Peek();
-        if (token.Kind is TokenKind.End or TokenKind.Mark or TokenKind.Operator && token.Value is not ("(" or "[" or "." or "-")) { throw tokens.Expected("a type or a value"); }
+        if (token.Kind is TokenKind.End or TokenKind.Mark or TokenKind.Operator && token.Value is not ("(" or "[" or "." or "-"))
+        {
+            throw tokens.Expected("a type or a value");
+        }
 
         tokens.Next();
         var next = tokens.Peek();
@@ -50,7 +62,10 @@ internal sealed class ExpressionParser(TokenCursor tokens)
     private string Joined(string first)
     {
         var text = new StringBuilder(first);
-        while (tokens.Peek().Kind == TokenKind.Text) { text.Append(tokens.Next().Value); }
+        while (tokens.Peek().Kind == TokenKind.Text)
+        {
+            text.Append(tokens.Next().Value);
+        }
 
         return text.ToString();
     }
@@ -63,7 +78,10 @@ internal sealed class ExpressionParser(TokenCursor tokens)
 
     private Expression Item(int depth)
     {
-        if (!tokens.Peek(1).Is("=")) { return Parse(depth); }
+        if (!tokens.Peek(1).Is("="))
+        {
+            return Parse(depth);
+        }
 
         var label = tokens.Expect(TokenKind.Name, "the name of a field");
         tokens.Next();

@@ -21,7 +21,10 @@ internal sealed class Formatter
     {
         Parser.Parse(source);
         var formatter = new Formatter();
-        foreach (var token in new Lexer(source).Tokens()) { formatter.Add(token, source.Text); }
+        foreach (var token in new Lexer(source).Tokens())
+        {
+            formatter.Add(token, source.Text);
+        }
 
         return Encoding.Latin1.GetBytes(formatter._text.Append('\n').ToString());
     }
@@ -37,25 +40,43 @@ internal sealed class Formatter
         var outer = Closes(token) ? _open.Pop() : _open.Peek();
         if (_text.Length > 0 && breaks > 0)
         {
-            _indent = outer.Indent + (Closes(token) ? 0 : _inStatement && outer.IsBlock && !token.Is("{") ? 6 : 2);
+            _indent =
+                outer.Indent
+                + (
+                    Closes(token) ? 0
+                    : _inStatement && outer.IsBlock && !token.Is("{") ? 6
+                    : 2
+                );
             _text.Append('\n', breaks).Append(' ', _indent);
         }
-        else if (_text.Length > 0) { _text.Append(' ', isComment ? 2 : NeedsSpace(token) ? 1 : 0); }
+        else if (_text.Length > 0)
+        {
+            _text.Append(
+                ' ',
+                isComment ? 2
+                    : NeedsSpace(token) ? 1
+                    : 0
+            );
+        }
 
         _text.Append(isComment ? token.Value.TrimEnd(' ', '\t', '\r') : source[token.Start..token.End]);
-        if (token.Is("{") || token.Is("(") || token.Is("[")) { _open.Push(token.Is("{") ? (outer.Indent + 2, true) : (_indent, false)); }
+        if (token.Is("{") || token.Is("(") || token.Is("["))
+        {
+            _open.Push(token.Is("{") ? (outer.Indent + 2, true) : (_indent, false));
+        }
 
         _inStatement = isComment ? _inStatement : !(token.Is(";") || token.Is("{") || token.Is("}"));
         _previous = token;
     }
 
-    private bool NeedsSpace(Token token) => _previous switch
-    {
-        // Two signs without a space would be one token.
-        { Kind: TokenKind.Operator } => token.Kind == TokenKind.Operator || _previous.Value is "=" or "->",
-        { Kind: TokenKind.Mark, Value: "(" or "[" } => false,
-        _ when Closes(token) || token.Is(",") || token.Is(";") || token.Is("!") => false,
-        _ when token.Is(".") => _previous.Is(",") || _previous.Is("using") || _previous.Is("]") || _previous.Kind == TokenKind.Integer,
-        _ => !token.Is("(") || _previous.Kind != TokenKind.Name,
-    };
+    private bool NeedsSpace(Token token) =>
+        _previous switch
+        {
+            // Two signs without a space would be one token.
+            { Kind: TokenKind.Operator } => token.Kind == TokenKind.Operator || _previous.Value is "=" or "->",
+            { Kind: TokenKind.Mark, Value: "(" or "[" } => false,
+            _ when Closes(token) || token.Is(",") || token.Is(";") || token.Is("!") => false,
+            _ when token.Is(".") => _previous.Is(",") || _previous.Is("using") || _previous.Is("]") || _previous.Kind == TokenKind.Integer,
+            _ => !token.Is("(") || _previous.Kind != TokenKind.Name,
+        };
 }

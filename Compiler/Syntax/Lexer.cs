@@ -18,9 +18,15 @@ internal sealed class Lexer(SourceText source)
     {
         while (true)
         {
-            do { TakeWhile(IsSpace); } while (Take(ByteOrderMark));
+            do
+            {
+                TakeWhile(IsSpace);
+            } while (Take(ByteOrderMark));
 
-            if (_at == _text.Length) { yield break; }
+            if (_at == _text.Length)
+            {
+                yield break;
+            }
 
             var start = _at;
             var (kind, value) = Next();
@@ -55,38 +61,48 @@ internal sealed class Lexer(SourceText source)
 
     private static bool IsOperator(char c) => "!$%&*+-./:<=>?@^|~".Contains(c, StringComparison.Ordinal);
 
-    private (TokenKind Kind, string Value) Next() => Current switch
-    {
-        '#' => (TokenKind.Comment, TakeWhile(c => c != '\n')),
-        '"' => (TokenKind.Text, Quoted()),
-        '`' => (TokenKind.Text, TakeWhile(c => c is not ('\r' or '\n'))[1..] + "\n"),
-        '0' when Take("0x\"") => (TokenKind.Data, Bytes()),
-        >= '0' and <= '9' => Number(),
-        '(' or ')' or '[' or ']' or '{' or '}' or ',' or ';' => (TokenKind.Mark, _text[_at++].ToString()),
-        '/' => throw source.Error(_at, "unexpected '/'; comments start with #"),
-        var c when IsWord(c) => (TokenKind.Name, TakeWhile(IsWord)),
-        var c when IsOperator(c) => (TokenKind.Operator, TakeWhile(IsOperator)),
-        > ' ' and <= '~' => throw source.Error(_at, $"unexpected character {Current}"),
-        _ => throw source.Error(_at, $"unexpected byte 0x{(int)Current:x2}; a schema is UTF-8 text, and its names are ASCII"),
-    };
+    private (TokenKind Kind, string Value) Next() =>
+        Current switch
+        {
+            '#' => (TokenKind.Comment, TakeWhile(c => c != '\n')),
+            '"' => (TokenKind.Text, Quoted()),
+            '`' => (TokenKind.Text, TakeWhile(c => c is not ('\r' or '\n'))[1..] + "\n"),
+            '0' when Take("0x\"") => (TokenKind.Data, Bytes()),
+            >= '0' and <= '9' => Number(),
+            '(' or ')' or '[' or ']' or '{' or '}' or ',' or ';' => (TokenKind.Mark, _text[_at++].ToString()),
+            '/' => throw source.Error(_at, "unexpected '/'; comments start with #"),
+            var c when IsWord(c) => (TokenKind.Name, TakeWhile(IsWord)),
+            var c when IsOperator(c) => (TokenKind.Operator, TakeWhile(IsOperator)),
+            > ' ' and <= '~' => throw source.Error(_at, $"unexpected character {Current}"),
+            _ => throw source.Error(_at, $"unexpected byte 0x{(int)Current:x2}; a schema is UTF-8 text, and its names are ASCII"),
+        };
 
     private (TokenKind Kind, string Value) Number()
     {
         var start = _at;
         var isHex = Take("0x");
         var digits = TakeWhile(c => IsWord(c) || c == '.' || (!isHex && c is '+' or '-' && _text[_at - 1] is 'e' or 'E'));
-        var radix = isHex ? 16 : digits[0] == '0' ? 8 : 10;
+        var radix =
+            isHex ? 16
+            : digits[0] == '0' ? 8
+            : 10;
         if (digits.Length > 0 && digits.All(c => Digit(c) < radix))
         {
             var value = digits.Aggregate(Int128.Zero, (sum, c) => sum > ulong.MaxValue ? sum : (sum * radix) + Digit(c));
-            return value <= ulong.MaxValue ? (TokenKind.Integer, value.ToString(CultureInfo.InvariantCulture)) : throw source.Error(start, "the integer does not fit in 64 bits");
+            return value <= ulong.MaxValue
+                ? (TokenKind.Integer, value.ToString(CultureInfo.InvariantCulture))
+                : throw source.Error(start, "the integer does not fit in 64 bits");
         }
 
         return !isHex && !digits.All(char.IsAsciiDigit) && double.TryParse(digits, CultureInfo.InvariantCulture, out _)
-            ? (TokenKind.Float, digits) : throw source.Error(start, $"'{_text[start.._at]}' is not a number");
+            ? (TokenKind.Float, digits)
+            : throw source.Error(start, $"'{_text[start.._at]}' is not a number");
     }
 
-    private static int Digit(char c) => char.IsAsciiDigit(c) ? c - '0' : char.IsAsciiHexDigit(c) ? (c | 0x20) - 'a' + 10 : int.MaxValue;
+    private static int Digit(char c) =>
+        char.IsAsciiDigit(c) ? c - '0'
+        : char.IsAsciiHexDigit(c) ? (c | 0x20) - 'a' + 10
+        : int.MaxValue;
 
     private string Quoted()
     {
@@ -94,7 +110,10 @@ internal sealed class Lexer(SourceText source)
         var value = new StringBuilder();
         while (!Take("\""))
         {
-            if (_at == _text.Length || Current == '\n') { throw source.Error(start, "the text has no closing quote on its line"); }
+            if (_at == _text.Length || Current == '\n')
+            {
+                throw source.Error(start, "the text has no closing quote on its line");
+            }
 
             value.Append(Take("\\") ? Escape() : _text[_at++]);
         }
@@ -104,7 +123,10 @@ internal sealed class Lexer(SourceText source)
 
     private char Escape()
     {
-        if (Take("x")) { return HexByte(); }
+        if (Take("x"))
+        {
+            return HexByte();
+        }
 
         if ("abfnrtv'\"\\?".IndexOf(Current, StringComparison.Ordinal) is >= 0 and var index)
         {
@@ -114,13 +136,18 @@ internal sealed class Lexer(SourceText source)
 
         var end = _at + 3;
         var octal = TakeWhile(c => _at < end && Digit(c) < 8);
-        return octal.Length > 0 ? (char)(Convert.ToInt32(octal, 8) & 0xff) : throw source.Error(_at - 1, @"unknown escape; write \\ for a backslash, or \xNN for a byte");
+        return octal.Length > 0
+            ? (char)(Convert.ToInt32(octal, 8) & 0xff)
+            : throw source.Error(_at - 1, @"unknown escape; write \\ for a backslash, or \xNN for a byte");
     }
 
     private string Bytes()
     {
         var value = new StringBuilder();
-        for (TakeWhile(IsSpace); !Take("\""); TakeWhile(IsSpace)) { value.Append(HexByte()); }
+        for (TakeWhile(IsSpace); !Take("\""); TakeWhile(IsSpace))
+        {
+            value.Append(HexByte());
+        }
 
         return value.ToString();
     }
@@ -142,7 +169,10 @@ internal sealed class Lexer(SourceText source)
     private string TakeWhile(Func<char, bool> wanted)
     {
         var start = _at;
-        while (_at < _text.Length && wanted(_text[_at])) { _at++; }
+        while (_at < _text.Length && wanted(_text[_at]))
+        {
+            _at++;
+        }
 
         return _text[start.._at];
     }

@@ -5,7 +5,10 @@ namespace Wetware.Compiler.Syntax;
 /// <summary>Parses the declarations of a file. The language reserves no words: <c>struct @0 :Text</c> is a field.</summary>
 internal sealed class Parser
 {
-    private static readonly string[] Targets = [.. Enum.GetNames<DeclarationKind>().Take((int)DeclarationKind.Using).Select(name => name.ToLowerInvariant())];
+    private static readonly string[] Targets =
+    [
+        .. Enum.GetNames<DeclarationKind>().Take((int)DeclarationKind.Using).Select(name => name.ToLowerInvariant()),
+    ];
 
     private readonly SourceText _source;
     private readonly TokenCursor _tokens;
@@ -34,17 +37,26 @@ internal sealed class Parser
     {
         while (_tokens.Peek().Kind != TokenKind.End && !_tokens.Peek().Is("}"))
         {
-            if (!_errors.Try(() => Statement(parent, depth))) { _tokens.SkipStatement(); }
+            if (!_errors.Try(() => Statement(parent, depth)))
+            {
+                _tokens.SkipStatement();
+            }
         }
     }
 
     private void Statement(Declaration parent, int depth)
     {
         _tokens.CheckDepth(depth);
-        if (parent.Kind == DeclarationKind.File && TakeFileStatement(parent)) { return; }
+        if (parent.Kind == DeclarationKind.File && TakeFileStatement(parent))
+        {
+            return;
+        }
 
         var declaration = Head(parent.Kind);
-        if (declaration.Kind != DeclarationKind.Using && declaration.Name.Length > 0) { Annotations(declaration); }
+        if (declaration.Kind != DeclarationKind.Using && declaration.Name.Length > 0)
+        {
+            Annotations(declaration);
+        }
 
         var hasBlock = declaration.IsType || declaration.Kind is DeclarationKind.Union or DeclarationKind.Group;
         (declaration.Doc, declaration.End) = DocAfter(hasBlock ? "{" : ";");
@@ -67,9 +79,15 @@ internal sealed class Parser
             return true;
         }
 
-        if (!_tokens.Peek().Is("@")) { return false; }
+        if (!_tokens.Peek().Is("@"))
+        {
+            return false;
+        }
 
-        if (file.Number is not null) { throw _source.Error(_tokens.Peek().Start, "the file has an id already"); }
+        if (file.Number is not null)
+        {
+            throw _source.Error(_tokens.Peek().Start, "the file has an id already");
+        }
 
         Id(file);
         file.Doc = DocAfter(";").Doc;
@@ -91,7 +109,10 @@ internal sealed class Parser
 
         return parent switch
         {
-            DeclarationKind.File => throw _source.Error(word.Start, $"expected struct, enum, interface, const, annotation or using, but found '{word.Value}'"),
+            DeclarationKind.File => throw _source.Error(
+                word.Start,
+                $"expected struct, enum, interface, const, annotation or using, but found '{word.Value}'"
+            ),
             DeclarationKind.Enum => Ordinal(Named(DeclarationKind.Enumerant, word)),
             DeclarationKind.Interface => Method(Ordinal(Named(DeclarationKind.Method, word))),
             _ when !isMember && word.Is("union") => new(DeclarationKind.Union, word.Start),
@@ -104,10 +125,16 @@ internal sealed class Parser
     private Declaration Nested(Declaration declaration)
     {
         declaration.NameStart = _tokens.Peek().Start;
-        if (declaration.Kind == DeclarationKind.Using) { return Alias(declaration); }
+        if (declaration.Kind == DeclarationKind.Using)
+        {
+            return Alias(declaration);
+        }
 
         declaration.Name = Name();
-        if (_tokens.Peek().Is("@")) { Id(declaration); }
+        if (_tokens.Peek().Is("@"))
+        {
+            Id(declaration);
+        }
 
         switch (declaration.Kind)
         {
@@ -134,10 +161,20 @@ internal sealed class Parser
 
     private Declaration Alias(Declaration alias)
     {
-        if (_tokens.Peek(1).Is("=")) { alias.Name = Name(); _tokens.Next(); }
+        if (_tokens.Peek(1).Is("="))
+        {
+            alias.Name = Name();
+            _tokens.Next();
+        }
 
         alias.Type = _expressions.Parse();
-        if (alias.Name.Length == 0) { alias.Name = alias.Type.Kind == ExpressionKind.Member ? alias.Type.Value : throw _source.Error(alias.NameStart, "the alias needs a name: write 'using Name = ...'"); }
+        if (alias.Name.Length == 0)
+        {
+            alias.Name =
+                alias.Type.Kind == ExpressionKind.Member
+                    ? alias.Type.Value
+                    : throw _source.Error(alias.NameStart, "the alias needs a name: write 'using Name = ...'");
+        }
 
         return alias;
     }
@@ -145,7 +182,10 @@ internal sealed class Parser
     private int Target(int earlier)
     {
         var index = Array.FindIndex(Targets, _tokens.Peek().Is);
-        var bits = index >= 0 ? 1 << index : _tokens.Peek().Is("*") ? (1 << Targets.Length) - 1 : throw _tokens.Expected($"* or one of {string.Join(", ", Targets)}");
+        var bits =
+            index >= 0 ? 1 << index
+            : _tokens.Peek().Is("*") ? (1 << Targets.Length) - 1
+            : throw _tokens.Expected($"* or one of {string.Join(", ", Targets)}");
         var token = _tokens.Next();
         return (bits & earlier) == 0 ? bits : throw _source.Error(token.Start, "the target is named twice");
     }
@@ -168,7 +208,8 @@ internal sealed class Parser
         }
 
         return _tokens.Peek(1).Is("union") || _tokens.Peek(1).Is("group")
-            ? throw _source.Error(field.NumberStart, "only fields have ordinals; remove it, or write '@n! :union' to keep an old layout") : Typed(field);
+            ? throw _source.Error(field.NumberStart, "only fields have ordinals; remove it, or write '@n! :union' to keep an old layout")
+            : Typed(field);
     }
 
     private Declaration Method(Declaration method)
@@ -192,7 +233,10 @@ internal sealed class Parser
             list.Kind = DeclarationKind.Stream;
             list.Type = new(ExpressionKind.Import, "/capnp/stream.capnp", list.Start, _tokens.End);
         }
-        else { list.Type = _expressions.Parse(); }
+        else
+        {
+            list.Type = _expressions.Parse();
+        }
 
         list.End = _tokens.End;
         return list;
@@ -221,16 +265,23 @@ internal sealed class Parser
 
     private void Annotations(Declaration declaration)
     {
-        while (_tokens.Take("$")) { declaration.Annotations.Add(_expressions.Parse()); }
+        while (_tokens.Take("$"))
+        {
+            declaration.Annotations.Add(_expressions.Parse());
+        }
     }
 
     private string Name() => _tokens.Expect(TokenKind.Name, "a name").Value;
 
-    private Declaration Ordinal(Declaration member) => Number(member) <= ushort.MaxValue ? member : throw _source.Error(member.NumberStart, "an ordinal is at most 65535");
+    private Declaration Ordinal(Declaration member) =>
+        Number(member) <= ushort.MaxValue ? member : throw _source.Error(member.NumberStart, "an ordinal is at most 65535");
 
     private void Id(Declaration declaration)
     {
-        if (Number(declaration) < 1UL << 63) { throw _source.Error(declaration.NumberStart, "the highest of an id's 64 bits must be set; 'ww capnp id' prints a new id"); }
+        if (Number(declaration) < 1UL << 63)
+        {
+            throw _source.Error(declaration.NumberStart, "the highest of an id's 64 bits must be set; 'ww capnp id' prints a new id");
+        }
     }
 
     private ulong Number(Declaration declaration)

@@ -12,6 +12,9 @@ internal sealed class SourceText(string path, string name, ReadOnlySpan<byte> by
 
     public string Name => name;
 
+    /// <summary>Whether it is one of the schemas that the compiler contains.</summary>
+    public bool IsStandard { get; init; }
+
     /// <summary>One character for each byte, because requests count bytes and literals can contain any.</summary>
     public string Text { get; } = Encoding.Latin1.GetString(bytes);
 

@@ -26,23 +26,32 @@ internal sealed class TokenCursor(SourceText source)
         while (!Take(close))
         {
             items.Add(item());
-            if (!Peek().Is(close)) { Expect(",", $"',' or '{close}'"); }
+            if (!Peek().Is(close))
+            {
+                Expect(",", $"',' or '{close}'");
+            }
         }
 
         return items;
     }
 
-    public CompileException Expected(string what) => Peek() switch
-    {
-        { Kind: TokenKind.End } => Error($"expected {what}, but the file ends"),
-        { Kind: TokenKind.Text or TokenKind.Data } => Error($"expected {what}, but found a literal"),
-        { Kind: TokenKind.Operator, Value: { Length: > 1 } and not "->" } found => Error($"expected {what}, but found '{found.Value}'; put a space between two signs"),
-        var found => Error($"expected {what}, but found '{found.Value}'"),
-    };
+    public CompileException Expected(string what) =>
+        Peek() switch
+        {
+            { Kind: TokenKind.End } => Error($"expected {what}, but the file ends"),
+            { Kind: TokenKind.Text or TokenKind.Data } => Error($"expected {what}, but found a literal"),
+            { Kind: TokenKind.Operator, Value: { Length: > 1 } and not "->" } found => Error(
+                $"expected {what}, but found '{found.Value}'; put a space between two signs"
+            ),
+            var found => Error($"expected {what}, but found '{found.Value}'"),
+        };
 
     public void CheckDepth(int depth)
     {
-        if (depth > CompilerLimits.NestingMax) { throw Error($"the nesting is deeper than {CompilerLimits.NestingMax} levels"); }
+        if (depth > CompilerLimits.NestingMax)
+        {
+            throw Error($"the nesting is deeper than {CompilerLimits.NestingMax} levels");
+        }
     }
 
     /// <summary>Skips the rest of a statement that has an error.</summary>
@@ -52,8 +61,14 @@ internal sealed class TokenCursor(SourceText source)
         while (Peek().Kind != TokenKind.End && (depth > 0 || !Peek().Is("}")))
         {
             var token = Next();
-            depth += token.Is("{") ? 1 : token.Is("}") ? -1 : 0;
-            if (depth == 0 && (token.Is(";") || token.Is("}"))) { return; }
+            depth +=
+                token.Is("{") ? 1
+                : token.Is("}") ? -1
+                : 0;
+            if (depth == 0 && (token.Is(";") || token.Is("}")))
+            {
+                return;
+            }
         }
     }
 

@@ -10,7 +10,8 @@ internal sealed class LoadedSchema(Model.SchemaRequest schema)
 {
     private readonly SchemaRegistry _registry = SchemaRegistry.Load(RequestWriter.Write(schema));
 
-    public StructSchema Struct(string name) => Find(new(name.Split('.'))) as StructSchema ?? throw new SchemaException($"'{name}' is not a struct");
+    public StructSchema Struct(string name) =>
+        Find(new(name.Split('.'))) as StructSchema ?? throw new SchemaException($"'{name}' is not a struct");
 
     /// <summary>A constant or a part of it, such as <c>Outer.config.servers[2].port</c>.</summary>
     public DynamicValue Value(string path)
@@ -18,11 +19,12 @@ internal sealed class LoadedSchema(Model.SchemaRequest schema)
         var steps = new Queue<string>(path.Split(['.', '[', ']'], StringSplitOptions.RemoveEmptyEntries));
         var constant = Find(steps) as ConstSchema ?? throw new SchemaException($"'{path}' is not a constant");
         return steps.Aggregate(constant.Value, (value, step) => value.Type.Kind switch
-        {
-            TypeKind.Struct => value.AsStruct.Get(step),
-            TypeKind.List when uint.TryParse(step, CultureInfo.InvariantCulture, out var index) && index < value.AsList.Count => value.AsList[(int)index],
-            _ => throw new SchemaException($"the value has no part '{step}'"),
-        });
+            {
+                TypeKind.Struct => value.AsStruct.Get(step),
+                TypeKind.List when uint.TryParse(step, CultureInfo.InvariantCulture, out var index) && index < value.AsList.Count =>
+                    value.AsList[(int)index],
+                _ => throw new SchemaException($"the value has no part '{step}'"),
+            });
     }
 
     private NodeSchema? Find(Queue<string> steps)
@@ -31,7 +33,9 @@ internal sealed class LoadedSchema(Model.SchemaRequest schema)
         while (node.Kind != Model.NodeKind.Const && steps.TryDequeue(out var step))
         {
             var nested = node.Nested.FirstOrDefault(nested => nested.Name == step)
-                ?? throw new SchemaException($"{node.DisplayName} does not declare '{step}'{Spelling.Advice(step, node.Nested.Select(n => n.Name))}");
+                ?? throw new SchemaException(
+                    $"{node.DisplayName} does not declare '{step}'{Spelling.Advice(step, node.Nested.Select(n => n.Name))}"
+                );
             node = schema.Nodes[nested.Id];
         }
 

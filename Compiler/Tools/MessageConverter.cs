@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using Wetware.Capnp;
@@ -16,6 +17,8 @@ namespace Wetware.Compiler.Tools;
 /// <param name="output">Gets the converted messages.</param>
 internal sealed class MessageConverter(StructSchema? type, string to, bool oneLine, Stream output)
 {
+    private bool IsFramed => to is "binary" or "packed";
+
     private StructSchema Type => type ?? throw new SchemaException("text and json need a schema and the name of a struct");
 
     /// <summary>Converts all messages of the input.</summary>
@@ -23,17 +26,29 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
     {
         switch (from)
         {
-            case "text": ReadText(new SourceText("input", "input", input)); break;
-            case "json": ReadJson(input); break;
-            default: ReadBinary(from, from is "packed" or "flat-packed" ? Unpack(input) : input); break;
+            case "text":
+                ReadText(new SourceText("input", "input", input));
+                break;
+            case "json":
+                ReadJson(input);
+                break;
+            default:
+                ReadBinary(from, from is "packed" or "flat-packed" ? Unpack(input) : input);
+                break;
         }
     }
 
     /// <summary>Writes a constant.</summary>
     public void Write(DynamicValue value)
     {
-        if (value.Type.Kind == TypeKind.Struct) { Write(value.AsStruct.Raw, () => value.AsStruct); }
-        else { WriteText(to == "text" ? TextCodec.Encode(value) : throw new SchemaException($"only a struct can be written as {to}")); }
+        if (value.Type.Kind == TypeKind.Struct)
+        {
+            Write(value.AsStruct.Raw, () => value.AsStruct);
+        }
+        else
+        {
+            WriteText(to == "text" ? TextCodec.Encode(value) : throw new SchemaException($"only a struct can be written as {to}"));
+        }
     }
 
     private void ReadBinary(string from, ReadOnlyMemory<byte> input)
@@ -42,11 +57,27 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         using var message = new MessageReader(new() { TraversalWordsMax = Math.Max(Limits.TraversalWordsMax, input.Length / 2) });
         while (!input.IsEmpty)
         {
-            if (from is "binary" or "packed") { input = input[message.OpenPrefix(input)..]; }
-            else { message.OpenSegment(input); input = default; }
+            if (from is "binary" or "packed")
+            {
+                input = input[message.OpenPrefix(input)..];
+            }
+            else
+            {
+                message.OpenSegment(input);
+                input = default;
+            }
 
-            var root = message.Root.GetStruct();
-            Write(root, () => new(Type, root));
+            // Without a copy, the layout and the indexes of capabilities stay as they are.
+            if (IsFramed || (to is "flat" or "flat-packed" && message.SegmentCount == 1))
+            {
+                WriteSegments(message);
+            }
+            else
+            {
+                var root = message.Root.GetStruct();
+                Write(root, () => new(Type, root));
+            }
+
             message.Close();
         }
     }
@@ -61,7 +92,10 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
             var room = words.GetSpan(Step)[..Step];
             unpacker.Unpack(ref packed, ref room);
             words.Advance(room.Length < Step ? Step - room.Length : throw new DecodeException("the packed input is cut off"));
-            if (words.WrittenCount > CompilerLimits.InputBytesMax) { throw new DecodeException($"the unpacked input is larger than {CompilerLimits.InputBytesMax >> 20} MiB"); }
+            if (words.WrittenCount > CompilerLimits.InputBytesMax)
+            {
+                throw new DecodeException($"the unpacked input is larger than {CompilerLimits.InputBytesMax >> 20} MiB");
+            }
         }
 
         return words.WrittenMemory;
@@ -73,11 +107,20 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         foreach (var token in new Lexer(source).Tokens().Where(token => token.Kind != TokenKind.Comment))
         {
             start = depth == 0 ? token.Start : start;
-            depth += token.Is("(") ? 1 : token.Is(")") ? -1 : 0;
-            if (depth <= 0) { Build(root => TextCodec.Decode(SourceText.Decode(source.Text[start..token.End]), root)); }
+            depth +=
+                token.Is("(") ? 1
+                : token.Is(")") ? -1
+                : 0;
+            if (depth <= 0)
+            {
+                Build(root => TextCodec.Decode(SourceText.Decode(source.Text[start..token.End]), root));
+            }
         }
 
-        if (depth > 0) { throw source.Error(start, "the message has no closing parenthesis"); }
+        if (depth > 0)
+        {
+            throw source.Error(start, "the message has no closing parenthesis");
+        }
     }
 
     private void ReadJson(byte[] input)
@@ -104,10 +147,18 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
     {
         switch (to)
         {
-            case "text": WriteText(TextCodec.Encode(typed())); break;
-            case "json": WriteLine(JsonCodec.Encode(typed(), !oneLine)); break;
-            case "canonical": output.Write(Canonical.Encode(root)); break;
-            default: WriteBinary(root); break;
+            case "text":
+                WriteText(TextCodec.Encode(typed()));
+                break;
+            case "json":
+                WriteLine(JsonCodec.Encode(typed(), !oneLine));
+                break;
+            case "canonical":
+                output.Write(Canonical.Encode(root));
+                break;
+            default:
+                WriteBinary(root);
+                break;
         }
     }
 
@@ -115,16 +166,31 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
     {
         using var message = new MessageBuilder((int)WireMeasure.Words(root) + 1);
         message.Root.Set(root);
-        var bytes = new ArrayBufferWriter<byte>();
-        switch (to)
+        WriteSegments(message);
+    }
+
+    private void WriteSegments(MessageArena message)
+    {
+        var segments = Enumerable.Range(0, message.SegmentCount).Select(message.GetSegmentBytes).ToArray();
+        if (IsFramed)
         {
-            case "binary": message.WriteTo(bytes); break;
-            case "packed": message.WritePackedTo(bytes); break;
-            case "flat": bytes.Write(message.GetSegmentBytes(0).Span); break;
-            default: Packer.Pack(message.GetSegmentBytes(0).Span, bytes); break;
+            int[] table = [segments.Length - 1, .. segments.Select(segment => segment.Length / 8), 0];
+            WriteWords(MemoryMarshal.AsBytes(table.AsSpan(0, table.Length & ~1)));
         }
 
-        output.Write(bytes.WrittenSpan);
+        Array.ForEach(segments, segment => WriteWords(segment.Span));
+    }
+
+    private void WriteWords(ReadOnlySpan<byte> words)
+    {
+        if (to is "packed" or "flat-packed")
+        {
+            var packed = new ArrayBufferWriter<byte>();
+            Packer.Pack(words, packed);
+            words = packed.WrittenSpan;
+        }
+
+        output.Write(words);
     }
 
     private void WriteText(string line) => WriteLine(oneLine ? line : TextLayout.Indent(line));

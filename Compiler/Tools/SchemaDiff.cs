@@ -3,7 +3,7 @@ using Wetware.Compiler.Model;
 
 namespace Wetware.Compiler.Tools;
 
-/// <summary>Finds the changes of a schema that break old messages or old peers (the language reference, "Evolving Your Protocol").</summary>
+/// <summary>Finds the changes that break old messages or old peers (the language reference, "Evolving Your Protocol").</summary>
 internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
 {
     private readonly List<string> _changes = [];
@@ -12,12 +12,18 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
     /// <summary>Returns one line for each incompatible change in the requested files, and in the types that they use.</summary>
     public IReadOnlyList<string> Compare()
     {
-        foreach (var (was, now) in older.Files.Zip(newer.Files)) { Match(older.Nodes[was.Id], newer.Nodes[now.Id]); }
+        foreach (var (was, now) in older.Files.Zip(newer.Files))
+        {
+            Match(older.Nodes[was.Id], newer.Nodes[now.Id]);
+        }
 
         var seen = new HashSet<(ulong, ulong)>();
         while (_waiting.TryDequeue(out var pair))
         {
-            if (seen.Add(pair)) { Compare(older.Nodes[pair.Old], newer.Nodes[pair.New]); }
+            if (seen.Add(pair))
+            {
+                Compare(older.Nodes[pair.Old], newer.Nodes[pair.New]);
+            }
         }
 
         return [.. _changes.Distinct()];
@@ -25,14 +31,22 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
 
     private void Report(bool found, string where, string what)
     {
-        if (found) { _changes.Add($"{where}: {what}"); }
+        if (found)
+        {
+            _changes.Add($"{where}: {what}");
+        }
     }
 
     private void Match(SchemaNode oldScope, SchemaNode? newScope)
     {
-        foreach (var was in oldScope.Nested.Select(nested => older.Nodes[nested.Id]).Where(node => node.Kind is not (NodeKind.Const or NodeKind.Annotation)))
+        foreach (
+            var was in oldScope
+                .Nested.Select(nested => older.Nodes[nested.Id])
+                .Where(node => node.Kind is not (NodeKind.Const or NodeKind.Annotation))
+        )
         {
-            var now = newer.Nodes.GetValueOrDefault(was.Id) ?? newer.Nodes.GetValueOrDefault(newScope?.Nested.FirstOrDefault(nested => nested.Name == was.Name)?.Id ?? 0);
+            var now = newer.Nodes.GetValueOrDefault(was.Id)
+                ?? newer.Nodes.GetValueOrDefault(newScope?.Nested.FirstOrDefault(nested => nested.Name == was.Name)?.Id ?? 0);
             Report(now is null, was.LocalName, $"was removed; if it was renamed or moved, give it its old id @0x{was.Id:x}");
             if (now is not null)
             {
@@ -48,7 +62,10 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
     {
         var name = was.LocalName;
         Report(was.Kind != now.Kind, name, $"changed from {was.Kind} to {now.Kind}".ToLowerInvariant());
-        if (was.Kind != now.Kind) { return; }
+        if (was.Kind != now.Kind)
+        {
+            return;
+        }
 
         var (oldSlots, newSlots) = (Slots(older, was), Slots(newer, now));
         Numbers(name, [.. was.Enumerants.Select(e => e.Name)], [.. now.Enumerants.Select(e => e.Name)]);
@@ -56,10 +73,17 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
         Numbers(name, [.. oldSlots.Select(s => s.Name)], [.. newSlots.Select(s => s.Name)]);
         foreach (var (oldMethod, newMethod) in was.Methods.Zip(now.Methods))
         {
-            Report(!Fits(oldMethod.Params, newMethod.Params) || !Fits(oldMethod.Results, newMethod.Results), $"{name}.{oldMethod.Name}", "its type arguments changed");
+            Report(
+                !Fits(oldMethod.Params, newMethod.Params) || !Fits(oldMethod.Results, newMethod.Results),
+                $"{name}.{oldMethod.Name}",
+                "its type arguments changed"
+            );
         }
 
-        foreach (var above in was.Superclasses) { Report(!Extends(now, above.Type), name, $"no longer extends {Describe(older, above.Type)}"); }
+        foreach (var above in was.Superclasses)
+        {
+            Report(!Extends(now, above.Type), name, $"no longer extends {Describe(older, above.Type)}");
+        }
 
         foreach (var (oldSlot, newSlot) in oldSlots.Zip(newSlots))
         {
@@ -84,38 +108,59 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
         {
             var found = Array.IndexOf(now, name);
             Report(found >= 0 && found != ordinal, $"{scope}.{name}", $"its ordinal changed from @{ordinal} to @{found}");
-            Report(found < 0 && (ordinal >= now.Length || was.Contains(now[ordinal])), $"{scope}.{name}", $"was removed; keep @{ordinal}, under any name");
+            Report(
+                found < 0 && (ordinal >= now.Length || was.Contains(now[ordinal])),
+                $"{scope}.{name}",
+                $"was removed; keep @{ordinal}, under any name"
+            );
         }
     }
 
-    private bool Extends(SchemaNode node, SchemaType above) => node.Superclasses.Any(own => Fits(above, own.Type) || Extends(newer.Nodes[own.Id], above));
+    private bool Extends(SchemaNode node, SchemaType above) =>
+        node.Superclasses.Any(own => Fits(above, own.Type) || Extends(newer.Nodes[own.Id], above));
 
     private bool Fits(SchemaType was, SchemaType now)
     {
-        if (was.Kind != now.Kind) { return was.IsPointer && now is { Kind: TypeKind.AnyPointer, Any: AnyKind.Anything or AnyKind.Parameter }; }
+        if (was.Kind != now.Kind)
+        {
+            return was.IsPointer && now is { Kind: TypeKind.AnyPointer, Any: AnyKind.Anything or AnyKind.Parameter };
+        }
 
         if (was.Element is { } element)
         {
             // A list of anything but bits can become a list of structs that start with such a field.
             return now.Element!.Kind == TypeKind.Struct && element.Kind is not (TypeKind.Struct or TypeKind.Bool)
-                ? Slots(newer, newer.Nodes[now.Element.TypeId]) is [{ Field: { Default.IsZero: true } first }, ..] && Fits(element, first.Type) : Fits(element, now.Element);
+                ? Slots(newer, newer.Nodes[now.Element.TypeId]) is [{ Field: { Default.IsZero: true } first }, ..]
+                    && Fits(element, first.Type)
+                : Fits(element, now.Element);
         }
 
-        if (was.TypeId == 0) { return now.Any == AnyKind.Anything || (now.IsParameter && !was.IsParameter) || (was.Any, was.ParameterIndex) == (now.Any, now.ParameterIndex); }
+        if (was.TypeId == 0)
+        {
+            return now.Any == AnyKind.Anything
+                || (now.IsParameter && !was.IsParameter)
+                || (was.Any, was.ParameterIndex) == (now.Any, now.ParameterIndex);
+        }
 
-        if (was.Kind == TypeKind.Interface && was.TypeId != now.TypeId) { return false; }
+        if (was.Kind == TypeKind.Interface && was.TypeId != now.TypeId)
+        {
+            return false;
+        }
 
         _waiting.Enqueue((was.TypeId, now.TypeId));
 
         // A field that became generic must be bound to its old type.
         return was.Arguments.Zip(now.Arguments).All(pair => Fits(pair.First, pair.Second))
-            && Slots(older, older.Nodes[was.TypeId]).Zip(Slots(newer, newer.Nodes[now.TypeId]), (a, b) => (Old: a.Field.Type, New: b.Field.Type))
-                .Where(pair => pair.New.IsParameter && pair.Old.Kind != TypeKind.AnyPointer).All(pair => Fits(pair.Old, now.Brand.Substitute(pair.New)));
+            && Slots(older, older.Nodes[was.TypeId])
+                .Zip(Slots(newer, newer.Nodes[now.TypeId]), (a, b) => (Old: a.Field.Type, New: b.Field.Type))
+                .Where(pair => pair.New.IsParameter && pair.Old.Kind != TypeKind.AnyPointer)
+                .All(pair => Fits(pair.Old, now.Brand.Substitute(pair.New)));
     }
 
     private static string Describe(SchemaRequest schema, SchemaType type) => type.Describe(id => schema.Nodes[id].LocalName);
 
-    private static bool SameValue(SchemaValue was, SchemaValue now) => (was.IsZero && now.IsZero) || (was.Bits == now.Bits && CanonicalForm(was).SequenceEqual(CanonicalForm(now)));
+    private static bool SameValue(SchemaValue was, SchemaValue now) =>
+        (was.IsZero && now.IsZero) || (was.Bits == now.Bits && CanonicalForm(was).SequenceEqual(CanonicalForm(now)));
 
     private static byte[] CanonicalForm(SchemaValue value)
     {
@@ -127,12 +172,16 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
 
     // The fields of a struct and its groups, by ordinal.
     private static Slot[] Slots(SchemaRequest schema, SchemaNode node) =>
-    [
-        .. from field in node.Fields
-        from inner in field.IsGroup ? Slots(schema, schema.Nodes[field.GroupId]) : [new Slot("", field, [])]
-        orderby inner.Field.Ordinal
-        select new Slot($"{field.Name}.{inner.Name}".TrimEnd('.'), inner.Field, field.InUnion ? [(node.DiscriminantOffset, field.Discriminant), .. inner.Tags] : inner.Tags),
-    ];
+        [
+            .. from field in node.Fields
+            from inner in field.IsGroup ? Slots(schema, schema.Nodes[field.GroupId]) : [new Slot("", field, [])]
+            orderby inner.Field.Ordinal
+            select new Slot(
+                $"{field.Name}.{inner.Name}".TrimEnd('.'),
+                inner.Field,
+                field.InUnion ? [(node.DiscriminantOffset, field.Discriminant), .. inner.Tags] : inner.Tags
+            ),
+        ];
 
     /// <summary>A field, and the tags of the unions that select it.</summary>
     private sealed record Slot(string Name, SchemaField Field, (uint Offset, ushort Value)[] Tags);

@@ -33,11 +33,20 @@ internal static class TextLayout
         {
             if (line[at] == '"')
             {
-                do { at += line[at] == '\\' ? 2 : 1; } while (line[at] != '"');
+                do
+                {
+                    at += line[at] == '\\' ? 2 : 1;
+                } while (line[at] != '"');
             }
 
-            depth += line[at] is '(' or '[' ? 1 : line[at] is ')' or ']' ? -1 : 0;
-            if (depth <= 0) { return at; }
+            depth +=
+                line[at] is '(' or '[' ? 1
+                : line[at] is ')' or ']' ? -1
+                : 0;
+            if (depth <= 0)
+            {
+                return at;
+            }
         }
 
         return start;

@@ -110,7 +110,7 @@ internal sealed class LoneVoter(RaftGroup group, LogIndex last, PeerPool pool, F
             try
             {
                 using var answer = remote.Consensus.Status(limit);
-                foreach (var status in (await answer).Groups)
+                foreach (var status in (await answer.ConfigureAwait(false)).Groups)
                 {
                     if (
                         status.History == group.Directory.History

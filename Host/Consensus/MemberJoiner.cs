@@ -281,10 +281,10 @@ internal sealed class MemberJoiner(
             try
             {
                 using var answer = request.Send(limit.Token);
-                var results = await answer;
+                var results = await answer.ConfigureAwait(false);
                 return (new NodeId(results.Leader), results.Note.ToString());
             }
-            catch (RpcException failure) when (limit.IsCancellationRequested)
+            catch (OperationCanceledException failure) when (limit.IsCancellationRequested)
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 throw new UnansweredException($"{address} did not answer within {dialer.Timeout.TotalSeconds:0.#} s", failure);

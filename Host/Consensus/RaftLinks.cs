@@ -171,7 +171,7 @@ internal sealed class RaftLinks(
             MessageCodec.Write(request.Params.InitMessage(), group, message);
             request.Params.Size = (ulong)bytes;
             using var answer = request.Send();
-            var results = await answer;
+            var results = await answer.ConfigureAwait(false);
             var sink = results.Sink;
             source.GoOnFrom((long)results.From);
             while (!source.IsDone)

@@ -118,7 +118,7 @@ internal sealed class ReachWatch(
             }
 
             using var answer = request.Send(limit.Token);
-            var results = await answer;
+            var results = await answer.ConfigureAwait(false);
             return results.Reached ? ""
                 : results.Note.ToString() is { Length: > 0 } why ? why
                 : null;

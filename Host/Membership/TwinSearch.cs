@@ -109,6 +109,6 @@ internal sealed class TwinSearch(PeerId self, PeerPool pool)
         request.Params.SetPeer(self.Bytes);
         request.Params.Node = MemberInfo.NodeOf(self, 0).Value;
         using var answer = request.Send(limit);
-        _ = await answer;
+        _ = await answer.ConfigureAwait(false);
     }
 }

@@ -156,8 +156,9 @@ internal sealed class ConnectionServer(
         var login = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         using (var bootstrap = terminal(secured, LogIn))
         {
-            var options = RpcOptions.Default with
+            var options = RpcOptions.Inline with
             {
+                ReceiveThreadsMax = Rpc.Limits.TlsThreadsMax,
                 Bootstrap = bootstrap,
                 SilenceMax = TimeSpan.FromSeconds(Limits.SilenceSecondsMax),
                 SendQueueBytesMax = Limits.SendQueueBytesMax,

@@ -95,7 +95,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(s_patience);
         using var answer = member.Consensus.Fetch(group.Id.Value, self.Value, _own.Metadata.Index.Value, limit.Token);
-        var results = await answer;
+        var results = await answer.ConfigureAwait(false);
         var (size, data) = ((long)results.Size, results.Data);
         if (MessageCodec.Read(results.Message).Snapshot is not { Metadata: var metadata } || metadata.Index < _own.Metadata.Index)
         {
@@ -107,7 +107,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         {
             limit.CancelAfter(s_patience);
             using var piece = data.Read((ulong)at, PieceBytes, limit.Token);
-            Require(intake.Take((await piece).Bytes.Span));
+            Require(intake.Take((await piece.ConfigureAwait(false)).Bytes.Span));
             Tell("fetching", at, size);
         }
 

@@ -68,7 +68,7 @@ internal sealed class TerminalServer(
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(s_signTimeout);
         using var answer = signer.Sign(challenge, limit.Token);
-        var results = await answer;
+        var results = await answer.ConfigureAwait(false);
         return AuthEnvelope.TryVerify(results.Envelope.Span, challenge, out var account, out var fault)
             ? account.Peer
             : throw new RpcException("login refused: " + fault);

@@ -224,11 +224,11 @@ public static class Consensus
             public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.Consensus.Sink.WriteParams.Builder> WriteRequest() => new(Capability.NewRequest(TypeId, 0));
 
             /// <summary>Calls write.</summary>
-            public global::System.Threading.Tasks.ValueTask WriteAsync(global::System.ReadOnlySpan<byte> chunk)
+            public global::System.Threading.Tasks.ValueTask WriteAsync(global::System.ReadOnlySpan<byte> chunk, global::System.Threading.CancellationToken cancellationToken = default)
             {
                 var request = WriteRequest();
                 request.Params.SetChunk(chunk);
-                return request.SendAsync();
+                return request.SendAsync(cancellationToken);
             }
 
             /// <summary>CRC-32C over all chunks. The message is only processed if it matches.</summary>

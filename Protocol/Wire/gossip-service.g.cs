@@ -33,11 +33,11 @@ public static class Gossip
         public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.Gossip.DeliverParams.Builder> DeliverRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>A frame of the membership protocol. It is authenticated by its content. Lost frames are not an error.</summary>
-        public global::System.Threading.Tasks.ValueTask DeliverAsync(global::System.ReadOnlySpan<byte> frame)
+        public global::System.Threading.Tasks.ValueTask DeliverAsync(global::System.ReadOnlySpan<byte> frame, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = DeliverRequest();
             request.Params.SetFrame(frame);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>

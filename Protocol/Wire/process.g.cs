@@ -1261,11 +1261,11 @@ public static class ByteSink
         public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.ByteSink.WriteParams.Builder> WriteRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>Calls write.</summary>
-        public global::System.Threading.Tasks.ValueTask WriteAsync(global::System.ReadOnlySpan<byte> bytes)
+        public global::System.Threading.Tasks.ValueTask WriteAsync(global::System.ReadOnlySpan<byte> bytes, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = WriteRequest();
             request.Params.SetBytes(bytes);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>The end of the stream.</summary>

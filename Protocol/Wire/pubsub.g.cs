@@ -35,11 +35,11 @@ public static class Topic
         public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.Topic.PublishParams.Builder> PublishRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>Returns when the message has been sent.</summary>
-        public global::System.Threading.Tasks.ValueTask PublishAsync(global::System.ReadOnlySpan<byte> msg)
+        public global::System.Threading.Tasks.ValueTask PublishAsync(global::System.ReadOnlySpan<byte> msg, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = PublishRequest();
             request.Params.SetMsg(msg);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>
@@ -136,12 +136,12 @@ public static class Topic
             public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.Topic.Consumer.ConsumeParams.Builder> ConsumeRequest() => new(Capability.NewRequest(TypeId, 0));
 
             /// <summary>`lost` is the number of messages dropped since the last delivered one.</summary>
-            public global::System.Threading.Tasks.ValueTask ConsumeAsync(global::System.ReadOnlySpan<byte> msg, ulong lost)
+            public global::System.Threading.Tasks.ValueTask ConsumeAsync(global::System.ReadOnlySpan<byte> msg, ulong lost, global::System.Threading.CancellationToken cancellationToken = default)
             {
                 var request = ConsumeRequest();
                 request.Params.SetMsg(msg);
                 request.Params.Lost = lost;
-                return request.SendAsync();
+                return request.SendAsync(cancellationToken);
             }
 
             /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>

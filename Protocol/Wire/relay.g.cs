@@ -110,11 +110,11 @@ public static class Relay
             public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.Relay.Bytes.WriteParams.Builder> WriteRequest() => new(Capability.NewRequest(TypeId, 0));
 
             /// <summary>Calls write.</summary>
-            public global::System.Threading.Tasks.ValueTask WriteAsync(global::System.ReadOnlySpan<byte> bytes)
+            public global::System.Threading.Tasks.ValueTask WriteAsync(global::System.ReadOnlySpan<byte> bytes, global::System.Threading.CancellationToken cancellationToken = default)
             {
                 var request = WriteRequest();
                 request.Params.SetBytes(bytes);
-                return request.SendAsync();
+                return request.SendAsync(cancellationToken);
             }
 
             /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>

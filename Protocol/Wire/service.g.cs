@@ -960,12 +960,12 @@ public static class CrawlService
             public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.CrawlService.Handler.RecvParams.Builder> RecvRequest() => new(Capability.NewRequest(TypeId, 0));
 
             /// <summary>A page item of crawl.capnp.</summary>
-            public global::System.Threading.Tasks.ValueTask RecvAsync(ulong offset, global::System.ReadOnlySpan<byte> page)
+            public global::System.Threading.Tasks.ValueTask RecvAsync(ulong offset, global::System.ReadOnlySpan<byte> page, global::System.Threading.CancellationToken cancellationToken = default)
             {
                 var request = RecvRequest();
                 request.Params.Offset = offset;
                 request.Params.SetPage(page);
-                return request.SendAsync();
+                return request.SendAsync(cancellationToken);
             }
 
             /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>

@@ -83,7 +83,7 @@ internal sealed class CallTurns(LocalHook hook)
         }
 
         call.EndsToWait();
-        call.Fail(new RpcException("the call was canceled"));
+        call.Fail(RpcException.Canceled());
         hook.Release();
     }
 

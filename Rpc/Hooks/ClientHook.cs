@@ -69,6 +69,7 @@ internal abstract class ClientHook
         Invariant.Check(left >= 0);
         if (left == 0)
         {
+            Volatile.Read(ref _stream)?.Release();
             LetGo();
         }
     }

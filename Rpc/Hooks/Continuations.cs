@@ -1,3 +1,5 @@
+using Wetware.Core;
+
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>The code that awaits one answer. Safe for concurrent use.</summary>
@@ -33,7 +35,7 @@ internal struct Continuations
 
         if (isElsewhere || !Nesting.TryEnter())
         {
-            ThreadPool.UnsafeQueueUserWorkItem(static next => next(), continuations, preferLocal: false);
+            WorkItem.Queue(continuations);
             return;
         }
 
@@ -44,6 +46,29 @@ internal struct Continuations
         finally
         {
             Nesting.Leave();
+        }
+    }
+
+    /// <summary>Takes a continuation to the thread pool without an allocation.</summary>
+    private sealed class WorkItem : IThreadPoolWorkItem
+    {
+        private static readonly ObjectPool<WorkItem> s_pool = new(Limits.PooledObjectsMax);
+        private Action? _next;
+
+        public static void Queue(Action next)
+        {
+            var item = s_pool.TryRent() ?? new WorkItem();
+            Invariant.Check(item._next is null);
+            item._next = next;
+            ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);
+        }
+
+        public void Execute()
+        {
+            (var next, _next) = (_next, null);
+            Invariant.Check(next is not null);
+            s_pool.Return(this);
+            next();
         }
     }
 }

@@ -13,7 +13,7 @@ internal sealed class LocalRun
 {
     private readonly CallContext _call;
     private readonly Action _onHandled;
-    private ValueTaskAwaiter _handler;
+    private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter _handler;
     private LocalHook? _target;
     private CallTurns? _held;
     private RpcMessage? _tailResults;
@@ -125,7 +125,7 @@ internal sealed class LocalRun
 
     private void Handle(ValueTask handling)
     {
-        _handler = handling.GetAwaiter();
+        _handler = handling.ConfigureAwait(false).GetAwaiter();
         var isCompleted = _handler.IsCompleted;
         if (_holdsLaterCalls && (!isCompleted || _call.HasTail))
         {

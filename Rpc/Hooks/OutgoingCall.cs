@@ -23,6 +23,7 @@ internal sealed class OutgoingCall : CallContext
     private RpcException? _error;
     private ILink? _link;
     private CancellationTokenRegistration _abort;
+    private CancellationToken _token;
     private uint _abortVersion;
     private int _owners;
     private bool _hasOutcome;
@@ -40,15 +41,19 @@ internal sealed class OutgoingCall : CallContext
     /// </summary>
     public bool IsAnsweredElsewhere { get; set; }
 
+    /// <summary>The last promise that the call was delivered to. The call may still wait there.</summary>
+    public PromiseHook? Promise { get; set; }
+
+    /// <summary>Whether this call passes another one on.</summary>
+    public bool IsTail => _outer is not null;
+
     /// <summary>The largest size that the request can have on the wire.</summary>
     public long SentBytesMax => Params!.SentBytesMax + (Trace is null ? 0 : Wire.TraceBytesMax);
 
     /// <summary>Starts a request.</summary>
     public static OutgoingCall Rent(ClientHook destination, ulong interfaceId, ushort methodId)
     {
-        var call = s_pool.TryRent() ?? new OutgoingCall();
-        Invariant.Check(call._owners == 0);
-        call._owners = 1;
+        var call = Rent(owners: 1);
         call.InterfaceId = interfaceId;
         call.MethodId = methodId;
         call._destination = destination.AddReference();
@@ -56,11 +61,13 @@ internal sealed class OutgoingCall : CallContext
     }
 
     /// <summary>Creates a question that is not a call, such as the bootstrap.</summary>
-    public static OutgoingCall RentBare()
+    public static OutgoingCall RentBare() => Rent(owners: 2);
+
+    private static OutgoingCall Rent(int owners)
     {
         var call = s_pool.TryRent() ?? new OutgoingCall();
         Invariant.Check(call._owners == 0);
-        call._owners = 2;
+        call._owners = owners;
         return call;
     }
 
@@ -136,23 +143,17 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>Cancels the call when the token is canceled.</summary>
     public void CancelWith(CancellationToken token)
     {
-        if (token.CanBeCanceled)
-        {
-            var version = Version;
-            if (token.IsCancellationRequested)
-            {
-                Abort(version, Canceled());
-                return;
-            }
-
-            _abortVersion = version;
-            _abort = token.UnsafeRegister(static state => ((OutgoingCall)state!).AbortRegistered(), this);
-        }
+        (_token, _abortVersion) = (token, Version);
+        _abort = token.UnsafeRegister(static state => ((OutgoingCall)state!).AbortRegistered(), this);
     }
 
-    private static RpcException Canceled() => new(RpcErrorType.Failed, "the call was canceled", null, new OperationCanceledException());
-
-    private void AbortRegistered() => Abort(_abortVersion, Canceled());
+    private void AbortRegistered()
+    {
+        if (Promise?.TryCancel(this) != true)
+        {
+            Abort(_abortVersion);
+        }
+    }
 
     /// <summary>Called when the call has become a question. Runs under the connection's gate.</summary>
     public void BindTo(ILink link, uint questionId)
@@ -193,15 +194,10 @@ internal sealed class OutgoingCall : CallContext
     }
 
     /// <summary>The results. Throws the error if the call failed.</summary>
-    public RpcMessage GetResult()
-    {
-        if (!IsSettled)
-        {
-            throw new InvalidOperationException("the answer has not arrived yet; await it first");
-        }
-
-        return _error is null ? _response! : throw _error;
-    }
+    public RpcMessage GetResult() =>
+        !IsSettled ? throw new InvalidOperationException("the answer has not arrived yet; await it first")
+        : _error is null ? _response!
+        : throw (IsCanceled && _token.IsCancellationRequested ? new OperationCanceledException(_error.Message, _error, _token) : _error);
 
     /// <summary>Releases the call for the user. Cancels it if it is in progress.</summary>
     public void Dispose(uint version)
@@ -231,15 +227,9 @@ internal sealed class OutgoingCall : CallContext
         }
 
         DropOwner();
-        if (waiting is not null)
-        {
-            // Code that still awaits the answer finds it disposed.
-            ThreadPool.UnsafeQueueUserWorkItem(static next => next(), waiting, preferLocal: false);
-        }
+        // Code that still awaits the answer finds it disposed.
+        Continuations.Run(waiting, isElsewhere: true);
     }
-
-    /// <summary>Cancels this tail call, because the outer call was canceled.</summary>
-    public void CancelAsTail(uint version) => Abort(version, new RpcException("the call was canceled"));
 
     private protected override ClientHook? SettledAt(PipelinePath path) =>
         !_hasOutcome ? null
@@ -259,12 +249,12 @@ internal sealed class OutgoingCall : CallContext
         return link?.Pipeline(this, version, path);
     }
 
-    // A canceled question ends immediately. A call to a local object ends when its handler has noticed the cancellation.
-    private void Abort(uint version, RpcException error)
+    /// <summary>Cancels the call. A question ends at once. A call to a local object ends when its handler has noticed.</summary>
+    public void Abort(uint version)
     {
         if (Abandon(version))
         {
-            Settle(null, error);
+            Settle(null, RpcException.Canceled());
         }
     }
 
@@ -318,7 +308,7 @@ internal sealed class OutgoingCall : CallContext
     {
         if (_stream is { } stream)
         {
-            stream.Returned(in _stamp, error);
+            stream.Returned(in _stamp, error, _continuesElsewhere);
             Dispose(Version);
         }
         else if (_outer is { } outer)
@@ -361,6 +351,7 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>Ends this tail call, whose outcome is that of <paramref name="outer"/>.</summary>
     private void PassOn(CallContext outer, RpcMessage? response, RpcException? error, uint version)
     {
+        (outer as OutgoingCall)?._continuesElsewhere |= _continuesElsewhere;
         outer.TailSettled(response, error);
         Dispose(version);
     }
@@ -378,7 +369,7 @@ internal sealed class OutgoingCall : CallContext
     private void Recycle()
     {
         _abort.Dispose();
-        _abort = default;
+        (_abort, _token, Promise) = (default, default, null);
         _outer = null;
         _stream = null;
         _continuations = default;

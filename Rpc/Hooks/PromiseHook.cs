@@ -9,7 +9,7 @@ namespace Wetware.Rpc.Hooks;
 internal sealed class PromiseHook : ClientHook
 {
     private readonly Lock _gate = new();
-    private Queue<object>? _waiting;
+    private LinkedList<object>? _waiting;
     private List<ISettleListener>? _listeners;
     private ClientHook? _target;
     private ClientHook? _resolution;
@@ -22,10 +22,27 @@ internal sealed class PromiseHook : ClientHook
 
     public override void Deliver(CallContext call)
     {
+        (call as OutgoingCall)?.Promise = this;
         if (Enqueued(call) is { } target)
         {
             target.Deliver(call);
         }
+    }
+
+    /// <summary>Ends a call as canceled, if it waits here.</summary>
+    public bool TryCancel(CallContext call)
+    {
+        lock (_gate)
+        {
+            if (_waiting?.Remove(call) != true)
+            {
+                return false;
+            }
+        }
+
+        call.Cancel();
+        call.Fail(RpcException.Canceled());
+        return true;
     }
 
     public override void Pass(IOrderMark mark)
@@ -124,7 +141,7 @@ internal sealed class PromiseHook : ClientHook
                 return _resolution;
             }
 
-            (_waiting ??= new Queue<object>()).Enqueue(item);
+            (_waiting ??= new LinkedList<object>()).AddLast(item);
             return null;
         }
     }
@@ -134,16 +151,19 @@ internal sealed class PromiseHook : ClientHook
     {
         while (true)
         {
-            object? item;
+            object item;
             lock (_gate)
             {
-                if (_waiting is null || !_waiting.TryDequeue(out item))
+                if (_waiting?.First is not { } first)
                 {
                     Volatile.Write(ref _resolution, target);
                     var listeners = _listeners;
                     _listeners = null;
                     return listeners;
                 }
+
+                item = first.Value;
+                _waiting.RemoveFirst();
             }
 
             if (item is CallContext call)

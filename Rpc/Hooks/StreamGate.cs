@@ -17,6 +17,7 @@ internal sealed class StreamGate(IFlowController flow)
     private long _inFlight;
     private int _unanswered;
     private bool _wasFull;
+    private bool _isReleased;
     private RpcException? _error;
 
     /// <summary>The first error of the stream; null if there is none.</summary>
@@ -46,7 +47,7 @@ internal sealed class StreamGate(IFlowController flow)
                 return ValueTask.FromException(error);
             }
 
-            if (_inFlight < flow.WindowBytes)
+            if (_isReleased || _inFlight < flow.WindowBytes)
             {
                 return default;
             }
@@ -74,7 +75,7 @@ internal sealed class StreamGate(IFlowController flow)
     }
 
     /// <summary>Reports that a call of the stream was answered.</summary>
-    public void Returned(in FlowStamp stamp, RpcException? error)
+    public void Returned(in FlowStamp stamp, RpcException? error, bool continuesElsewhere)
     {
         TaskCompletionSource? idle = null;
         lock (_gate)
@@ -92,7 +93,7 @@ internal sealed class StreamGate(IFlowController flow)
 
         while (NextTurn() is { } turn)
         {
-            turn.Complete(_error);
+            turn.Complete(_error, continuesElsewhere);
         }
 
         if (_error is { } failure)
@@ -105,11 +106,26 @@ internal sealed class StreamGate(IFlowController flow)
         }
     }
 
+    /// <summary>Ends all waits, because no reference is left through which a next call could be made.</summary>
+    public void Release()
+    {
+        lock (_gate)
+        {
+            Invariant.Check(!_isReleased);
+            _isReleased = true;
+        }
+
+        while (NextTurn() is { } turn)
+        {
+            turn.Complete(Error, continuesElsewhere: true);
+        }
+    }
+
     private Turn? NextTurn()
     {
         lock (_gate)
         {
-            var open = _error is not null || _inFlight < flow.WindowBytes;
+            var open = _error is not null || _isReleased || _inFlight < flow.WindowBytes;
             return open && _waiting.Count > 0 ? _waiting.Dequeue() : null;
         }
     }
@@ -126,8 +142,9 @@ internal sealed class StreamGate(IFlowController flow)
 
         public static Turn Rent() => s_pool.TryRent() ?? new Turn();
 
-        public void Complete(RpcException? error)
+        public void Complete(RpcException? error, bool continuesElsewhere)
         {
+            _core.RunContinuationsAsynchronously = continuesElsewhere;
             if (error is null)
             {
                 _core.SetResult(true);

@@ -91,7 +91,7 @@ internal sealed class CallTraffic(LinkCore core)
 
         core.Effects.Run(effects);
         EffectLists.Return(effects);
-        core.FlushAnswer();
+        core.FlushAnswer(isRelayed: call.HasTail);
         core.EndIfFull();
     }
 
@@ -130,6 +130,7 @@ internal sealed class CallTraffic(LinkCore core)
 
     private void Send(RemoteHook hook, OutgoingCall call, IncomingCall? tailOf)
     {
+        var isRelayed = call.IsTail;
         ClientHook? next = null;
         RpcException? error = null;
         if (call.Span is { } span)
@@ -174,7 +175,14 @@ internal sealed class CallTraffic(LinkCore core)
         {
             core.Effects.Run(effects);
             call.ForwardPipelined();
-            core.Flush();
+            if (isRelayed)
+            {
+                core.FlushRelayed();
+            }
+            else
+            {
+                core.Flush();
+            }
         }
 
         EffectLists.Return(effects);
@@ -182,7 +190,7 @@ internal sealed class CallTraffic(LinkCore core)
 
     private RpcException? Refusal(OutgoingCall call) =>
         core.Tables.Closed is { } closed ? closed.ToException()
-        : call.IsCanceled ? new RpcException("the call was canceled")
+        : call.IsCanceled ? RpcException.Canceled()
         : call.SentBytesMax > FrameBytesMax ? TooLarge("the parameters of a call, in bytes,", call.SentBytesMax)
         : core.Tables.Questions.Count >= core.Options.OutstandingCallsMax ? Overloaded("too many calls wait for an answer from the peer")
         : core.Tables.Outbox.Bytes > core.Options.SendQueueBytesMax ? Overloaded("the send queue is full, because the peer does not read")

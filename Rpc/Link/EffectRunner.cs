@@ -8,6 +8,11 @@ namespace Wetware.Rpc.Link;
 /// <summary>Runs the effects that the tables ask for, under no lock. Calls of the peer wait while they exceed the budget.</summary>
 internal sealed class EffectRunner(InboundBudget budget, Lock gate)
 {
+    private volatile ClientHook? _refused;
+
+    /// <summary>From now on, fails the peer's new calls to one object, because the connection drains.</summary>
+    public void Refuse(ClientHook target) => _refused = target;
+
     /// <summary>Reports that a call of the peer has been handled. Waiting calls can start.</summary>
     public void Handled(IncomingCall call)
     {
@@ -58,7 +63,7 @@ internal sealed class EffectRunner(InboundBudget budget, Lock gate)
                     ((IncomingCall)effect.Argument!).BeginSpan();
                 }
 
-                Admit(in effect);
+                Admit(_refused is null ? effect : Screened(in effect));
                 break;
             case EffectKind.Pass:
                 Admit(in effect);
@@ -105,6 +110,23 @@ internal sealed class EffectRunner(InboundBudget budget, Lock gate)
                 Invariant.Fail("unknown effect");
                 break;
         }
+    }
+
+    private Effect Screened(in Effect call)
+    {
+        Invariant.Check(call.Kind == EffectKind.Deliver);
+        var target = (ClientHook)call.Subject;
+        if (!ReferenceEquals(target.Innermost(), _refused!.Innermost()))
+        {
+            return call;
+        }
+
+        target.Release();
+        return new Effect(
+            call.Kind,
+            new BrokenHook(RpcException.Disconnected("the server is shutting down; the call was not started")),
+            call.Argument
+        );
     }
 
     private void Admit(in Effect effect)

@@ -12,6 +12,8 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
 
     public int FrameBytesMax => core.Options.FrameBytesMax;
 
+    public int ReceiveThreadsMax => core.Options.ReceiveThreadsMax;
+
     public bool HasOutgoing => core.Tables.Outbox.IsDue;
 
     public void BatchStarts()

@@ -24,6 +24,9 @@ internal sealed class LinkCore : IVatLink
 
     private LinkCore? _outerLoop;
 
+    // The other connections to which this one's loop has relayed messages in its current batch. Invariant: empty between batches.
+    private List<LinkCore>? _relayedTo;
+
     public LinkCore(RpcConnection connection, FrameTransport transport, RpcOptions options, ClientHook bootstrap)
     {
         Connection = connection;
@@ -144,15 +147,40 @@ internal sealed class LinkCore : IVatLink
     /// <summary>Marks this thread as the connection's loop.</summary>
     public void LoopBegins()
     {
+        Invariant.Check(_relayedTo is not { Count: > 0 });
         _outerLoop = t_looping;
         t_looping = this;
     }
 
-    /// <summary>Ends the mark of <see cref="LoopBegins"/>.</summary>
-    public void LoopEnds() => t_looping = _outerLoop;
+    /// <summary>Ends the mark of <see cref="LoopBegins"/>, and sends what the batch has relayed.</summary>
+    public void LoopEnds()
+    {
+        t_looping = _outerLoop;
+        SendRelayed();
+    }
 
     /// <summary>Called when the transport has ended, on any thread. From here on, every message is sent at once.</summary>
-    public static void LoopStops() => t_looping = null;
+    public static void LoopStops()
+    {
+        var loop = t_looping;
+        t_looping = null;
+        loop?.SendRelayed();
+    }
+
+    /// <summary>
+    /// Sends a relayed call or answer. If the loop of another connection relays it, that happens once, at the end of that loop's batch.
+    /// </summary>
+    public void FlushRelayed()
+    {
+        if (t_looping is not { } loop)
+        {
+            Transport.Flush();
+        }
+        else if (!ReferenceEquals(loop, this) && !(loop._relayedTo ??= []).Contains(this))
+        {
+            loop._relayedTo.Add(this);
+        }
+    }
 
     /// <summary>Sends the waiting messages. On the loop's thread, this happens once per batch of received messages.</summary>
     public void Flush()
@@ -164,9 +192,13 @@ internal sealed class LinkCore : IVatLink
     }
 
     /// <summary>Sends the waiting messages like <see cref="Flush"/>, or at the end of the thread's <see cref="AnswerBatch"/>.</summary>
-    public void FlushAnswer()
+    public void FlushAnswer(bool isRelayed)
     {
-        if (!t_isGathering)
+        if (isRelayed && !t_isGathering)
+        {
+            FlushRelayed();
+        }
+        else if (!t_isGathering)
         {
             Flush();
         }
@@ -228,5 +260,16 @@ internal sealed class LinkCore : IVatLink
         {
             Outbound.Finish(id, question, releaseResultCaps: true, question.IsReturned);
         }
+    }
+
+    private void SendRelayed()
+    {
+        Invariant.Check(!ReferenceEquals(t_looping, this));
+        for (var i = 0; i < _relayedTo?.Count; i++)
+        {
+            _relayedTo[i].Flush();
+        }
+
+        _relayedTo?.Clear();
     }
 }

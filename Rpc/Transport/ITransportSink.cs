@@ -6,6 +6,9 @@ internal interface ITransportSink
     /// <summary>The largest accepted frame in bytes.</summary>
     int FrameBytesMax { get; }
 
+    /// <inheritdoc cref="RpcOptions.ReceiveThreadsMax"/>
+    int ReceiveThreadsMax { get; }
+
     /// <summary>Whether messages wait to be sent.</summary>
     bool HasOutgoing { get; }
 

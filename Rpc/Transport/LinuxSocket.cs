@@ -21,6 +21,9 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
     public LinuxSocket(Socket socket)
         : base(socket) => Invariant.Check(socket.Blocking);
 
+    /// <summary>Whether a receive returns -1 instead of waiting, because a <see cref="Poller"/> waits.</summary>
+    public bool IsPolled { get; set; }
+
     public override int Receive(Span<byte> room, Span<byte> behind)
     {
         while (true)
@@ -34,6 +37,11 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
             var error = Marshal.GetLastPInvokeError();
             if (error == TryAgain)
             {
+                if (IsPolled)
+                {
+                    return -1;
+                }
+
                 // The socket was made non-blocking before it was passed here.
                 Socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
             }
@@ -71,7 +79,7 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
     {
         fixed (byte* bytes = room)
         {
-            return Receive(Socket.SafeHandle, bytes, (nuint)room.Length, 0);
+            return Receive(Socket.SafeHandle, bytes, (nuint)room.Length, IsPolled ? DontWait : 0);
         }
     }
 
@@ -88,7 +96,7 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
                 new() { Bytes = second, Length = (nuint)behind.Length },
             };
             var message = new Message { Vectors = vectors, VectorCount = 2 };
-            return ReceiveMessage(Socket.SafeHandle, &message, 0);
+            return ReceiveMessage(Socket.SafeHandle, &message, IsPolled ? DontWait : 0);
         }
     }
 

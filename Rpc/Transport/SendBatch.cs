@@ -8,9 +8,9 @@ namespace Wetware.Rpc.Transport;
 /// </summary>
 internal sealed class SendBatch
 {
-    private readonly byte[] _copied = GC.AllocateUninitializedArray<byte>(Limits.SendBatchBytes, pinned: true);
+    private byte[] _copied = [];
     private readonly List<ArraySegment<byte>> _buffers = new(Limits.SendBuffersMax);
-    private List<FramedMessage> _messages = new(64);
+    private List<FramedMessage> _messages = [];
     private int _next;
     private int _covered;
     private long _coveredBytes;
@@ -62,6 +62,17 @@ internal sealed class SendBatch
         }
     }
 
+    /// <summary>Returns the buffer to the pool until the next message, so that an idle connection holds none.</summary>
+    public void Rest()
+    {
+        Invariant.Check(IsEmpty);
+        if (_copied.Length > 0)
+        {
+            ByteArrays.Return(_copied);
+            _copied = [];
+        }
+    }
+
     /// <summary>Gives everything up.</summary>
     public void Drop(ITransportSink sink)
     {
@@ -88,6 +99,11 @@ internal sealed class SendBatch
 
     private void Lay()
     {
+        if (_copied.Length == 0 && _next < _messages.Count)
+        {
+            _copied = ByteArrays.Rent(Limits.SendBatchBytes);
+        }
+
         _copiedStart = _copiedEnd = 0;
         while (_next < _messages.Count && TryLay(_messages[_next]))
         {

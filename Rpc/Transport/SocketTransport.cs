@@ -4,12 +4,15 @@ using Wetware.Core;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// A transport over a TCP or Unix socket. It has its own receiving thread. Each thread sends its own messages. Sends do not block: if the
-/// socket is full, a second thread sends the rest, so callers never wait for the peer to read. Compared with asynchronous receives, this
-/// saves two thread switches per message (docs/decisions/0121).
+/// A transport over a TCP or Unix socket. It has its own receiving thread, or shares a <see cref="Poller"/>. Each thread sends its own
+/// messages. Sends do not block: if the socket is full, a second thread sends the rest, so callers never wait for the peer to read.
+/// Compared with asynchronous receives, this saves two thread switches per message (docs/decisions/0121).
 /// </summary>
 internal sealed class SocketTransport : FrameTransport
 {
+    // The receiving threads of sockets that could share one.
+    private static int s_threads;
+
     private readonly Socket _socket;
     private readonly StreamSocket _stream;
     private readonly SendBatch _batch = new();
@@ -32,11 +35,23 @@ internal sealed class SocketTransport : FrameTransport
 
     public override string Peer { get; }
 
+    private bool IsPolled => _stream is LinuxSocket { IsPolled: true };
+
     internal override void Start(ITransportSink sink)
     {
         Invariant.Check(_sink is null);
         _sink = sink;
         _threads = 1;
+        if (_stream is LinuxSocket plain)
+        {
+            if (Volatile.Read(ref s_threads) >= sink.ReceiveThreadsMax && TryShareThread(plain))
+            {
+                return;
+            }
+
+            Interlocked.Increment(ref s_threads);
+        }
+
         new Thread(Receive) { IsBackground = true, Name = "rpc " + Peer }.Start();
     }
 
@@ -70,7 +85,11 @@ internal sealed class SocketTransport : FrameTransport
         catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
         {
             // The peer closed the connection first. The loop notices the end, or has already noticed it and released the socket.
-            _socket.Close();
+            // A poller would not hear of a closed descriptor.
+            if (!IsPolled)
+            {
+                _socket.Close();
+            }
         }
 
         lock (_wake)
@@ -84,40 +103,80 @@ internal sealed class SocketTransport : FrameTransport
     private void Receive()
     {
         var frames = new FrameAssembler(_sink!.FrameBytesMax);
-        var reason = ReceiveAll(frames);
+        CloseReason? reason;
+        do
+        {
+            reason = ReceiveBatch(frames);
+        } while (reason is null);
+
+        if (_stream is LinuxSocket)
+        {
+            Invariant.Check(Interlocked.Decrement(ref s_threads) >= 0);
+        }
+
+        End(frames, reason);
+    }
+
+    private bool TryShareThread(LinuxSocket plain)
+    {
+        var frames = new FrameAssembler(_sink!.FrameBytesMax, mayRest: true);
+        var poller = Poller.Next();
+        plain.IsPolled = true;
+        return plain.IsPolled = poller is not null && poller.TryAdd(_socket, Ready);
+
+        void Ready()
+        {
+            if (ReceiveBatch(frames) is { } reason)
+            {
+                poller.Remove(_socket);
+                End(frames, reason);
+            }
+            else
+            {
+                frames.Rest();
+            }
+        }
+    }
+
+    private void End(FrameAssembler frames, CloseReason reason)
+    {
         frames.Drop();
-        _sink.Ended(reason);
+        _sink!.Ended(reason);
         ThreadEnds();
     }
 
-    private CloseReason ReceiveAll(FrameAssembler frames)
+    /// <returns>Null while the connection is open.</returns>
+    private CloseReason? ReceiveBatch(FrameAssembler frames)
     {
         try
         {
-            while (true)
+            var count = _stream.Receive(frames.Free.Span, frames.Behind.Span);
+            if (count < 0)
             {
-                var count = _stream.Receive(frames.Free.Span, frames.Behind.Span);
-                if (count == 0)
-                {
-                    return frames.IsInsideFrame
-                        ? new CloseReason(CloseKind.EndInsideFrame, $"the stream from {Peer} ended inside a frame")
-                        : new CloseReason(CloseKind.PeerClosed, $"{Peer} closed the connection");
-                }
-
-                if (Volatile.Read(ref _closing) != 0 && (_unwanted += count) > Limits.UnwantedBytesMax)
-                {
-                    return new CloseReason(CloseKind.Local, "this side closed the connection");
-                }
-
-                frames.Filled(count);
-                _sink!.BatchStarts();
-                while (frames.TryTake(out var frame))
-                {
-                    _sink.Received(frame!);
-                }
-
-                _sink.BatchEnds(frames.PartialBytes);
+                return null;
             }
+
+            if (count == 0)
+            {
+                return frames.IsInsideFrame
+                    ? new CloseReason(CloseKind.EndInsideFrame, $"the stream from {Peer} ended inside a frame")
+                    : new CloseReason(CloseKind.PeerClosed, $"{Peer} closed the connection");
+            }
+
+            if (Volatile.Read(ref _closing) != 0 && (_unwanted += count) > Limits.UnwantedBytesMax)
+            {
+                return new CloseReason(CloseKind.Local, "this side closed the connection");
+            }
+
+            frames.Filled(count);
+            _sink!.BatchStarts();
+            while (frames.TryTake(out var frame))
+            {
+                _sink.Received(frame!);
+            }
+
+            _sink.BatchEnds(frames.PartialBytes);
+            return null;
         }
         catch (FrameException refused)
         {
@@ -149,6 +208,11 @@ internal sealed class SocketTransport : FrameTransport
 
                 if (_batch.IsEmpty)
                 {
+                    if (IsPolled)
+                    {
+                        _batch.Rest();
+                    }
+
                     return true;
                 }
 

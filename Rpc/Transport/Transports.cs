@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Net.WebSockets;
 
 namespace Wetware.Rpc.Transport;
 
@@ -27,6 +28,12 @@ public static class Transports
         ArgumentNullException.ThrowIfNull(stream);
         return new PipeTransport(new StreamPipe(stream), peer, isStream: true);
     }
+
+    /// <summary>Creates a transport over the binary messages of an open WebSocket. The transport owns the socket.</summary>
+    /// <param name="socket">Its messages are read as one stream: one can contain several frames, or a part of one.</param>
+    /// <param name="peer">The name of the peer, for people.</param>
+    public static FrameTransport FromWebSocket(WebSocket socket, string peer) =>
+        FromStream(WebSocketStream.Create(socket, WebSocketMessageType.Binary, closeTimeout: TimeSpan.Zero), peer);
 
     /// <summary>Creates a transport over a pipe. The transport owns the pipe.</summary>
     /// <param name="pipe">Its two ends.</param>
@@ -268,7 +275,8 @@ public static class Transports
 
     private sealed class StreamPipe(Stream stream) : IDuplexPipe
     {
-        public PipeReader Input { get; } = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: Limits.ReceiveBytes));
+        public PipeReader Input { get; } =
+            PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: Limits.ReceiveBytes, useZeroByteReads: stream is SslStream));
 
         public PipeWriter Output { get; } =
             PipeWriter.Create(stream, new StreamPipeWriterOptions(minimumBufferSize: Limits.SendBatchBytes));

@@ -54,7 +54,7 @@ internal static class ViewBench
         var key = PeerKey.Create();
         var security = Dialer.NewSecurity(key, ViewProcess.Namespace, isInsecure);
         var secured = await security.ConnectAsync(new IPEndPoint(IPAddress.Loopback, port), PeerId.None, CancellationToken.None);
-        return RpcConnection.Start(secured.Transport);
+        return RpcConnection.Start(secured.Transport, RpcOptions.Inline);
     }
 
     private static async Task RowAsync(

@@ -51,7 +51,7 @@ internal static class ViewProcess
             while (true)
             {
                 var secured = await security.AcceptAsync(await listener.AcceptAsync(stop), stop);
-                RpcConnection.Start(secured.Transport, RpcOptions.Default with { Bootstrap = view.Capability });
+                RpcConnection.Start(secured.Transport, RpcOptions.Inline with { Bootstrap = view.Capability });
             }
         }
         catch (OperationCanceledException)

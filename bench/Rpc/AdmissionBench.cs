@@ -23,7 +23,7 @@ internal static class AdmissionBench
     /// <param name="rounds">How often each load is run.</param>
     public static async Task<int> RunAsync(int rounds)
     {
-        var options = RpcOptions.Default with
+        var options = RpcOptions.Inline with
         {
             SilenceMax = TimeSpan.FromSeconds(Limits.SilenceSecondsMax),
             SendQueueBytesMax = Limits.SendQueueBytesMax,

@@ -20,10 +20,13 @@ internal static class Allocations
         using var listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
         using var server = Capability.Serve(new BenchServer());
         var accepting = listener.AcceptAsync();
-        await using var client = RpcConnection.Start(await Wetware.Rpc.Transport.Transports.ConnectAsync(listener.EndPoint));
+        await using var client = RpcConnection.Start(
+            await Wetware.Rpc.Transport.Transports.ConnectAsync(listener.EndPoint),
+            RpcOptions.Inline
+        );
         await using var serving = RpcConnection.Start(
             Wetware.Rpc.Transport.Transports.FromSocket(await accepting),
-            RpcOptions.Default with
+            RpcOptions.Inline with
             {
                 Bootstrap = server,
             }

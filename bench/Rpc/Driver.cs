@@ -50,6 +50,7 @@ internal static class Driver
             parsed => AdmissionBench.RunAsync(parsed.GetValue(rounds)),
             rounds
         );
+        Add("crowd", "Pings through a relay, on the thread pool, and over up to 5,000 connections.", _ => CrowdBench.RunAsync());
         Add("tls", "Compares TLS with plain text.", _ => TlsBench.RunAsync(isSmoke: false));
         return command;
 
@@ -120,16 +121,16 @@ internal static class Driver
         Console.WriteLine("ready");
         while (isPipe)
         {
-            RpcConnection.Start(ToPipe(await listener.AcceptAsync()), RpcOptions.Default with { Bootstrap = bench });
+            RpcConnection.Start(ToPipe(await listener.AcceptAsync()), RpcOptions.Inline with { Bootstrap = bench });
         }
 
-        await listener.ServeAsync(RpcOptions.Default with { Bootstrap = bench });
+        await listener.ServeAsync(RpcOptions.Inline with { Bootstrap = bench });
         return 0;
     }
 
     private static async Task<int> ClientAsync(string address, string[] load, TimeSpan warmUp)
     {
-        await using var connection = RpcConnection.Start(await ConnectAsync(address));
+        await using var connection = RpcConnection.Start(await ConnectAsync(address), RpcOptions.Inline);
         using var bench = connection.Bootstrap<Generated.Bench.Client>();
         var report = await Loads.RunAsync(bench, load, warmUp);
         Console.WriteLine(report.ToString(CultureInfo.InvariantCulture));
@@ -143,7 +144,7 @@ internal static class Driver
         using var listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
         using var server = Capability.Serve(new BenchServer());
         using var stop = new CancellationTokenSource();
-        var serving = listener.ServeAsync(RpcOptions.Default with { Bootstrap = server }, stop.Token);
+        var serving = listener.ServeAsync(RpcOptions.Inline with { Bootstrap = server }, stop.Token);
         var address = listener.EndPoint.ToString()!;
         string[][] loads =
         [

@@ -40,7 +40,7 @@ internal sealed class SecurePair : IAsyncDisposable
         Func<BenchServer, ICapabilityServer>? wrap = null
     )
     {
-        var pair = new SecurePair(isInsecure, options ?? RpcOptions.Default, wrap ?? (static server => server));
+        var pair = new SecurePair(isInsecure, options ?? RpcOptions.Inline, wrap ?? (static server => server));
         (pair._serving, pair._calling) = await pair.OpenAsync();
         pair.Bench = pair._calling.Bootstrap<Generated.Bench.Client>();
         return pair;
@@ -79,7 +79,7 @@ internal sealed class SecurePair : IAsyncDisposable
         var secured = await _client.ConnectAsync(_listener.EndPoint, _isInsecure ? PeerId.None : _serverKey.Peer, CancellationToken.None);
         return (
             RpcConnection.Start((await accepting).Transport, _options with { Bootstrap = _bootstrap }),
-            RpcConnection.Start(secured.Transport)
+            RpcConnection.Start(secured.Transport, RpcOptions.Inline)
         );
     }
 

@@ -26,8 +26,8 @@ public class RpcPing : IDisposable
     {
         var (one, other) = Transports.InMemory();
         using var served = Capability.Serve(new BenchServer());
-        _server = RpcConnection.Start(one, RpcOptions.Default with { Bootstrap = served });
-        _client = RpcConnection.Start(other);
+        _server = RpcConnection.Start(one, RpcOptions.Inline with { Bootstrap = served });
+        _client = RpcConnection.Start(other, RpcOptions.Inline);
         _bench = _client.Bootstrap<Generated.Bench.Client>();
     }
 

@@ -29,8 +29,8 @@ internal static class WaitingBench
             new ExecutorServer(table, new BytecodeStore(options), new ProcessGroup(ProcessTable.Root, new SessionBudget()))
         );
         var (here, there) = Transports.InMemory();
-        await using var server = RpcConnection.Start(there, RpcOptions.Default with { Bootstrap = executor.Capability });
-        await using var client = RpcConnection.Start(here);
+        await using var server = RpcConnection.Start(there, RpcOptions.Inline with { Bootstrap = executor.Capability });
+        await using var client = RpcConnection.Start(here, RpcOptions.Inline);
         var processes = new ProcessClient(client.Bootstrap<Executor.Client>());
         var running = new List<RemoteProcess>();
         for (var i = 0; i < 10; i++)

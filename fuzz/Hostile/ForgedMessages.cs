@@ -99,7 +99,7 @@ internal static class ForgedMessages
             Fill(message, s_types[random.Below((ulong)s_types.Length)], speaker, ref random);
         }
 
-        await step.SendAsync().ConfigureAwait(false);
+        await step.SendAsync(end).ConfigureAwait(false);
         await speaker.Consensus.Capability.WhenStreamIdleAsync().WaitAsync(end).ConfigureAwait(false);
     }
 
@@ -113,7 +113,7 @@ internal static class ForgedMessages
         var sink = (await answer).Sink;
         var data = new byte[SnapshotBytes - (int)(await answer).From];
         random.Fill(data);
-        await sink.WriteAsync(data).ConfigureAwait(false);
+        await sink.WriteAsync(data, end).ConfigureAwait(false);
         using var done = sink.Done(Crc32C.Of(data), end);
         await done;
     }

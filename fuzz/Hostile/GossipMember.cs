@@ -139,7 +139,7 @@ internal sealed class GossipMember : IDisposable
         {
             var remote = await _dialer.DialAsync(Multiaddr.Parse(_address), PeerId.None, end).ConfigureAwait(false);
             await using var closing = remote.ConfigureAwait(false);
-            await remote.Gossip.DeliverAsync(frame).ConfigureAwait(false);
+            await remote.Gossip.DeliverAsync(frame, end).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is WetwareException || RawPeer.IsLost(failure))
         {

@@ -21,14 +21,10 @@ internal sealed class SimulatedTransport : FrameTransport
     public SimulatedTransport Other { get; private set; } = null!;
 
     /// <summary>Whether a message of this side has not arrived yet.</summary>
-    public bool HasSent
-    {
-        get
-        {
-            Collect();
-            return _sent.Count > 0;
-        }
-    }
+    public bool HasSent => _sent.Count > 0;
+
+    /// <summary>How often this side has written. Only a flush writes, so a forgotten one shows as a call without an end.</summary>
+    public int Writes { get; private set; }
 
     public static (SimulatedTransport One, SimulatedTransport Other) Pair()
     {
@@ -51,13 +47,25 @@ internal sealed class SimulatedTransport : FrameTransport
         Other.Receive(bytes);
     }
 
-    /// <summary>Delivers a message to this side.</summary>
-    public void Receive(ReadOnlySpan<byte> bytes)
+    /// <summary>Delivers all messages of this side as one batch.</summary>
+    public void MoveAll()
     {
-        var frame = Frame.Rent(bytes.Length);
-        bytes.CopyTo(frame.Bytes);
+        var all = _sent.ToArray();
+        _sent.Clear();
+        Other.Receive(all);
+    }
+
+    /// <summary>Delivers a batch of messages to this side.</summary>
+    public void Receive(params ReadOnlySpan<byte[]> messages)
+    {
         _sink!.BatchStarts();
-        _sink.Received(frame);
+        foreach (var bytes in messages)
+        {
+            var frame = Frame.Rent(bytes.Length);
+            bytes.CopyTo(frame.Bytes, 0);
+            _sink.Received(frame);
+        }
+
         _sink.BatchEnds(partialBytes: 0);
     }
 
@@ -70,20 +78,16 @@ internal sealed class SimulatedTransport : FrameTransport
 
     internal override void Start(ITransportSink sink) => _sink = sink;
 
-    internal override void Flush()
-    {
-        // Messages are sent when the test moves them.
-    }
-
     internal override void Close() => HasStopped();
 
-    private void Collect()
+    internal override void Flush()
     {
         if (!_sink!.HasOutgoing)
         {
             return;
         }
 
+        Writes++;
         foreach (var message in _sink.TakeOutgoing([]))
         {
             using var stream = new MemoryStream();

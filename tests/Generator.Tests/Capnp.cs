@@ -16,19 +16,20 @@ internal static class Capnp
     /// <summary>Runs capnp with standard input and returns its standard output.</summary>
     public static byte[] Run(ReadOnlySpan<byte> input, params string[] arguments)
     {
-var (code, output, error) = Start(input, arguments);
-Assert.True(code == 0, error);
-return output;
-}
+        var (code, output, error) = Start(input, arguments);
+        Assert.True(code == 0, error);
+        return output;
+    }
 
-public static (int Code, byte[] Output, string Error) Start(ReadOnlySpan<byte> input, string[] arguments) {
+    public static (int Code, byte[] Output, string Error) Start(ReadOnlySpan<byte> input, string[] arguments)
+    {
         Require();
         var start = new ProcessStartInfo("capnp", arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-UseShellExecute = false,
+            UseShellExecute = false,
         };
         start.Environment["PWD"] = Environment.CurrentDirectory;
         using var process = Process.Start(start)!;
@@ -39,7 +40,7 @@ UseShellExecute = false,
             process.StandardInput.Close();
         });
         var error = process.StandardError.ReadToEndAsync();
-using var output = new MemoryStream();
+        using var output = new MemoryStream();
         process.StandardOutput.BaseStream.CopyTo(output);
         feeding.Wait();
         process.WaitForExit();

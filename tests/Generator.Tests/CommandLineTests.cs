@@ -33,7 +33,7 @@ public sealed class CommandLineTests
         Assert.Equal(("o", "A.B", "internal", true), (options.Output, options.Namespace, options.Access, options.Schemas.Count > 0));
         Assert.Equal("C", options.NamespacesByFile["x/y.capnp"]);
         Assert.Equal(["inc"], options.ImportFolders);
-Assert.Equal(["s"], options.SourcePrefixes);
+        Assert.Equal(["s"], options.SourcePrefixes);
         Assert.Equal(["y.capnp"], options.Schemas);
     }
 

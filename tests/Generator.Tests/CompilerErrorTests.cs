@@ -44,7 +44,12 @@ public sealed class CompilerErrorTests
     [InlineData("using A = B", ".C", 10_000, "nesting")]
     [InlineData("struct P(A, B) {} using T0 = Text;", "using T{1} = P(T{0}, T{0});", 64, "parts")]
     public void HugeSchemasAreRefused(string start, string part, int count, string limit) =>
-        Assert.Contains(limit, Errors(start + string.Concat(Enumerable.Range(0, count).Select(i => string.Format(part, i, i + 1))))[0], StringComparison.Ordinal);
+        Assert.Contains(
+            limit,
+            Errors(start + string.Concat(Enumerable.Range(0, count).Select(i => string.Format(part, i, i + 1))))[0],
+            StringComparison.Ordinal
+        );
 
-    private static IReadOnlyList<string> Errors(string schema) => Assert.Throws<CompileException>(() => SchemaFolder.Request(SchemaFolder.Id + schema)).Errors;
+    private static IReadOnlyList<string> Errors(string schema) =>
+        Assert.Throws<CompileException>(() => SchemaFolder.Request(SchemaFolder.Id + schema)).Errors;
 }

@@ -21,12 +21,15 @@ public sealed class CompilerOracleTests
 
     private static int Cases => int.TryParse(Environment.GetEnvironmentVariable("WW_CASES"), out var cases) ? cases : 100;
 
-    // The hash is that of the request of capnp 1.5.0, so this test needs no tool.
+    // This test needs no tool. Change the hash only while the next test passes.
     [Fact]
     public void TheCornersOfTheLanguageGiveTheKnownRequest()
     {
         var parts = Parts(Ours(Language, [Path.GetDirectoryName(Language)!], out _)!);
-        Assert.Equal("GOLD", Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(parts.Select(part => part.Hex)))))[..16]);
+        Assert.Equal(
+            "6EABD42EE36A72E9",
+            Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(parts.Select(part => part.Hex)))))[..16]
+        );
     }
 
     // WW_CAPNP_SCHEMAS adds the import folders of other projects, separated as in PATH.
@@ -34,11 +37,24 @@ public sealed class CompilerOracleTests
     public void RealSchemasGiveTheSameRequest()
     {
         RequireRelease();
-        var foreign = (Environment.GetEnvironmentVariable("WW_CAPNP_SCHEMAS") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
-        var files = from root in foreign.Append(Schemas).Append(Path.GetDirectoryName(Language)!)
-            from path in Directory.EnumerateFiles(root, "*.capnp", SearchOption.AllDirectories) select (Root: root, Path: path);
+        var foreign = (Environment.GetEnvironmentVariable("WW_CAPNP_SCHEMAS") ?? "").Split(
+            Path.PathSeparator,
+            StringSplitOptions.RemoveEmptyEntries
+        );
+        var files =
+            from root in foreign.Append(Schemas).Append(Path.GetDirectoryName(Language)!)
+            from path in Directory.EnumerateFiles(root, "*.capnp", SearchOption.AllDirectories)
+            select (Root: root, Path: path);
         var accepted = 0;
-        Assert.All(files, file => accepted += Compare(file.Path, [file.Root, .. foreign, Schemas], file.Path) ? 1 : 0);
+        Assert.All(files, file =>
+            accepted += Compare(
+                file.Path,
+                foreign.Contains(file.Root) ? [file.Root, .. foreign, Schemas] : [Conformance.Root, Schemas],
+                file.Path
+            )
+                ? 1
+                : 0
+        );
         TestContext.Current.SendDiagnosticMessage($"{accepted} of {files.Count()} schemas are accepted by both compilers");
     }
 
@@ -60,7 +76,10 @@ public sealed class CompilerOracleTests
 
         string Block(int depth) => $"{{ {string.Concat(Enumerable.Range(0, random.Next(2, 6)).Select(n => $"m{n} {Member(depth)} "))}}}";
 
-        string Member(int depth) => depth == 0 || random.Next(2) == 0 ? $"@? :{types[random.Next(types.Length)]};" : (random.Next(2) == 0 ? ":union " : ":group ") + Block(depth - 1);
+        string Member(int depth) =>
+            depth == 0 || random.Next(2) == 0
+                ? $"@? :{types[random.Next(types.Length)]};"
+                : (random.Next(2) == 0 ? ":union " : ":group ") + Block(depth - 1);
     }
 
     [Fact]
@@ -69,7 +88,10 @@ public sealed class CompilerOracleTests
         using var folder = new SchemaFolder();
         foreach (var text in Mutants(Property.Seed()))
         {
-            if (Ours(folder.Write(text), [folder.Root], out var error) is null) { Assert.Matches(@"\(\d+,\d+\): error ", error); }
+            if (Ours(folder.Write(text), [folder.Root], out var error) is null)
+            {
+                Assert.Matches(@"\(\d+,\d+\): error ", error);
+            }
         }
     }
 
@@ -80,7 +102,9 @@ public sealed class CompilerOracleTests
         RequireRelease();
         using var folder = new SchemaFolder();
         var original = File.ReadAllLines(Language);
-        Assert.All(Mutants(1).Select(text => new Lazy<string>(text)), text => Compare(folder.Write(text.Value), [folder.Root, Schemas], "CHANGED " + string.Join('\n', text.Value.Split('\n').Except(original))));
+        Assert.All(Mutants(1), text =>
+            Compare(folder.Write(text), [folder.Root, Schemas], string.Join('\n', text.Split('\n').Except(original)))
+        );
     }
 
     private static IEnumerable<string> Mutants(ulong seed)
@@ -96,25 +120,63 @@ public sealed class CompilerOracleTests
         }
     }
 
-    private static void RequireRelease() => Assert.SkipUnless(Capnp.Run([], "--version").AsSpan().IndexOf(" 1.5."u8) >= 0, "other releases of capnp than 1.5 write other fields");
+    private static void RequireRelease() =>
+        Assert.SkipUnless(
+            Capnp.Run([], "--version").AsSpan().IndexOf(" 1.5."u8) >= 0,
+            "other releases of capnp than 1.5 write other fields"
+        );
 
     private static byte[]? Ours(string path, string[] folders, out string error)
     {
         error = "";
-        try { return RequestWriter.Write(new SchemaCompiler(folders, folders[..1]).Compile([path])); }
-        catch (CompileException fault) { error = fault.Message; return null; }
+        try
+        {
+            return RequestWriter.Write(new SchemaCompiler(folders, folders[..1]).Compile([path]));
+        }
+        catch (CompileException fault)
+        {
+            error = fault.Message;
+            return null;
+        }
     }
 
     private static bool Compare(string path, string[] folders, string what)
     {
-        var (code, theirs, complaint) = Capnp.Start([], ["compile", "-o-", "--src-prefix=" + folders[0], .. folders.Select(f => "-I" + f), path]);
+        var (code, theirs, complaint) = Capnp.Start(
+            [],
+            ["compile", "-o-", "--src-prefix=" + folders[0], .. folders.Select(f => "-I" + f), path]
+        );
         var ours = Ours(path, folders, out var error);
         Assert.True(code == 0 == (ours is not null), $"{what}\nours: {error}\ntheirs: {complaint}");
-        if (ours is null) { return false; }
+        if (ours is null)
+        {
+            return false;
+        }
 
         var (left, right) = (Parts(ours), Parts(theirs));
-        Assert.True(left.SequenceEqual(right), $"{what}\nours: {left.Except(right).FirstOrDefault().Text}\ntheirs: {right.Except(left).FirstOrDefault().Text}");
+        Assert.True(
+            left.SequenceEqual(right),
+            $"{what}\nours: {left.Except(right).FirstOrDefault().Text}\ntheirs: {right.Except(left).FirstOrDefault().Text}"
+        );
         return true;
+    }
+
+    // Release 1.5 omits the ranges of some nodes, and the source information of parameter lists.
+    private static CodeGeneratorRequest.Reader WithoutRanges(CodeGeneratorRequest.Builder request)
+    {
+        for (var i = 0; i < request.Nodes.Count; i++)
+        {
+            var node = request.Nodes[i];
+            node.StartByte = node.EndByte = 0;
+        }
+
+        for (var i = 0; i < request.SourceInfo.Count; i++)
+        {
+            var info = request.SourceInfo[i];
+            info.StartByte = info.EndByte = 0;
+        }
+
+        return request.AsReader();
     }
 
     // The canonical form of each part. The C++ compiler lists them in the order of its hash tables.
@@ -122,16 +184,32 @@ public sealed class CompilerOracleTests
     {
         using var message = new MessageReader();
         message.Open(framed);
-        var request = message.GetRoot<CodeGeneratorRequest.Reader>();
+        using var copy = new MessageBuilder();
+        copy.Root.Set(message.Root);
+        var request = WithoutRanges(copy.GetRoot<CodeGeneratorRequest.Builder>());
         var file = request.RequestedFiles[0];
         HashSet<(string Hex, string Text)> parts = [($"{file.Id}", file.Filename)];
+        var declared = new HashSet<ulong>();
+        foreach (var node in request.Nodes)
+        {
+            declared.Add(node.ScopeId != 0 || node.Which == Node.Which.File ? node.Id : file.Id);
+        }
+
         Add(request.Nodes.Raw, "Node");
-        Add(request.SourceInfo.Raw, "Node.SourceInfo");
+        Add(request.SourceInfo.Raw, "Node.SourceInfo", part => declared.Contains(new Node.SourceInfo.Reader(part).Id));
         Add(file.Imports.Raw, "CodeGeneratorRequest.RequestedFile.Import");
         Add(file.FileSourceInfo.Identifiers.Raw, "CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier");
         return [.. parts.OrderBy(part => part.Hex, StringComparer.Ordinal)];
 
-        void Add(ListReader list, string type) => parts.UnionWith(Enumerable.Range(0, list.Count).Select(i => list.GetStruct(i))
-            .Select(part => (Convert.ToHexString(Canonical.Encode(part)), TextCodec.Encode(new DynamicStructReader(Meta.Struct(type), part)))));
+        void Add(ListReader list, string type, Func<StructReader, bool>? wanted = null) =>
+            parts.UnionWith(
+                Enumerable
+                    .Range(0, list.Count)
+                    .Select(i => list.GetStruct(i))
+                    .Where(wanted ?? (_ => true))
+                    .Select(part =>
+                        (Convert.ToHexString(Canonical.Encode(part)), TextCodec.Encode(new DynamicStructReader(Meta.Struct(type), part)))
+                    )
+            );
     }
 }

@@ -28,20 +28,21 @@ public sealed class MSBuildTests : IDisposable
 
         Assert.True(code == 0, output);
 
-File.WriteAllText(Path.Combine(_folder.FullName, "units.capnp"), "@0x9000000000000003;\nusing Meters = Int33;");
-(code, output) = Build(path.FullName);
+        File.WriteAllText(Path.Combine(_folder.FullName, "units.capnp"), "@0x9000000000000003;\nusing Meters = Int33;");
+        (code, output) = Build(path.FullName);
 
-Assert.NotEqual(0, code);
-Assert.Contains("units.capnp(2,16): error CAPNP0003: 'Int33' is not defined", output, StringComparison.Ordinal);
-}
+        Assert.NotEqual(0, code);
+        Assert.Contains("units.capnp(2,16): error CAPNP0003: 'Int33' is not defined", output, StringComparison.Ordinal);
+    }
 
-private void WriteProject()
+    private void WriteProject()
     {
         var built = AppContext.BaseDirectory;
-File.WriteAllText(Path.Combine(_folder.FullName, "units.capnp"), "@0x9000000000000003;\nusing Meters = Int32;");
+        File.WriteAllText(Path.Combine(_folder.FullName, "units.capnp"), "@0x9000000000000003;\nusing Meters = Int32;");
         File.WriteAllText(
             Path.Combine(_folder.FullName, "point.capnp"),
-            "@0x9000000000000001;\nusing import \"shape.capnp\".Shape;\n" + "struct Point { x @0 :import \"units.capnp\".Meters; shape @1 :Shape; }"
+            "@0x9000000000000001;\nusing import \"shape.capnp\".Shape;\n"
+                + "struct Point { x @0 :import \"units.capnp\".Meters; shape @1 :Shape; }"
         );
         File.WriteAllText(Path.Combine(_folder.FullName, "shape.capnp"), "@0x9000000000000002;\nenum Shape { round @0; square @1; }");
         File.WriteAllText(

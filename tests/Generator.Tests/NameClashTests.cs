@@ -2,7 +2,8 @@ namespace Wetware.Generator.Tests;
 
 public sealed class NameClashTests
 {
-    private const string Words = "Reader Builder Pipeline Which TypeId Client IServer Raw AsReader ToString Equals GetType Finalize T TU TReader "
+    private const string Words =
+        "Reader Builder Pipeline Which TypeId Client IServer Raw AsReader ToString Equals GetType Finalize T TU TReader "
         + "Capability Dispose Dispatch From Request CancellationToken System Wetware TestConstants XDefault AsBaseRequest AsBase";
 
     [Fact]
@@ -27,7 +28,8 @@ public sealed class NameClashTests
     {
         const string Schema = """
             $import "/csharp.capnp".namespace("Mine");
-            interface A extends(import "/capnp/persistent.capnp".Persistent(Text, Data), import "/capnp/compat/byte-stream.capnp".ByteStream) {
+            interface A extends(import "/capnp/persistent.capnp".Persistent(Text, Data),
+              import "/capnp/compat/byte-stream.capnp".ByteStream) {
               a @0 (json :import "/capnp/compat/json.capnp".Value, node :import "/capnp/schema.capnp".Node)
                 -> (http :import "/capnp/compat/http-over-capnp.capnp".HttpService, error :import "/capnp/rpc.capnp".Exception);
             }
@@ -35,5 +37,6 @@ public sealed class NameClashTests
         Assert.NotNull(CompiledSchema.Load(SchemaFolder.Request(SchemaFolder.Id + Schema), "Other").GetType("Mine.A"));
     }
 
-    private static string Each(string format) => string.Join('\n', Words.Split(' ').Select((word, i) => string.Format(format, word, char.ToLowerInvariant(word[0]) + word[1..], i)));
+    private static string Each(string format) =>
+        string.Join('\n', Words.Split(' ').Select((word, i) => string.Format(format, word, char.ToLowerInvariant(word[0]) + word[1..], i)));
 }

@@ -34,7 +34,11 @@ public sealed class SchemaToolTests : IDisposable
     }
 
     [Fact]
-    public void FormatGivesTheUsualLayout() => Assert.Equal("struct A(T) {\n  a @0 :List(Int8) = [-1, .b] $c;  # d\n\n  struct B {}\n}\n", Format("struct  A (T){a@0: List( Int8 )=[ -1,.b ]$c;# d \n\n\nstruct B{ }}"));
+    public void FormatGivesTheUsualLayout() =>
+        Assert.Equal(
+            "struct A(T) {\n  a @0 :List(Int8) = [-1, .b] $c;  # d\n\n  struct B {}\n}\n",
+            Format("struct  A (T){a@0: List( Int8 )=[ -1,.b ]$c;# d \n\n\nstruct B{ }}")
+        );
 
     [Theory]
     [InlineData("tests/Generator.Tests/Schemas/language.capnp")]
@@ -43,7 +47,10 @@ public sealed class SchemaToolTests : IDisposable
     {
         var text = File.ReadAllText(Path.Combine(Conformance.Root, path));
         Assert.Equal(Format(text), Format(Format(text)));
-        Assert.Equal(CompiledSchema.Generate(SchemaFolder.Request(text), "N"), CompiledSchema.Generate(SchemaFolder.Request(Format(text)), "N"));
+        Assert.Equal(
+            CompiledSchema.Generate(SchemaFolder.Request(text), "N"),
+            CompiledSchema.Generate(SchemaFolder.Request(Format(text)), "N")
+        );
         Assert.Empty(new SchemaDiff(_folder.Compile(text), _folder.Compile(Format(text))).Compare());
     }
 
@@ -59,7 +66,8 @@ public sealed class SchemaToolTests : IDisposable
     {
         var type = new LoadedSchema(_folder.Compile(SchemaFolder.Id + "struct A { t @0 :Text; n @1 :List(Int64); }")).Struct("A");
         var text = string.Concat(Enumerable.Repeat($"(t = \"ä), \\\"\", n = [{string.Join(", ", new int[9000])}])\n", count));
-        using MemoryStream there = new(), back = new();
+        using MemoryStream there = new(),
+            back = new();
         new MessageConverter(type, format, oneLine: false, there).Convert("text", Encoding.UTF8.GetBytes(text));
         new MessageConverter(type, "text", oneLine: true, back).Convert(format, there.ToArray());
         Assert.Equal(text, Encoding.UTF8.GetString(back.ToArray()));
@@ -71,6 +79,28 @@ public sealed class SchemaToolTests : IDisposable
         _folder.Write("hello", "a.txt");
         var schema = _folder.Compile(SchemaFolder.Id + "struct A { t @0 :Text; const all :List(A) = [(), (t = embed \"a.txt\")]; }");
         Assert.Equal("\"hello\"", TextCodec.Encode(new LoadedSchema(schema).Value("A.all[1].t")));
+    }
+
+    [Theory]
+    [InlineData("binary", "packed", "packed")]
+    [InlineData("binary", "flat-packed", "packedflat")]
+    [InlineData("segmented", "packed", "segmented-packed")]
+    public void BinaryFormatsKeepTheLayout(string input, string format, string expected)
+    {
+        using var output = new MemoryStream();
+        new MessageConverter(null, format, oneLine: false, output).Convert("binary", Golden(input));
+        Assert.Equal(Golden(expected), output.ToArray());
+
+        static byte[] Golden(string name) => File.ReadAllBytes(Conformance.Shared("conformance/capnp/" + name));
+    }
+
+    [Fact]
+    public void AProjectCanHaveItsOwnCopyOfAStandardSchema()
+    {
+        _folder.Write("@0xbdf87d7bb8304e81; annotation namespace(file) :Text;", "c++.capnp");
+        Assert.Single(
+            _folder.Compile(SchemaFolder.Id + "$import \"c++.capnp\".namespace(\"a\"); interface A { a @0 () -> stream; }").Files
+        );
     }
 
     private static string Format(string text) => Encoding.UTF8.GetString(Formatter.Format(new("", "", Encoding.UTF8.GetBytes(text))));

@@ -6,10 +6,10 @@ public sealed class ContinuationTests
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task Elsewhere_a_program_may_block_for_the_next_answer_of_the_same_connection()
+    public async Task By_default_a_program_may_block_for_the_next_answer_of_the_same_connection()
     {
         var server = new LateServer();
-        await using var pair = Pair.InMemory(server, RpcOptions.Default with { RunContinuationsAsynchronously = true });
+        await using var pair = Pair.InMemory(server);
         using var remote = pair.Client.Bootstrap();
         var blocking = BlockAsync(remote);
         await server.AnswerAsync([1, 2, 3]);

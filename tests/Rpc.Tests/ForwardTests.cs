@@ -50,6 +50,26 @@ public sealed class ForwardTests : IDisposable
         await CallAcrossAsync(worker, beforeThePipelined: 2);
     }
 
+    [Fact]
+    public async Task A_relay_writes_once_for_a_batch_of_calls_and_once_for_their_answers()
+    {
+        using var server = Counter.Client.Serve(new CounterServer());
+        Start(_far, server.Capability);
+        using var relayed = Start(_farOfMiddle, null).Bootstrap();
+        Start(_nearOfMiddle, relayed);
+        using var counter = Start(_near, null).Bootstrap<Counter.Client>();
+        DeliverAll();
+        var (forth, back) = (_farOfMiddle.Writes, _nearOfMiddle.Writes);
+        var calls = Enumerable.Range(0, 64).Select(i => counter.Next((uint)i).ThenAsync(r => (int)r.N)).ToArray();
+        _near.MoveAll();
+        Assert.Equal(forth + 1, _farOfMiddle.Writes);
+        _farOfMiddle.MoveAll();
+        _far.MoveAll();
+        Assert.Equal(back + 1, _nearOfMiddle.Writes);
+        DeliverAll();
+        Assert.Equal(Enumerable.Range(0, 64), await Task.WhenAll(calls));
+    }
+
     public void Dispose()
     {
         foreach (var connection in _connections)

@@ -56,7 +56,7 @@ public sealed class StoryTests
             using var source = new CancellationTokenSource();
             using var hang = worker.Hang(source.Token);
             await source.CancelAsync();
-            await Assert.ThrowsAsync<RpcException>(async () => await hang);
+            await Assert.ThrowsAsync<OperationCanceledException>(async () => await hang);
             await server.Canceled.Task.WaitAsync(TimeSpan.FromSeconds(10));
         });
 

@@ -107,7 +107,7 @@ public sealed class TraceTests
             if (byToken)
             {
                 await source.CancelAsync();
-                await Assert.ThrowsAsync<RpcException>(async () => await answer);
+                await Assert.ThrowsAsync<OperationCanceledException>(async () => await answer);
             }
         }
 

@@ -72,7 +72,7 @@ public sealed class TurnTests
             using var total = worker.Total();
             disposed.Dispose();
             await source.CancelAsync();
-            await Assert.ThrowsAsync<RpcException>(async () => await canceled).WaitAsync(s_patience);
+            await Assert.ThrowsAsync<OperationCanceledException>(async () => await canceled).WaitAsync(s_patience);
             await everythingArrivesAsync();
             server.EndOne();
             await total;

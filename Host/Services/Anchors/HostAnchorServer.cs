@@ -28,7 +28,7 @@ internal sealed class HostAnchorServer(AnchorScope scope, PeerId peer) : Anchor.
 
         using var root = await scope.RootOfAsync(peer, cancellationToken).ConfigureAwait(false);
         using var answer = root.Walk($"/{peer}{path}", cancellationToken);
-        return (await answer).Anchor.AddRef();
+        return (await answer.ConfigureAwait(false)).Anchor.AddRef();
     }
 
     public async ValueTask LsAsync(CallContext<Anchor.LsParams.Reader, Anchor.LsResults.Builder> call)
@@ -37,14 +37,14 @@ internal sealed class HostAnchorServer(AnchorScope scope, PeerId peer) : Anchor.
         {
             using var local = AnchorServer.Serve(_scope.Tree, _scope.Tree.Walk(null, default), _scope.Rights);
             using var children = local.Ls(call.Cancellation);
-            Copy((await children).Children, call.Results);
+            Copy((await children.ConfigureAwait(false)).Children, call.Results);
             return;
         }
 
         using var root = await _scope.RootOfAsync(peer, call.Cancellation).ConfigureAwait(false);
         using var host = root.Walk($"/{peer}", call.Cancellation);
         using var answer = host.Pipeline.Anchor.Ls(call.Cancellation);
-        Copy((await answer).Children, call.Results);
+        Copy((await answer.ConfigureAwait(false)).Children, call.Results);
     }
 
     public async ValueTask WalkAsync(CallContext<Anchor.WalkParams.Reader, Anchor.WalkResults.Builder> call)

@@ -85,7 +85,7 @@ internal sealed class MemberDesk(
             {
                 var leader = await ReachAsync(status.Leader, limit.Token).ConfigureAwait(false);
                 using var answer = leader.Consensus.Members(id.Value, limit.Token);
-                return MemberCodec.Read((await answer).View);
+                return MemberCodec.Read((await answer.ConfigureAwait(false)).View);
             }
             catch (Exception failure) when (failure is RpcException or WetwareException or OperationCanceledException)
             {
@@ -142,7 +142,7 @@ internal sealed class MemberDesk(
             var request = leader.Consensus.OrderRequest();
             MemberCodec.Write(request.Params.InitOrder(), order);
             using var answer = request.Send(limit.Token);
-            return MemberCodec.Read((await answer).Verdict);
+            return MemberCodec.Read((await answer.ConfigureAwait(false)).Verdict);
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Conflict)
         {
@@ -177,7 +177,7 @@ internal sealed class MemberDesk(
 
         var remote = await pool.GetAsync(order.Peer, addresses).WaitAsync(cancellationToken).ConfigureAwait(false);
         using var answer = remote.Consensus.Status(cancellationToken);
-        foreach (var status in (await answer).Groups)
+        foreach (var status in (await answer.ConfigureAwait(false)).Groups)
         {
             if (status.Group == order.Group.Value)
             {

@@ -26,7 +26,7 @@ internal sealed class ExecutorLeases : IDisposable
         }
 
         using var answer = source.Lease(cancellationToken);
-        return Add(source, (await answer).Executor);
+        return Add(source, (await answer.ConfigureAwait(false)).Executor);
     }
 
     public void Dispose()

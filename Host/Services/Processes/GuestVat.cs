@@ -17,7 +17,7 @@ internal sealed class GuestVat : IDisposable
     private const int PipeBytesMax = 256 << 10;
 
     // The limits on the memory that a program can make the host use. They still allow large bytecode.
-    private static readonly RpcOptions s_options = RpcOptions.Default with
+    private static readonly RpcOptions s_options = RpcOptions.Inline with
     {
         InboundCallBytesMax = 4 << 20,
         WaitingCallBytesMax = 64 << 20,

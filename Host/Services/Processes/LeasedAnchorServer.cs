@@ -22,7 +22,7 @@ internal sealed class LeasedAnchorServer(Anchor.Client anchor, ExecutorLeases le
     public async ValueTask LsAsync(CallContext<Anchor.LsParams.Reader, Anchor.LsResults.Builder> call)
     {
         using var answer = anchor.Ls(call.Cancellation);
-        var children = (await answer).Children;
+        var children = (await answer.ConfigureAwait(false)).Children;
         var wire = call.Results.InitChildren(children.Count);
         for (var i = 0; i < children.Count; i++)
         {
@@ -35,14 +35,14 @@ internal sealed class LeasedAnchorServer(Anchor.Client anchor, ExecutorLeases le
     public async ValueTask WalkAsync(CallContext<Anchor.WalkParams.Reader, Anchor.WalkResults.Builder> call)
     {
         using var answer = anchor.Walk(PeerText.Read(call.Params.Path), call.Cancellation);
-        using var found = Wrap((await answer).Anchor, leases, isGranted);
+        using var found = Wrap((await answer.ConfigureAwait(false)).Anchor, leases, isGranted);
         call.Results.SetAnchor(found);
     }
 
     public async ValueTask CellAsync(CallContext<Anchor.CellParams.Reader, Anchor.CellResults.Builder> call)
     {
         using var answer = anchor.Cell(call.Cancellation);
-        var cell = await answer;
+        var cell = await answer.ConfigureAwait(false);
         using var loader = cell.Loader.Capability.IsNull
             ? cell.Loader.AddRef()
             : Anchor.Loader.Client.Serve(new LeasedLoaderServer(cell.Loader.AddRef(), leases, isGranted));

@@ -16,7 +16,7 @@ internal sealed class LeasedLoaderServer(Anchor.Loader.Client loader, ExecutorLe
     public async ValueTask LoadAsync(CallContext<Anchor.Loader.LoadParams.Reader, Anchor.Loader.LoadResults.Builder> call)
     {
         using var answer = loader.Load(call.Cancellation);
-        var results = await answer;
+        var results = await answer.ConfigureAwait(false);
         if (results.Value.Which == Anchor.Value.Which.Session)
         {
             using var session = HeldSession.From(results.Value.Session);

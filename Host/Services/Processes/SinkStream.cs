@@ -24,11 +24,7 @@ internal sealed class SinkStream(ByteSink.Client sink) : Stream
     {
         try
         {
-            var sent = sink.WriteAsync(buffer.Span);
-            if (!sent.IsCompletedSuccessfully)
-            {
-                await sent.AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
-            }
+            await sink.WriteAsync(buffer.Span, cancellationToken).ConfigureAwait(false);
         }
         catch (RpcException failure)
         {
@@ -50,7 +46,7 @@ internal sealed class SinkStream(ByteSink.Client sink) : Stream
         try
         {
             using var answer = sink.End(cancellationToken);
-            await answer;
+            await answer.ConfigureAwait(false);
         }
         catch (Exception lost) when (lost is RpcException or OperationCanceledException)
         {

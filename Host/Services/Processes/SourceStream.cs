@@ -30,7 +30,7 @@ internal sealed class SourceStream(ByteSource.Client source) : Stream
         try
         {
             using var answer = source.Read((uint)buffer.Length, cancellationToken);
-            var bytes = (await answer).Bytes;
+            var bytes = (await answer.ConfigureAwait(false)).Bytes;
             if (bytes.Span.Length > buffer.Length)
             {
                 throw new IOException("the source returned more bytes than requested");

@@ -27,7 +27,7 @@ internal sealed class TopicServer(TopicHub hub, Pace pace, string name, SessionR
         {
             var (message, lost) = await queue.TakeAsync(stop.Token).ConfigureAwait(false);
             // The stream's window makes this call wait for a slow consumer.
-            await consumer.ConsumeAsync(message.Span, lost).ConfigureAwait(false);
+            await consumer.ConsumeAsync(message.Span, lost, stop.Token).ConfigureAwait(false);
         }
     }
 

@@ -134,7 +134,7 @@ internal sealed class Forwarder(
             }
 
             using var answer = request.Send(patience.Token);
-            var outcomes = (await answer).Outcomes;
+            var outcomes = (await answer.ConfigureAwait(false)).Outcomes;
             for (var i = 0; i < commands.Count; i++)
             {
                 commands[i].Outcome = i < outcomes.Count ? OutcomeCodec.Read(outcomes[i]) : Outcome.Unknown("the leader did not say");

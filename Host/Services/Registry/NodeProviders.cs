@@ -29,7 +29,7 @@ internal sealed class NodeProviders : IDisposable
         var answer = registry.List(service, cancellationToken);
         try
         {
-            return new NodeProviders(answer, await answer);
+            return new NodeProviders(answer, await answer.ConfigureAwait(false));
         }
         catch
         {
@@ -49,7 +49,7 @@ internal sealed class NodeProviders : IDisposable
             wire.SetNode(node.Bytes);
             wire.SetAccount(_results.Providers[i].Account.Span);
             using var sent = request.Send(cancellationToken);
-            await sent;
+            await sent.ConfigureAwait(false);
         }
     }
 

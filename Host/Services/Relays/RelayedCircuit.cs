@@ -55,7 +55,7 @@ internal sealed class RelayedCircuit(Socket socket, Relay.Bytes.Client back, Rel
             while (await socket.ReceiveAsync(piece, SocketFlags.None, _end.Token).ConfigureAwait(false) is > 0 and var count)
             {
                 await budget.PassAsync(count, _end.Token).ConfigureAwait(false);
-                await back.WriteAsync(piece.AsSpan(0, count)).ConfigureAwait(false);
+                await back.WriteAsync(piece.AsSpan(0, count), _end.Token).ConfigureAwait(false);
             }
         }
         catch (Exception failure) when (failure is SocketException or ObjectDisposedException or OperationCanceledException or RpcException)

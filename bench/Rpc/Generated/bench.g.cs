@@ -50,11 +50,11 @@ public static class Bench
         public global::Wetware.Rpc.StreamRequest<global::Wetware.Bench.Rpc.Generated.Bench.WriteParams.Builder> WriteRequest() => new(Capability.NewRequest(TypeId, 2));
 
         /// <summary>A part of a stream. It is counted and dropped.</summary>
-        public global::System.Threading.Tasks.ValueTask WriteAsync(global::System.ReadOnlySpan<byte> data)
+        public global::System.Threading.Tasks.ValueTask WriteAsync(global::System.ReadOnlySpan<byte> data, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = WriteRequest();
             request.Params.SetData(data);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>Returns how much was written since the last call. Answered after all earlier writes.</summary>

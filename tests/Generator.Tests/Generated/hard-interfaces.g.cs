@@ -591,11 +591,11 @@ internal static class Store
         public global::Wetware.Rpc.StreamRequest<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.WatchParams.Builder<TReader, TBuilder>> WatchRequest() => new(Capability.NewRequest(TypeId, 4));
 
         /// <summary>Calls watch.</summary>
-        public global::System.Threading.Tasks.ValueTask WatchAsync(global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Watcher.Client<TReader, TBuilder> watcher)
+        public global::System.Threading.Tasks.ValueTask WatchAsync(global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Watcher.Client<TReader, TBuilder> watcher, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = WatchRequest();
             request.Params.SetWatcher(watcher);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
@@ -2114,11 +2114,11 @@ internal static class Words2
         public global::Wetware.Rpc.StreamRequest<global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.FromParams.Builder> From_Request() => new(Capability.NewRequest(global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 5));
 
         /// <summary>Calls from.</summary>
-        public global::System.Threading.Tasks.ValueTask From_Async(global::System.ReadOnlySpan<char> x)
+        public global::System.Threading.Tasks.ValueTask From_Async(global::System.ReadOnlySpan<char> x, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = From_Request();
             request.Params.SetX(x);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>Starts a request of toString. Fill it in and send it.</summary>
@@ -2178,11 +2178,11 @@ internal static class Words2
         public global::Wetware.Rpc.StreamRequest<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.WatchParams.Builder<global::Wetware.Generator.Tests.Generated.Hard.Point.Reader, global::Wetware.Generator.Tests.Generated.Hard.Point.Builder>> WatchRequest() => new(Capability.NewRequest(global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.TypeId, 4));
 
         /// <summary>Calls watch.</summary>
-        public global::System.Threading.Tasks.ValueTask WatchAsync(global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Watcher.Client<global::Wetware.Generator.Tests.Generated.Hard.Point.Reader, global::Wetware.Generator.Tests.Generated.Hard.Point.Builder> watcher)
+        public global::System.Threading.Tasks.ValueTask WatchAsync(global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Watcher.Client<global::Wetware.Generator.Tests.Generated.Hard.Point.Reader, global::Wetware.Generator.Tests.Generated.Hard.Point.Builder> watcher, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = WatchRequest();
             request.Params.SetWatcher(watcher);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>New &lt;b&gt;things&lt;/b&gt;.</summary>
@@ -2628,11 +2628,11 @@ internal static class Keyword
         public global::Wetware.Rpc.StreamRequest<global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.FromParams.Builder> From_Request() => new(Capability.NewRequest(TypeId, 5));
 
         /// <summary>Calls from.</summary>
-        public global::System.Threading.Tasks.ValueTask From_Async(global::System.ReadOnlySpan<char> x)
+        public global::System.Threading.Tasks.ValueTask From_Async(global::System.ReadOnlySpan<char> x, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = From_Request();
             request.Params.SetX(x);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>Starts a request of toString. Fill it in and send it.</summary>

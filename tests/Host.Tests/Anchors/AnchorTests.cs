@@ -19,7 +19,7 @@ public sealed class AnchorTests : IAsyncDisposable
     {
         var (here, there) = Transports.InMemory();
         using var root = AnchorServer.Serve(_tree, _tree.Walk(null, default), TestRights.All);
-        _server = RpcConnection.Start(there, RpcOptions.Default with { Bootstrap = root.Capability });
+        _server = RpcConnection.Start(there, RpcOptions.Inline with { Bootstrap = root.Capability });
         _client = RpcConnection.Start(here);
         _root = _client.Bootstrap<Anchor.Client>();
     }

@@ -77,7 +77,7 @@ public abstract class ChannelLab : IAsyncDisposable
     {
         var (here, there) = Transports.InMemory();
         using var served = Chan.Client<PointerReader, PointerBuilder>.Serve(new ChanServer(live));
-        _connections.Add(RpcConnection.Start(there, RpcOptions.Default with { Bootstrap = served.Capability }));
+        _connections.Add(RpcConnection.Start(there, RpcOptions.Inline with { Bootstrap = served.Capability }));
         var connection = RpcConnection.Start(here);
         _connections.Add(connection);
         var channel = new RemoteChannel(connection.Bootstrap<Chan.Client<PointerReader, PointerBuilder>>());

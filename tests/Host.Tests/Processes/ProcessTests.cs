@@ -34,7 +34,7 @@ public sealed class ProcessTests : IAsyncDisposable
         _bytecode = new BytecodeStore(options);
         var (here, there) = Transports.InMemory();
         var executor = NewExecutor(ProcessTable.Root);
-        _server = RpcConnection.Start(there, RpcOptions.Default with { Bootstrap = executor.Capability });
+        _server = RpcConnection.Start(there, RpcOptions.Inline with { Bootstrap = executor.Capability });
         _client = RpcConnection.Start(here);
         _processes = new ProcessClient(_client.Bootstrap<Executor.Client>());
     }

@@ -32,7 +32,7 @@ public sealed class TopicHubTests : IAsyncDisposable
         );
         var (here, there) = Transports.InMemory();
         using var served = Router.Client.Serve(new RouterServer(_hub, new Pace(1_000_000), TestRights.All));
-        _server = RpcConnection.Start(there, RpcOptions.Default with { Bootstrap = served.Capability });
+        _server = RpcConnection.Start(there, RpcOptions.Inline with { Bootstrap = served.Capability });
         _client = RpcConnection.Start(here);
         _router = _client.Bootstrap<Router.Client>();
         _topics = new TopicClient(() => _router);
@@ -121,7 +121,7 @@ public sealed class TopicHubTests : IAsyncDisposable
         }
 
         // Four waiting messages, and one in delivery.
-        Assert.InRange(_hub.BytesKept, 0L, 5L * (4 << 10));
+        Assert.InRange(_hub.BytesKept, 0L, 5L * ((4 << 10) + Host.Services.PubSub.Limits.MessageOverheadBytes));
         consumer.Go.SetResult();
         // Lost messages are reported with the next delivered one.
         while (!consumer.All.Task.IsCompleted)

@@ -202,7 +202,7 @@ public sealed class LoginTests : IDisposable
             {
                 var channel = await security.AcceptAsync(await _listener.AcceptAsync(), Limit);
                 using var terminal = Terminal.Client.Serve(new Counter(this));
-                var connection = RpcConnection.Start(channel.Transport, RpcOptions.Default with { Bootstrap = terminal.Capability });
+                var connection = RpcConnection.Start(channel.Transport, RpcOptions.Inline with { Bootstrap = terminal.Capability });
                 await connection.Closed;
             }
             catch (Exception failure) when (failure is HandshakeException or OperationCanceledException)

@@ -29,7 +29,7 @@ public sealed class FollowTests : IDisposable
         var (one, other) = Transports.InMemory();
         _view = new TableView(_table.Snapshot());
         using var served = View.Client.Serve(new ViewServer(_view, new SlowReads(max: 8)));
-        _server = RpcConnection.Start(one, RpcOptions.Default with { Bootstrap = served.Capability });
+        _server = RpcConnection.Start(one, RpcOptions.Inline with { Bootstrap = served.Capability });
         _client = RpcConnection.Start(other);
         _remote = _client.Bootstrap<View.Client>();
     }

@@ -21,7 +21,7 @@ public sealed class ResultsTests : IDisposable
     {
         var (one, other) = Transports.InMemory();
         using var served = CrawlService.Client.Serve(_source);
-        _server = RpcConnection.Start(one, RpcOptions.Default with { Bootstrap = served.Capability });
+        _server = RpcConnection.Start(one, RpcOptions.Inline with { Bootstrap = served.Capability });
         _client = RpcConnection.Start(other);
         _remote = _client.Bootstrap<CrawlService.Client>();
     }

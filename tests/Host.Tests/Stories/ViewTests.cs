@@ -260,7 +260,7 @@ public class ViewTests
         {
             var (one, other) = Transports.InMemory();
             using var view = View.Client.Serve(server);
-            _server = RpcConnection.Start(one, RpcOptions.Default with { Bootstrap = view.Capability });
+            _server = RpcConnection.Start(one, RpcOptions.Inline with { Bootstrap = view.Capability });
             _client = RpcConnection.Start(other);
             Remote = _client.Bootstrap<View.Client>();
         }

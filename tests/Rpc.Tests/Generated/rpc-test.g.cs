@@ -368,12 +368,12 @@ public static class Worker
         public global::Wetware.Rpc.StreamRequest<global::Wetware.Rpc.Tests.Generated.Worker.SinkParams.Builder> SinkRequest() => new(Capability.NewRequest(TypeId, 9));
 
         /// <summary>Records the order of the calls. Fails if n is out of order.</summary>
-        public global::System.Threading.Tasks.ValueTask SinkAsync(uint n, global::System.ReadOnlySpan<byte> data)
+        public global::System.Threading.Tasks.ValueTask SinkAsync(uint n, global::System.ReadOnlySpan<byte> data, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = SinkRequest();
             request.Params.N = n;
             request.Params.SetData(data);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>The total of all calls to `sink`.</summary>

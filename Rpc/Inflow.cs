@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Wetware.Core;
-using Wetware.Rpc;
 
-namespace Wetware.Client;
+namespace Wetware.Rpc;
 
 /// <summary>
 /// Converts streaming calls to a handler into an asynchronous sequence. Items keep their order, and those that arrived before a failure are
@@ -13,14 +12,14 @@ namespace Wetware.Client;
 /// <param name="itemsMax">
 /// The number of unread items up to which calls return at once. The sender's window limits the number beyond it.
 /// </param>
-internal sealed class Inflow<T>(int itemsMax)
+public sealed class Inflow<T>(int itemsMax)
 {
     private readonly Channel<T> _items = Channel.CreateUnbounded<T>(new UnboundedChannelOptions { SingleReader = true });
     private readonly Lock _gate = new();
     private readonly Queue<TaskCompletionSource> _held = new();
     private int _unread;
 
-    /// <summary>Adds the item of a call.</summary>
+    /// <summary>Adds the item of a call. Call it before the handler's first await, with a copy of what the parameters contain.</summary>
     /// <returns>Completes when the sender may continue.</returns>
     /// <exception cref="RpcException">The reader has stopped.</exception>
     public ValueTask TakeAsync(CallContext call, T item)
@@ -58,7 +57,7 @@ internal sealed class Inflow<T>(int itemsMax)
     {
         try
         {
-            await call;
+            await call.ConfigureAwait(false);
             _items.Writer.TryComplete();
         }
         catch (Exception failure)
@@ -67,9 +66,12 @@ internal sealed class Inflow<T>(int itemsMax)
         }
     }
 
+    /// <summary>Ends the sequence after the received items. With an error, the reader gets that after them.</summary>
+    public void Complete(Exception? error = null) => _items.Writer.TryComplete(error);
+
     /// <summary>The items. Can be read once.</summary>
     /// <exception cref="WetwareException">The call failed. Thrown after the received items.</exception>
-    public async IAsyncEnumerable<T> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<T> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         try
         {

@@ -3,7 +3,7 @@
 
 [assembly: global::Wetware.Rpc.RpcInterface(0xc8cb212fcd9f5691UL, "Persistent", "save")]
 
-namespace Wetware.Rpc.Standard;
+namespace Wetware.Rpc.Standard.Generated;
 
 /// <summary>The interface Persistent.</summary>
 public static class Persistent
@@ -34,7 +34,7 @@ public static class Persistent
         public static Client<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> Serve(IServer<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
         /// <summary>Starts a request of save. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Persistent.SaveParams.Builder<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>, global::Wetware.Rpc.Standard.Persistent.SaveResults.Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>, global::Wetware.Rpc.NoPipeline> SaveRequest() => new(Capability.NewRequest(TypeId, 0));
+        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.Persistent.SaveParams.Builder<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>, global::Wetware.Rpc.Standard.Generated.Persistent.SaveResults.Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>, global::Wetware.Rpc.NoPipeline> SaveRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> AddRef() => new(Capability.AddRef());
@@ -55,7 +55,7 @@ public static class Persistent
         where TOwnerBuilder : global::Wetware.Capnp.IPointerBuilder<TOwnerBuilder>
     {
         /// <summary>Answers save.</summary>
-        global::System.Threading.Tasks.ValueTask SaveAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Persistent.SaveParams.Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>, global::Wetware.Rpc.Standard.Persistent.SaveResults.Builder<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask SaveAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.Persistent.SaveParams.Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>, global::Wetware.Rpc.Standard.Generated.Persistent.SaveResults.Builder<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>> call) => call.UnimplementedAsync();
 
         global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
         {
@@ -139,7 +139,7 @@ public static class Persistent
             public global::Wetware.Capnp.Orphan DisownSealFor() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.Persistent.SaveParams.Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.Persistent.SaveParams.Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>.Size => new(0, 1);
 
@@ -217,7 +217,7 @@ public static class Persistent
             public global::Wetware.Capnp.Orphan DisownSturdyRef() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.Persistent.SaveResults.Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.Persistent.SaveResults.Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>.Size => new(0, 1);
 

@@ -6,7 +6,7 @@
 [assembly: global::Wetware.Rpc.RpcInterface(0xda572939a4c3d728UL, "HttpService.ConnectClientRequestContext", "startConnect", "startError")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xb09c33a9f4caa823UL, "WebSocket", "sendText", "sendData", "close", Streaming = new ushort[] { 0, 1 })]
 
-namespace Wetware.Rpc.Standard;
+namespace Wetware.Rpc.Standard.Generated;
 
 /// <summary>The interface HttpService.</summary>
 public static class HttpService
@@ -33,13 +33,13 @@ public static class HttpService
         public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
         /// <summary>Starts a request of request. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.HttpService.RequestParams.Builder, global::Wetware.Rpc.Standard.HttpService.RequestResults.Reader, global::Wetware.Rpc.Standard.HttpService.RequestResults.Pipeline> RequestRequest() => new(Capability.NewRequest(TypeId, 1));
+        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.HttpService.RequestParams.Builder, global::Wetware.Rpc.Standard.Generated.HttpService.RequestResults.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.RequestResults.Pipeline> RequestRequest() => new(Capability.NewRequest(TypeId, 1));
 
         /// <summary>Starts a request of startRequest. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.HttpService.StartRequestParams.Builder, global::Wetware.Rpc.Standard.HttpService.StartRequestResults.Reader, global::Wetware.Rpc.Standard.HttpService.StartRequestResults.Pipeline> StartRequestRequest() => new(Capability.NewRequest(TypeId, 0));
+        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.HttpService.StartRequestParams.Builder, global::Wetware.Rpc.Standard.Generated.HttpService.StartRequestResults.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.StartRequestResults.Pipeline> StartRequestRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>Starts a request of connect. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.HttpService.ConnectParams.Builder, global::Wetware.Rpc.Standard.HttpService.ConnectResults.Reader, global::Wetware.Rpc.Standard.HttpService.ConnectResults.Pipeline> ConnectRequest() => new(Capability.NewRequest(TypeId, 2));
+        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.HttpService.ConnectParams.Builder, global::Wetware.Rpc.Standard.Generated.HttpService.ConnectResults.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.ConnectResults.Pipeline> ConnectRequest() => new(Capability.NewRequest(TypeId, 2));
 
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());
@@ -56,13 +56,13 @@ public static class HttpService
     public interface IServer : global::Wetware.Rpc.ICapabilityServer
     {
         /// <summary>Answers request.</summary>
-        global::System.Threading.Tasks.ValueTask RequestAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.HttpService.RequestParams.Reader, global::Wetware.Rpc.Standard.HttpService.RequestResults.Builder> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask RequestAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.HttpService.RequestParams.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.RequestResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers startRequest.</summary>
-        global::System.Threading.Tasks.ValueTask StartRequestAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.HttpService.StartRequestParams.Reader, global::Wetware.Rpc.Standard.HttpService.StartRequestResults.Builder> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask StartRequestAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.HttpService.StartRequestParams.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.StartRequestResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers connect.</summary>
-        global::System.Threading.Tasks.ValueTask ConnectAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.HttpService.ConnectParams.Reader, global::Wetware.Rpc.Standard.HttpService.ConnectResults.Builder> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask ConnectAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.HttpService.ConnectParams.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.ConnectResults.Builder> call) => call.UnimplementedAsync();
 
         global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
         {
@@ -105,10 +105,10 @@ public static class HttpService
             public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
             /// <summary>Starts a request of startResponse. Fill it in and send it.</summary>
-            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartResponseParams.Builder, global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartResponseResults.Reader, global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartResponseResults.Pipeline> StartResponseRequest() => new(Capability.NewRequest(TypeId, 0));
+            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartResponseParams.Builder, global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartResponseResults.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartResponseResults.Pipeline> StartResponseRequest() => new(Capability.NewRequest(TypeId, 0));
 
             /// <summary>Starts a request of startWebSocket. Fill it in and send it.</summary>
-            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartWebSocketParams.Builder, global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartWebSocketResults.Reader, global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartWebSocketResults.Pipeline> StartWebSocketRequest() => new(Capability.NewRequest(TypeId, 1));
+            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartWebSocketParams.Builder, global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartWebSocketResults.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartWebSocketResults.Pipeline> StartWebSocketRequest() => new(Capability.NewRequest(TypeId, 1));
 
             /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
             public Client AddRef() => new(Capability.AddRef());
@@ -125,10 +125,10 @@ public static class HttpService
         public interface IServer : global::Wetware.Rpc.ICapabilityServer
         {
             /// <summary>Answers startResponse.</summary>
-            global::System.Threading.Tasks.ValueTask StartResponseAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartResponseParams.Reader, global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartResponseResults.Builder> call) => call.UnimplementedAsync();
+            global::System.Threading.Tasks.ValueTask StartResponseAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartResponseParams.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartResponseResults.Builder> call) => call.UnimplementedAsync();
 
             /// <summary>Answers startWebSocket.</summary>
-            global::System.Threading.Tasks.ValueTask StartWebSocketAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartWebSocketParams.Reader, global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartWebSocketResults.Builder> call) => call.UnimplementedAsync();
+            global::System.Threading.Tasks.ValueTask StartWebSocketAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartWebSocketParams.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartWebSocketResults.Builder> call) => call.UnimplementedAsync();
 
             global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
             {
@@ -166,7 +166,7 @@ public static class HttpService
                 public bool HasResponse => _raw.HasPointer(0);
 
                 /// <summary>The field response.</summary>
-                public global::Wetware.Rpc.Standard.HttpResponse.Reader Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpResponse.Reader>();
+                public global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader>();
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -188,13 +188,13 @@ public static class HttpService
                 public bool HasResponse => _raw.HasPointer(0);
 
                 /// <summary>The field response.</summary>
-                public global::Wetware.Rpc.Standard.HttpResponse.Builder Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpResponse.Builder>();
+                public global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder>();
 
                 /// <summary>Copies a struct in.</summary>
-                public void SetResponse(global::Wetware.Rpc.Standard.HttpResponse.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+                public void SetResponse(global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader value) => _raw.GetPointer(0).Set(value.Raw);
 
                 /// <summary>Creates a new struct of zeros.</summary>
-                public global::Wetware.Rpc.Standard.HttpResponse.Builder InitResponse() => _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.HttpResponse.Builder>();
+                public global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder InitResponse() => _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder>();
 
                 /// <summary>Attaches an orphan of this message, without a copy.</summary>
                 public void AdoptResponse(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
@@ -203,7 +203,7 @@ public static class HttpService
                 public global::Wetware.Capnp.Orphan DisownResponse() => _raw.GetPointer(0).Disown();
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartResponseParams.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartResponseParams.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -234,7 +234,7 @@ public static class HttpService
                 public bool HasBody => _raw.HasPointer(0);
 
                 /// <summary>The field body.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.Client Body => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Body => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -256,13 +256,13 @@ public static class HttpService
                 public bool HasBody => _raw.HasPointer(0);
 
                 /// <summary>The field body.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.Client Body => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Body => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
                 /// <summary>Sets the capability. The message adds a reference.</summary>
-                public void SetBody(global::Wetware.Rpc.Standard.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+                public void SetBody(global::Wetware.Rpc.Standard.Generated.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartResponseResults.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartResponseResults.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -285,7 +285,7 @@ public static class HttpService
                 }
 
                 /// <summary>The field body.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.Client Body => new(_answer.GetCapability(_path.Field(0)));
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Body => new(_answer.GetCapability(_path.Field(0)));
 
                 static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
             }
@@ -312,13 +312,13 @@ public static class HttpService
                 public bool HasHeaders => _raw.HasPointer(0);
 
                 /// <summary>The field headers.</summary>
-                public global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader> Headers => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader>>();
+                public global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader> Headers => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader>>();
 
                 /// <summary>Whether upSocket is set.</summary>
                 public bool HasUpSocket => _raw.HasPointer(1);
 
                 /// <summary>The field upSocket.</summary>
-                public global::Wetware.Rpc.Standard.WebSocket.Client UpSocket => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.WebSocket.Client>();
+                public global::Wetware.Rpc.Standard.Generated.WebSocket.Client UpSocket => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.WebSocket.Client>();
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -340,13 +340,13 @@ public static class HttpService
                 public bool HasHeaders => _raw.HasPointer(0);
 
                 /// <summary>The field headers.</summary>
-                public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder> Headers => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder>>();
+                public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder> Headers => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder>>();
 
                 /// <summary>Copies a list in.</summary>
-                public void SetHeaders(global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader> value) => _raw.GetPointer(0).Set(value);
+                public void SetHeaders(global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader> value) => _raw.GetPointer(0).Set(value);
 
                 /// <summary>Creates a new list of zeros.</summary>
-                public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder> InitHeaders(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder>>(count);
+                public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder> InitHeaders(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder>>(count);
 
                 /// <summary>Attaches an orphan of this message, without a copy.</summary>
                 public void AdoptHeaders(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
@@ -358,13 +358,13 @@ public static class HttpService
                 public bool HasUpSocket => _raw.HasPointer(1);
 
                 /// <summary>The field upSocket.</summary>
-                public global::Wetware.Rpc.Standard.WebSocket.Client UpSocket => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.WebSocket.Client>();
+                public global::Wetware.Rpc.Standard.Generated.WebSocket.Client UpSocket => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.WebSocket.Client>();
 
                 /// <summary>Sets the capability. The message adds a reference.</summary>
-                public void SetUpSocket(global::Wetware.Rpc.Standard.WebSocket.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(1), value.Capability);
+                public void SetUpSocket(global::Wetware.Rpc.Standard.Generated.WebSocket.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(1), value.Capability);
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartWebSocketParams.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartWebSocketParams.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
@@ -387,7 +387,7 @@ public static class HttpService
                 }
 
                 /// <summary>The field upSocket.</summary>
-                public global::Wetware.Rpc.Standard.WebSocket.Client UpSocket => new(_answer.GetCapability(_path.Field(1)));
+                public global::Wetware.Rpc.Standard.Generated.WebSocket.Client UpSocket => new(_answer.GetCapability(_path.Field(1)));
 
                 static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
             }
@@ -414,7 +414,7 @@ public static class HttpService
                 public bool HasDownSocket => _raw.HasPointer(0);
 
                 /// <summary>The field downSocket.</summary>
-                public global::Wetware.Rpc.Standard.WebSocket.Client DownSocket => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.WebSocket.Client>();
+                public global::Wetware.Rpc.Standard.Generated.WebSocket.Client DownSocket => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.WebSocket.Client>();
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -436,13 +436,13 @@ public static class HttpService
                 public bool HasDownSocket => _raw.HasPointer(0);
 
                 /// <summary>The field downSocket.</summary>
-                public global::Wetware.Rpc.Standard.WebSocket.Client DownSocket => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.WebSocket.Client>();
+                public global::Wetware.Rpc.Standard.Generated.WebSocket.Client DownSocket => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.WebSocket.Client>();
 
                 /// <summary>Sets the capability. The message adds a reference.</summary>
-                public void SetDownSocket(global::Wetware.Rpc.Standard.WebSocket.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+                public void SetDownSocket(global::Wetware.Rpc.Standard.Generated.WebSocket.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.StartWebSocketResults.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartWebSocketResults.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -465,7 +465,7 @@ public static class HttpService
                 }
 
                 /// <summary>The field downSocket.</summary>
-                public global::Wetware.Rpc.Standard.WebSocket.Client DownSocket => new(_answer.GetCapability(_path.Field(0)));
+                public global::Wetware.Rpc.Standard.Generated.WebSocket.Client DownSocket => new(_answer.GetCapability(_path.Field(0)));
 
                 static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
             }
@@ -497,10 +497,10 @@ public static class HttpService
             public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
             /// <summary>Starts a request of startConnect. Fill it in and send it.</summary>
-            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartConnectParams.Builder, global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartConnectResults.Reader, global::Wetware.Rpc.NoPipeline> StartConnectRequest() => new(Capability.NewRequest(TypeId, 0));
+            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartConnectParams.Builder, global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartConnectResults.Reader, global::Wetware.Rpc.NoPipeline> StartConnectRequest() => new(Capability.NewRequest(TypeId, 0));
 
             /// <summary>Starts a request of startError. Fill it in and send it.</summary>
-            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartErrorParams.Builder, global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartErrorResults.Reader, global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartErrorResults.Pipeline> StartErrorRequest() => new(Capability.NewRequest(TypeId, 1));
+            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartErrorParams.Builder, global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartErrorResults.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartErrorResults.Pipeline> StartErrorRequest() => new(Capability.NewRequest(TypeId, 1));
 
             /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
             public Client AddRef() => new(Capability.AddRef());
@@ -517,10 +517,10 @@ public static class HttpService
         public interface IServer : global::Wetware.Rpc.ICapabilityServer
         {
             /// <summary>Answers startConnect.</summary>
-            global::System.Threading.Tasks.ValueTask StartConnectAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartConnectParams.Reader, global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartConnectResults.Builder> call) => call.UnimplementedAsync();
+            global::System.Threading.Tasks.ValueTask StartConnectAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartConnectParams.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartConnectResults.Builder> call) => call.UnimplementedAsync();
 
             /// <summary>Answers startError.</summary>
-            global::System.Threading.Tasks.ValueTask StartErrorAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartErrorParams.Reader, global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartErrorResults.Builder> call) => call.UnimplementedAsync();
+            global::System.Threading.Tasks.ValueTask StartErrorAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartErrorParams.Reader, global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartErrorResults.Builder> call) => call.UnimplementedAsync();
 
             global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
             {
@@ -558,7 +558,7 @@ public static class HttpService
                 public bool HasResponse => _raw.HasPointer(0);
 
                 /// <summary>The field response.</summary>
-                public global::Wetware.Rpc.Standard.HttpResponse.Reader Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpResponse.Reader>();
+                public global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader>();
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -580,13 +580,13 @@ public static class HttpService
                 public bool HasResponse => _raw.HasPointer(0);
 
                 /// <summary>The field response.</summary>
-                public global::Wetware.Rpc.Standard.HttpResponse.Builder Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpResponse.Builder>();
+                public global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder>();
 
                 /// <summary>Copies a struct in.</summary>
-                public void SetResponse(global::Wetware.Rpc.Standard.HttpResponse.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+                public void SetResponse(global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader value) => _raw.GetPointer(0).Set(value.Raw);
 
                 /// <summary>Creates a new struct of zeros.</summary>
-                public global::Wetware.Rpc.Standard.HttpResponse.Builder InitResponse() => _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.HttpResponse.Builder>();
+                public global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder InitResponse() => _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder>();
 
                 /// <summary>Attaches an orphan of this message, without a copy.</summary>
                 public void AdoptResponse(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
@@ -595,7 +595,7 @@ public static class HttpService
                 public global::Wetware.Capnp.Orphan DisownResponse() => _raw.GetPointer(0).Disown();
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartConnectParams.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartConnectParams.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -639,7 +639,7 @@ public static class HttpService
                 public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartConnectResults.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartConnectResults.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -670,7 +670,7 @@ public static class HttpService
                 public bool HasResponse => _raw.HasPointer(0);
 
                 /// <summary>The field response.</summary>
-                public global::Wetware.Rpc.Standard.HttpResponse.Reader Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpResponse.Reader>();
+                public global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader>();
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -692,13 +692,13 @@ public static class HttpService
                 public bool HasResponse => _raw.HasPointer(0);
 
                 /// <summary>The field response.</summary>
-                public global::Wetware.Rpc.Standard.HttpResponse.Builder Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpResponse.Builder>();
+                public global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder>();
 
                 /// <summary>Copies a struct in.</summary>
-                public void SetResponse(global::Wetware.Rpc.Standard.HttpResponse.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+                public void SetResponse(global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader value) => _raw.GetPointer(0).Set(value.Raw);
 
                 /// <summary>Creates a new struct of zeros.</summary>
-                public global::Wetware.Rpc.Standard.HttpResponse.Builder InitResponse() => _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.HttpResponse.Builder>();
+                public global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder InitResponse() => _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.Generated.HttpResponse.Builder>();
 
                 /// <summary>Attaches an orphan of this message, without a copy.</summary>
                 public void AdoptResponse(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
@@ -707,7 +707,7 @@ public static class HttpService
                 public global::Wetware.Capnp.Orphan DisownResponse() => _raw.GetPointer(0).Disown();
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartErrorParams.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartErrorParams.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -738,7 +738,7 @@ public static class HttpService
                 public bool HasBody => _raw.HasPointer(0);
 
                 /// <summary>The field body.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.Client Body => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Body => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -760,13 +760,13 @@ public static class HttpService
                 public bool HasBody => _raw.HasPointer(0);
 
                 /// <summary>The field body.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.Client Body => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Body => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
                 /// <summary>Sets the capability. The message adds a reference.</summary>
-                public void SetBody(global::Wetware.Rpc.Standard.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+                public void SetBody(global::Wetware.Rpc.Standard.Generated.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.StartErrorResults.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartErrorResults.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -789,7 +789,7 @@ public static class HttpService
                 }
 
                 /// <summary>The field body.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.Client Body => new(_answer.GetCapability(_path.Field(0)));
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Body => new(_answer.GetCapability(_path.Field(0)));
 
                 static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
             }
@@ -869,13 +869,13 @@ public static class HttpService
             public bool HasRequest => _raw.HasPointer(0);
 
             /// <summary>The field request.</summary>
-            public global::Wetware.Rpc.Standard.HttpRequest.Reader Request => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpRequest.Reader>();
+            public global::Wetware.Rpc.Standard.Generated.HttpRequest.Reader Request => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpRequest.Reader>();
 
             /// <summary>Whether context is set.</summary>
             public bool HasContext => _raw.HasPointer(1);
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client>();
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client>();
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -897,13 +897,13 @@ public static class HttpService
             public bool HasRequest => _raw.HasPointer(0);
 
             /// <summary>The field request.</summary>
-            public global::Wetware.Rpc.Standard.HttpRequest.Builder Request => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpRequest.Builder>();
+            public global::Wetware.Rpc.Standard.Generated.HttpRequest.Builder Request => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpRequest.Builder>();
 
             /// <summary>Copies a struct in.</summary>
-            public void SetRequest(global::Wetware.Rpc.Standard.HttpRequest.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+            public void SetRequest(global::Wetware.Rpc.Standard.Generated.HttpRequest.Reader value) => _raw.GetPointer(0).Set(value.Raw);
 
             /// <summary>Creates a new struct of zeros.</summary>
-            public global::Wetware.Rpc.Standard.HttpRequest.Builder InitRequest() => _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.HttpRequest.Builder>();
+            public global::Wetware.Rpc.Standard.Generated.HttpRequest.Builder InitRequest() => _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.Generated.HttpRequest.Builder>();
 
             /// <summary>Attaches an orphan of this message, without a copy.</summary>
             public void AdoptRequest(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
@@ -915,13 +915,13 @@ public static class HttpService
             public bool HasContext => _raw.HasPointer(1);
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client>();
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client>();
 
             /// <summary>Sets the capability. The message adds a reference.</summary>
-            public void SetContext(global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(1), value.Capability);
+            public void SetContext(global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(1), value.Capability);
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.RequestParams.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.HttpService.RequestParams.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
@@ -944,7 +944,7 @@ public static class HttpService
             }
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client Context => new(_answer.GetCapability(_path.Field(1)));
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client Context => new(_answer.GetCapability(_path.Field(1)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }
@@ -971,7 +971,7 @@ public static class HttpService
             public bool HasRequestBody => _raw.HasPointer(0);
 
             /// <summary>The field requestBody.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client RequestBody => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client RequestBody => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -993,13 +993,13 @@ public static class HttpService
             public bool HasRequestBody => _raw.HasPointer(0);
 
             /// <summary>The field requestBody.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client RequestBody => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client RequestBody => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
             /// <summary>Sets the capability. The message adds a reference.</summary>
-            public void SetRequestBody(global::Wetware.Rpc.Standard.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+            public void SetRequestBody(global::Wetware.Rpc.Standard.Generated.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.RequestResults.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.HttpService.RequestResults.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -1022,7 +1022,7 @@ public static class HttpService
             }
 
             /// <summary>The field requestBody.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client RequestBody => new(_answer.GetCapability(_path.Field(0)));
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client RequestBody => new(_answer.GetCapability(_path.Field(0)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }
@@ -1049,13 +1049,13 @@ public static class HttpService
             public bool HasRequest => _raw.HasPointer(0);
 
             /// <summary>The field request.</summary>
-            public global::Wetware.Rpc.Standard.HttpRequest.Reader Request => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpRequest.Reader>();
+            public global::Wetware.Rpc.Standard.Generated.HttpRequest.Reader Request => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpRequest.Reader>();
 
             /// <summary>Whether context is set.</summary>
             public bool HasContext => _raw.HasPointer(1);
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client>();
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client>();
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1077,13 +1077,13 @@ public static class HttpService
             public bool HasRequest => _raw.HasPointer(0);
 
             /// <summary>The field request.</summary>
-            public global::Wetware.Rpc.Standard.HttpRequest.Builder Request => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpRequest.Builder>();
+            public global::Wetware.Rpc.Standard.Generated.HttpRequest.Builder Request => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpRequest.Builder>();
 
             /// <summary>Copies a struct in.</summary>
-            public void SetRequest(global::Wetware.Rpc.Standard.HttpRequest.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+            public void SetRequest(global::Wetware.Rpc.Standard.Generated.HttpRequest.Reader value) => _raw.GetPointer(0).Set(value.Raw);
 
             /// <summary>Creates a new struct of zeros.</summary>
-            public global::Wetware.Rpc.Standard.HttpRequest.Builder InitRequest() => _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.HttpRequest.Builder>();
+            public global::Wetware.Rpc.Standard.Generated.HttpRequest.Builder InitRequest() => _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.Generated.HttpRequest.Builder>();
 
             /// <summary>Attaches an orphan of this message, without a copy.</summary>
             public void AdoptRequest(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
@@ -1095,13 +1095,13 @@ public static class HttpService
             public bool HasContext => _raw.HasPointer(1);
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client>();
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client>();
 
             /// <summary>Sets the capability. The message adds a reference.</summary>
-            public void SetContext(global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(1), value.Capability);
+            public void SetContext(global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(1), value.Capability);
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.StartRequestParams.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.HttpService.StartRequestParams.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
@@ -1124,7 +1124,7 @@ public static class HttpService
             }
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ClientRequestContext.Client Context => new(_answer.GetCapability(_path.Field(1)));
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client Context => new(_answer.GetCapability(_path.Field(1)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }
@@ -1151,13 +1151,13 @@ public static class HttpService
             public bool HasRequestBody => _raw.HasPointer(0);
 
             /// <summary>The field requestBody.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client RequestBody => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client RequestBody => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
             /// <summary>Whether context is set.</summary>
             public bool HasContext => _raw.HasPointer(1);
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ServerRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.HttpService.ServerRequestContext.Client>();
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ServerRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ServerRequestContext.Client>();
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1179,22 +1179,22 @@ public static class HttpService
             public bool HasRequestBody => _raw.HasPointer(0);
 
             /// <summary>The field requestBody.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client RequestBody => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client RequestBody => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
             /// <summary>Sets the capability. The message adds a reference.</summary>
-            public void SetRequestBody(global::Wetware.Rpc.Standard.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+            public void SetRequestBody(global::Wetware.Rpc.Standard.Generated.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
 
             /// <summary>Whether context is set.</summary>
             public bool HasContext => _raw.HasPointer(1);
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ServerRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.HttpService.ServerRequestContext.Client>();
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ServerRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ServerRequestContext.Client>();
 
             /// <summary>Sets the capability. The message adds a reference.</summary>
-            public void SetContext(global::Wetware.Rpc.Standard.HttpService.ServerRequestContext.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(1), value.Capability);
+            public void SetContext(global::Wetware.Rpc.Standard.Generated.HttpService.ServerRequestContext.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(1), value.Capability);
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.StartRequestResults.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.HttpService.StartRequestResults.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
@@ -1217,10 +1217,10 @@ public static class HttpService
             }
 
             /// <summary>The field requestBody.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client RequestBody => new(_answer.GetCapability(_path.Field(0)));
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client RequestBody => new(_answer.GetCapability(_path.Field(0)));
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ServerRequestContext.Client Context => new(_answer.GetCapability(_path.Field(1)));
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ServerRequestContext.Client Context => new(_answer.GetCapability(_path.Field(1)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }
@@ -1253,25 +1253,25 @@ public static class HttpService
             public bool HasHeaders => _raw.HasPointer(1);
 
             /// <summary>The field headers.</summary>
-            public global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader>>();
+            public global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader>>();
 
             /// <summary>Whether down is set.</summary>
             public bool HasDown => _raw.HasPointer(2);
 
             /// <summary>The field down.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client Down => _raw.GetPointer(2).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Down => _raw.GetPointer(2).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
             /// <summary>Whether context is set.</summary>
             public bool HasContext => _raw.HasPointer(3);
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.Client Context => _raw.GetPointer(3).Get<global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.Client>();
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.Client Context => _raw.GetPointer(3).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.Client>();
 
             /// <summary>Whether settings is set.</summary>
             public bool HasSettings => _raw.HasPointer(4);
 
             /// <summary>The field settings.</summary>
-            public global::Wetware.Rpc.Standard.ConnectSettings.Reader Settings => _raw.GetPointer(4).Get<global::Wetware.Rpc.Standard.ConnectSettings.Reader>();
+            public global::Wetware.Rpc.Standard.Generated.ConnectSettings.Reader Settings => _raw.GetPointer(4).Get<global::Wetware.Rpc.Standard.Generated.ConnectSettings.Reader>();
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1311,13 +1311,13 @@ public static class HttpService
             public bool HasHeaders => _raw.HasPointer(1);
 
             /// <summary>The field headers.</summary>
-            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder>>();
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder>>();
 
             /// <summary>Copies a list in.</summary>
-            public void SetHeaders(global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader> value) => _raw.GetPointer(1).Set(value);
+            public void SetHeaders(global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader> value) => _raw.GetPointer(1).Set(value);
 
             /// <summary>Creates a new list of zeros.</summary>
-            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder> InitHeaders(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder>>(count);
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder> InitHeaders(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder>>(count);
 
             /// <summary>Attaches an orphan of this message, without a copy.</summary>
             public void AdoptHeaders(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
@@ -1329,31 +1329,31 @@ public static class HttpService
             public bool HasDown => _raw.HasPointer(2);
 
             /// <summary>The field down.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client Down => _raw.GetPointer(2).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Down => _raw.GetPointer(2).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
             /// <summary>Sets the capability. The message adds a reference.</summary>
-            public void SetDown(global::Wetware.Rpc.Standard.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(2), value.Capability);
+            public void SetDown(global::Wetware.Rpc.Standard.Generated.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(2), value.Capability);
 
             /// <summary>Whether context is set.</summary>
             public bool HasContext => _raw.HasPointer(3);
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.Client Context => _raw.GetPointer(3).Get<global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.Client>();
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.Client Context => _raw.GetPointer(3).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.Client>();
 
             /// <summary>Sets the capability. The message adds a reference.</summary>
-            public void SetContext(global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(3), value.Capability);
+            public void SetContext(global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(3), value.Capability);
 
             /// <summary>Whether settings is set.</summary>
             public bool HasSettings => _raw.HasPointer(4);
 
             /// <summary>The field settings.</summary>
-            public global::Wetware.Rpc.Standard.ConnectSettings.Builder Settings => _raw.GetPointer(4).Get<global::Wetware.Rpc.Standard.ConnectSettings.Builder>();
+            public global::Wetware.Rpc.Standard.Generated.ConnectSettings.Builder Settings => _raw.GetPointer(4).Get<global::Wetware.Rpc.Standard.Generated.ConnectSettings.Builder>();
 
             /// <summary>Copies a struct in.</summary>
-            public void SetSettings(global::Wetware.Rpc.Standard.ConnectSettings.Reader value) => _raw.GetPointer(4).Set(value.Raw);
+            public void SetSettings(global::Wetware.Rpc.Standard.Generated.ConnectSettings.Reader value) => _raw.GetPointer(4).Set(value.Raw);
 
             /// <summary>Creates a new struct of zeros.</summary>
-            public global::Wetware.Rpc.Standard.ConnectSettings.Builder InitSettings() => _raw.GetPointer(4).Init<global::Wetware.Rpc.Standard.ConnectSettings.Builder>();
+            public global::Wetware.Rpc.Standard.Generated.ConnectSettings.Builder InitSettings() => _raw.GetPointer(4).Init<global::Wetware.Rpc.Standard.Generated.ConnectSettings.Builder>();
 
             /// <summary>Attaches an orphan of this message, without a copy.</summary>
             public void AdoptSettings(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
@@ -1362,7 +1362,7 @@ public static class HttpService
             public global::Wetware.Capnp.Orphan DisownSettings() => _raw.GetPointer(4).Disown();
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ConnectParams.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectParams.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 5);
 
@@ -1385,10 +1385,10 @@ public static class HttpService
             }
 
             /// <summary>The field down.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client Down => new(_answer.GetCapability(_path.Field(2)));
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Down => new(_answer.GetCapability(_path.Field(2)));
 
             /// <summary>The field context.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ConnectClientRequestContext.Client Context => new(_answer.GetCapability(_path.Field(3)));
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.Client Context => new(_answer.GetCapability(_path.Field(3)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }
@@ -1415,7 +1415,7 @@ public static class HttpService
             public bool HasUp => _raw.HasPointer(0);
 
             /// <summary>The field up.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client Up => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Up => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1437,13 +1437,13 @@ public static class HttpService
             public bool HasUp => _raw.HasPointer(0);
 
             /// <summary>The field up.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client Up => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Up => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
             /// <summary>Sets the capability. The message adds a reference.</summary>
-            public void SetUp(global::Wetware.Rpc.Standard.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+            public void SetUp(global::Wetware.Rpc.Standard.Generated.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.HttpService.ConnectResults.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectResults.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -1466,7 +1466,7 @@ public static class HttpService
             }
 
             /// <summary>The field up.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client Up => new(_answer.GetCapability(_path.Field(0)));
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Up => new(_answer.GetCapability(_path.Field(0)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }
@@ -1517,7 +1517,7 @@ public static class ConnectSettings
         }
 
         /// <summary>A reader of the current content.</summary>
-        public global::Wetware.Rpc.Standard.ConnectSettings.Reader AsReader() => new(_raw.AsReader());
+        public global::Wetware.Rpc.Standard.Generated.ConnectSettings.Reader AsReader() => new(_raw.AsReader());
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
@@ -1552,32 +1552,32 @@ public static class WebSocket
         public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
         /// <summary>Starts a request of sendText. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.StreamRequest<global::Wetware.Rpc.Standard.WebSocket.SendTextParams.Builder> SendTextRequest() => new(Capability.NewRequest(TypeId, 0));
+        public global::Wetware.Rpc.StreamRequest<global::Wetware.Rpc.Standard.Generated.WebSocket.SendTextParams.Builder> SendTextRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>Calls sendText.</summary>
-        public global::System.Threading.Tasks.ValueTask SendTextAsync(global::System.ReadOnlySpan<char> text)
+        public global::System.Threading.Tasks.ValueTask SendTextAsync(global::System.ReadOnlySpan<char> text, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = SendTextRequest();
             request.Params.SetText(text);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>Starts a request of sendData. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.StreamRequest<global::Wetware.Rpc.Standard.WebSocket.SendDataParams.Builder> SendDataRequest() => new(Capability.NewRequest(TypeId, 1));
+        public global::Wetware.Rpc.StreamRequest<global::Wetware.Rpc.Standard.Generated.WebSocket.SendDataParams.Builder> SendDataRequest() => new(Capability.NewRequest(TypeId, 1));
 
         /// <summary>Calls sendData.</summary>
-        public global::System.Threading.Tasks.ValueTask SendDataAsync(global::System.ReadOnlySpan<byte> data)
+        public global::System.Threading.Tasks.ValueTask SendDataAsync(global::System.ReadOnlySpan<byte> data, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = SendDataRequest();
             request.Params.SetData(data);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>Starts a request of close. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.WebSocket.CloseParams.Builder, global::Wetware.Rpc.Standard.WebSocket.CloseResults.Reader, global::Wetware.Rpc.NoPipeline> CloseRequest() => new(Capability.NewRequest(TypeId, 2));
+        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.WebSocket.CloseParams.Builder, global::Wetware.Rpc.Standard.Generated.WebSocket.CloseResults.Reader, global::Wetware.Rpc.NoPipeline> CloseRequest() => new(Capability.NewRequest(TypeId, 2));
 
         /// <summary>Calls close.</summary>
-        public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Standard.WebSocket.CloseResults.Reader, global::Wetware.Rpc.NoPipeline> Close(ushort code, global::System.ReadOnlySpan<char> reason, global::System.Threading.CancellationToken cancellationToken = default)
+        public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Standard.Generated.WebSocket.CloseResults.Reader, global::Wetware.Rpc.NoPipeline> Close(ushort code, global::System.ReadOnlySpan<char> reason, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = CloseRequest();
             request.Params.Code = code;
@@ -1600,13 +1600,13 @@ public static class WebSocket
     public interface IServer : global::Wetware.Rpc.ICapabilityServer
     {
         /// <summary>Answers sendText.</summary>
-        global::System.Threading.Tasks.ValueTask SendTextAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.WebSocket.SendTextParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask SendTextAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.WebSocket.SendTextParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers sendData.</summary>
-        global::System.Threading.Tasks.ValueTask SendDataAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.WebSocket.SendDataParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask SendDataAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.WebSocket.SendDataParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers close.</summary>
-        global::System.Threading.Tasks.ValueTask CloseAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.WebSocket.CloseParams.Reader, global::Wetware.Rpc.Standard.WebSocket.CloseResults.Builder> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask CloseAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.WebSocket.CloseParams.Reader, global::Wetware.Rpc.Standard.Generated.WebSocket.CloseResults.Builder> call) => call.UnimplementedAsync();
 
         global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
         {
@@ -1682,7 +1682,7 @@ public static class WebSocket
             public global::Wetware.Capnp.Orphan DisownText() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.WebSocket.SendTextParams.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.WebSocket.SendTextParams.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -1750,7 +1750,7 @@ public static class WebSocket
             public global::Wetware.Capnp.Orphan DisownData() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.WebSocket.SendDataParams.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.WebSocket.SendDataParams.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -1828,7 +1828,7 @@ public static class WebSocket
             public global::Wetware.Capnp.Orphan DisownReason() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.WebSocket.CloseParams.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.WebSocket.CloseParams.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
@@ -1872,7 +1872,7 @@ public static class WebSocket
             public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.WebSocket.CloseResults.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.WebSocket.CloseResults.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -1901,7 +1901,7 @@ public static class HttpRequest
         public global::Wetware.Capnp.StructReader Raw => _raw;
 
         /// <summary>The field method.</summary>
-        public global::Wetware.Rpc.Standard.HttpMethod Method => (global::Wetware.Rpc.Standard.HttpMethod)_raw.GetUInt16(0);
+        public global::Wetware.Rpc.Standard.Generated.HttpMethod Method => (global::Wetware.Rpc.Standard.Generated.HttpMethod)_raw.GetUInt16(0);
 
         /// <summary>Whether url is set.</summary>
         public bool HasUrl => _raw.HasPointer(0);
@@ -1913,10 +1913,10 @@ public static class HttpRequest
         public bool HasHeaders => _raw.HasPointer(1);
 
         /// <summary>The field headers.</summary>
-        public global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader>>();
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader>>();
 
         /// <summary>The group bodySize.</summary>
-        public global::Wetware.Rpc.Standard.HttpRequest.BodySize.Reader BodySize => new(_raw);
+        public global::Wetware.Rpc.Standard.Generated.HttpRequest.BodySize.Reader BodySize => new(_raw);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1935,9 +1935,9 @@ public static class HttpRequest
         public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
         /// <summary>The field method.</summary>
-        public global::Wetware.Rpc.Standard.HttpMethod Method
+        public global::Wetware.Rpc.Standard.Generated.HttpMethod Method
         {
-            get => (global::Wetware.Rpc.Standard.HttpMethod)_raw.GetUInt16(0);
+            get => (global::Wetware.Rpc.Standard.Generated.HttpMethod)_raw.GetUInt16(0);
             set => _raw.SetUInt16(0, (ushort)value);
         }
 
@@ -1963,13 +1963,13 @@ public static class HttpRequest
         public bool HasHeaders => _raw.HasPointer(1);
 
         /// <summary>The field headers.</summary>
-        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder>>();
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder>>();
 
         /// <summary>Copies a list in.</summary>
-        public void SetHeaders(global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader> value) => _raw.GetPointer(1).Set(value);
+        public void SetHeaders(global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader> value) => _raw.GetPointer(1).Set(value);
 
         /// <summary>Creates a new list of zeros.</summary>
-        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder> InitHeaders(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder>>(count);
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder> InitHeaders(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder>>(count);
 
         /// <summary>Attaches an orphan of this message, without a copy.</summary>
         public void AdoptHeaders(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
@@ -1978,10 +1978,10 @@ public static class HttpRequest
         public global::Wetware.Capnp.Orphan DisownHeaders() => _raw.GetPointer(1).Disown();
 
         /// <summary>The group bodySize.</summary>
-        public global::Wetware.Rpc.Standard.HttpRequest.BodySize.Builder BodySize => new(_raw);
+        public global::Wetware.Rpc.Standard.Generated.HttpRequest.BodySize.Builder BodySize => new(_raw);
 
         /// <summary>A reader of the current content.</summary>
-        public global::Wetware.Rpc.Standard.HttpRequest.Reader AsReader() => new(_raw.AsReader());
+        public global::Wetware.Rpc.Standard.Generated.HttpRequest.Reader AsReader() => new(_raw.AsReader());
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
@@ -2018,7 +2018,7 @@ public static class HttpRequest
             public global::Wetware.Capnp.StructReader Raw => _raw;
 
             /// <summary>The active member of the union.</summary>
-            public global::Wetware.Rpc.Standard.HttpRequest.BodySize.Which Which => (global::Wetware.Rpc.Standard.HttpRequest.BodySize.Which)_raw.GetUInt16(1);
+            public global::Wetware.Rpc.Standard.Generated.HttpRequest.BodySize.Which Which => (global::Wetware.Rpc.Standard.Generated.HttpRequest.BodySize.Which)_raw.GetUInt16(1);
 
             /// <summary>The field fixed.</summary>
             public ulong Fixed => _raw.GetUInt64(1);
@@ -2040,7 +2040,7 @@ public static class HttpRequest
             public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
             /// <summary>The active member of the union.</summary>
-            public global::Wetware.Rpc.Standard.HttpRequest.BodySize.Which Which => (global::Wetware.Rpc.Standard.HttpRequest.BodySize.Which)_raw.GetUInt16(1);
+            public global::Wetware.Rpc.Standard.Generated.HttpRequest.BodySize.Which Which => (global::Wetware.Rpc.Standard.Generated.HttpRequest.BodySize.Which)_raw.GetUInt16(1);
 
             /// <summary>Selects unknown in the union.</summary>
             public void SetUnknown() => _raw.SetUInt16(1, 0);
@@ -2057,7 +2057,7 @@ public static class HttpRequest
             }
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.HttpRequest.BodySize.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.HttpRequest.BodySize.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
@@ -2098,10 +2098,10 @@ public static class HttpResponse
         public bool HasHeaders => _raw.HasPointer(1);
 
         /// <summary>The field headers.</summary>
-        public global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader>>();
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader>>();
 
         /// <summary>The group bodySize.</summary>
-        public global::Wetware.Rpc.Standard.HttpResponse.BodySize.Reader BodySize => new(_raw);
+        public global::Wetware.Rpc.Standard.Generated.HttpResponse.BodySize.Reader BodySize => new(_raw);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2148,13 +2148,13 @@ public static class HttpResponse
         public bool HasHeaders => _raw.HasPointer(1);
 
         /// <summary>The field headers.</summary>
-        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder>>();
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder> Headers => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder>>();
 
         /// <summary>Copies a list in.</summary>
-        public void SetHeaders(global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.HttpHeader.Reader> value) => _raw.GetPointer(1).Set(value);
+        public void SetHeaders(global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader> value) => _raw.GetPointer(1).Set(value);
 
         /// <summary>Creates a new list of zeros.</summary>
-        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder> InitHeaders(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.HttpHeader.Builder>>(count);
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder> InitHeaders(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Rpc.Standard.Generated.HttpHeader.Builder>>(count);
 
         /// <summary>Attaches an orphan of this message, without a copy.</summary>
         public void AdoptHeaders(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
@@ -2163,10 +2163,10 @@ public static class HttpResponse
         public global::Wetware.Capnp.Orphan DisownHeaders() => _raw.GetPointer(1).Disown();
 
         /// <summary>The group bodySize.</summary>
-        public global::Wetware.Rpc.Standard.HttpResponse.BodySize.Builder BodySize => new(_raw);
+        public global::Wetware.Rpc.Standard.Generated.HttpResponse.BodySize.Builder BodySize => new(_raw);
 
         /// <summary>A reader of the current content.</summary>
-        public global::Wetware.Rpc.Standard.HttpResponse.Reader AsReader() => new(_raw.AsReader());
+        public global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader AsReader() => new(_raw.AsReader());
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
@@ -2203,7 +2203,7 @@ public static class HttpResponse
             public global::Wetware.Capnp.StructReader Raw => _raw;
 
             /// <summary>The active member of the union.</summary>
-            public global::Wetware.Rpc.Standard.HttpResponse.BodySize.Which Which => (global::Wetware.Rpc.Standard.HttpResponse.BodySize.Which)_raw.GetUInt16(1);
+            public global::Wetware.Rpc.Standard.Generated.HttpResponse.BodySize.Which Which => (global::Wetware.Rpc.Standard.Generated.HttpResponse.BodySize.Which)_raw.GetUInt16(1);
 
             /// <summary>The field fixed.</summary>
             public ulong Fixed => _raw.GetUInt64(1);
@@ -2225,7 +2225,7 @@ public static class HttpResponse
             public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
             /// <summary>The active member of the union.</summary>
-            public global::Wetware.Rpc.Standard.HttpResponse.BodySize.Which Which => (global::Wetware.Rpc.Standard.HttpResponse.BodySize.Which)_raw.GetUInt16(1);
+            public global::Wetware.Rpc.Standard.Generated.HttpResponse.BodySize.Which Which => (global::Wetware.Rpc.Standard.Generated.HttpResponse.BodySize.Which)_raw.GetUInt16(1);
 
             /// <summary>Selects unknown in the union.</summary>
             public void SetUnknown() => _raw.SetUInt16(1, 0);
@@ -2242,7 +2242,7 @@ public static class HttpResponse
             }
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.HttpResponse.BodySize.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.HttpResponse.BodySize.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
@@ -2527,16 +2527,16 @@ public static class HttpHeader
         public global::Wetware.Capnp.StructReader Raw => _raw;
 
         /// <summary>The active member of the union.</summary>
-        public global::Wetware.Rpc.Standard.HttpHeader.Which Which => (global::Wetware.Rpc.Standard.HttpHeader.Which)_raw.GetUInt16(4);
+        public global::Wetware.Rpc.Standard.Generated.HttpHeader.Which Which => (global::Wetware.Rpc.Standard.Generated.HttpHeader.Which)_raw.GetUInt16(4);
 
         /// <summary>The group common.</summary>
-        public global::Wetware.Rpc.Standard.HttpHeader.Common.Reader Common => new(_raw);
+        public global::Wetware.Rpc.Standard.Generated.HttpHeader.Common.Reader Common => new(_raw);
 
         /// <summary>Whether uncommon is set.</summary>
         public bool HasUncommon => _raw.GetUInt16(4) == 1 && _raw.HasPointer(0);
 
         /// <summary>The field uncommon.</summary>
-        public global::Wetware.Rpc.Standard.HttpHeader.NameValue.Reader Uncommon => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpHeader.NameValue.Reader>();
+        public global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Reader Uncommon => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Reader>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2555,13 +2555,13 @@ public static class HttpHeader
         public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
         /// <summary>The active member of the union.</summary>
-        public global::Wetware.Rpc.Standard.HttpHeader.Which Which => (global::Wetware.Rpc.Standard.HttpHeader.Which)_raw.GetUInt16(4);
+        public global::Wetware.Rpc.Standard.Generated.HttpHeader.Which Which => (global::Wetware.Rpc.Standard.Generated.HttpHeader.Which)_raw.GetUInt16(4);
 
         /// <summary>The group common.</summary>
-        public global::Wetware.Rpc.Standard.HttpHeader.Common.Builder Common => new(_raw);
+        public global::Wetware.Rpc.Standard.Generated.HttpHeader.Common.Builder Common => new(_raw);
 
         /// <summary>Selects common in the union and clears the group.</summary>
-        public global::Wetware.Rpc.Standard.HttpHeader.Common.Builder InitCommon()
+        public global::Wetware.Rpc.Standard.Generated.HttpHeader.Common.Builder InitCommon()
         {
             _raw.SetUInt16(4, 0);
             _raw.ClearPointer(0);
@@ -2575,20 +2575,20 @@ public static class HttpHeader
         public bool HasUncommon => _raw.GetUInt16(4) == 1 && _raw.HasPointer(0);
 
         /// <summary>The field uncommon.</summary>
-        public global::Wetware.Rpc.Standard.HttpHeader.NameValue.Builder Uncommon => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.HttpHeader.NameValue.Builder>();
+        public global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Builder Uncommon => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Builder>();
 
         /// <summary>Copies a struct in.</summary>
-        public void SetUncommon(global::Wetware.Rpc.Standard.HttpHeader.NameValue.Reader value)
+        public void SetUncommon(global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Reader value)
         {
             _raw.SetUInt16(4, 1);
             _raw.GetPointer(0).Set(value.Raw);
         }
 
         /// <summary>Creates a new struct of zeros.</summary>
-        public global::Wetware.Rpc.Standard.HttpHeader.NameValue.Builder InitUncommon()
+        public global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Builder InitUncommon()
         {
             _raw.SetUInt16(4, 1);
-            return _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.HttpHeader.NameValue.Builder>();
+            return _raw.GetPointer(0).Init<global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Builder>();
         }
 
         /// <summary>Attaches an orphan of this message, without a copy.</summary>
@@ -2602,7 +2602,7 @@ public static class HttpHeader
         public global::Wetware.Capnp.Orphan DisownUncommon() => _raw.GetPointer(0).Disown();
 
         /// <summary>A reader of the current content.</summary>
-        public global::Wetware.Rpc.Standard.HttpHeader.Reader AsReader() => new(_raw.AsReader());
+        public global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader AsReader() => new(_raw.AsReader());
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
@@ -2693,7 +2693,7 @@ public static class HttpHeader
             public global::Wetware.Capnp.Orphan DisownValue() => _raw.GetPointer(1).Disown();
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.HttpHeader.NameValue.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
@@ -2731,13 +2731,13 @@ public static class HttpHeader
             public global::Wetware.Capnp.StructReader Raw => _raw;
 
             /// <summary>The active member of the union.</summary>
-            public global::Wetware.Rpc.Standard.HttpHeader.Common.Which Which => (global::Wetware.Rpc.Standard.HttpHeader.Common.Which)_raw.GetUInt16(2);
+            public global::Wetware.Rpc.Standard.Generated.HttpHeader.Common.Which Which => (global::Wetware.Rpc.Standard.Generated.HttpHeader.Common.Which)_raw.GetUInt16(2);
 
             /// <summary>The field name.</summary>
-            public global::Wetware.Rpc.Standard.CommonHeaderName Name => (global::Wetware.Rpc.Standard.CommonHeaderName)_raw.GetUInt16(0);
+            public global::Wetware.Rpc.Standard.Generated.CommonHeaderName Name => (global::Wetware.Rpc.Standard.Generated.CommonHeaderName)_raw.GetUInt16(0);
 
             /// <summary>The field commonValue.</summary>
-            public global::Wetware.Rpc.Standard.CommonHeaderValue CommonValue => (global::Wetware.Rpc.Standard.CommonHeaderValue)_raw.GetUInt16(1);
+            public global::Wetware.Rpc.Standard.Generated.CommonHeaderValue CommonValue => (global::Wetware.Rpc.Standard.Generated.CommonHeaderValue)_raw.GetUInt16(1);
 
             /// <summary>Whether value is set.</summary>
             public bool HasValue => _raw.GetUInt16(2) == 1 && _raw.HasPointer(0);
@@ -2762,19 +2762,19 @@ public static class HttpHeader
             public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
             /// <summary>The active member of the union.</summary>
-            public global::Wetware.Rpc.Standard.HttpHeader.Common.Which Which => (global::Wetware.Rpc.Standard.HttpHeader.Common.Which)_raw.GetUInt16(2);
+            public global::Wetware.Rpc.Standard.Generated.HttpHeader.Common.Which Which => (global::Wetware.Rpc.Standard.Generated.HttpHeader.Common.Which)_raw.GetUInt16(2);
 
             /// <summary>The field name.</summary>
-            public global::Wetware.Rpc.Standard.CommonHeaderName Name
+            public global::Wetware.Rpc.Standard.Generated.CommonHeaderName Name
             {
-                get => (global::Wetware.Rpc.Standard.CommonHeaderName)_raw.GetUInt16(0);
+                get => (global::Wetware.Rpc.Standard.Generated.CommonHeaderName)_raw.GetUInt16(0);
                 set => _raw.SetUInt16(0, (ushort)value);
             }
 
             /// <summary>The field commonValue.</summary>
-            public global::Wetware.Rpc.Standard.CommonHeaderValue CommonValue
+            public global::Wetware.Rpc.Standard.Generated.CommonHeaderValue CommonValue
             {
-                get => (global::Wetware.Rpc.Standard.CommonHeaderValue)_raw.GetUInt16(1);
+                get => (global::Wetware.Rpc.Standard.Generated.CommonHeaderValue)_raw.GetUInt16(1);
                 set
                 {
                     _raw.SetUInt16(2, 0);
@@ -2813,7 +2813,7 @@ public static class HttpHeader
             public global::Wetware.Capnp.Orphan DisownValue() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.HttpHeader.Common.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.HttpHeader.Common.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 

@@ -4,7 +4,7 @@
 [assembly: global::Wetware.Rpc.RpcInterface(0xd2e7d8a0dc0a9766UL, "ByteStream", "write", "end", "getSubstream", "startTls", Streaming = new ushort[] { 0, 3 })]
 [assembly: global::Wetware.Rpc.RpcInterface(0xb23c0a13cf65c36eUL, "ByteStream.SubstreamCallback", "ended", "reachedLimit")]
 
-namespace Wetware.Rpc.Standard;
+namespace Wetware.Rpc.Standard.Generated;
 
 /// <summary>The interface ByteStream.</summary>
 public static class ByteStream
@@ -31,27 +31,27 @@ public static class ByteStream
         public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
         /// <summary>Starts a request of write. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.StreamRequest<global::Wetware.Rpc.Standard.ByteStream.WriteParams.Builder> WriteRequest() => new(Capability.NewRequest(TypeId, 0));
+        public global::Wetware.Rpc.StreamRequest<global::Wetware.Rpc.Standard.Generated.ByteStream.WriteParams.Builder> WriteRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>Calls write.</summary>
-        public global::System.Threading.Tasks.ValueTask WriteAsync(global::System.ReadOnlySpan<byte> bytes)
+        public global::System.Threading.Tasks.ValueTask WriteAsync(global::System.ReadOnlySpan<byte> bytes, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = WriteRequest();
             request.Params.SetBytes(bytes);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>Starts a request of end. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.ByteStream.EndParams.Builder, global::Wetware.Rpc.Standard.ByteStream.EndResults.Reader, global::Wetware.Rpc.NoPipeline> EndRequest() => new(Capability.NewRequest(TypeId, 1));
+        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.ByteStream.EndParams.Builder, global::Wetware.Rpc.Standard.Generated.ByteStream.EndResults.Reader, global::Wetware.Rpc.NoPipeline> EndRequest() => new(Capability.NewRequest(TypeId, 1));
 
         /// <summary>Calls end.</summary>
-        public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Standard.ByteStream.EndResults.Reader, global::Wetware.Rpc.NoPipeline> End(global::System.Threading.CancellationToken cancellationToken = default) => EndRequest().Send(cancellationToken);
+        public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Standard.Generated.ByteStream.EndResults.Reader, global::Wetware.Rpc.NoPipeline> End(global::System.Threading.CancellationToken cancellationToken = default) => EndRequest().Send(cancellationToken);
 
         /// <summary>Starts a request of getSubstream. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.ByteStream.GetSubstreamParams.Builder, global::Wetware.Rpc.Standard.ByteStream.GetSubstreamResults.Reader, global::Wetware.Rpc.Standard.ByteStream.GetSubstreamResults.Pipeline> GetSubstreamRequest() => new(Capability.NewRequest(TypeId, 2));
+        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamParams.Builder, global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamResults.Reader, global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamResults.Pipeline> GetSubstreamRequest() => new(Capability.NewRequest(TypeId, 2));
 
         /// <summary>Calls getSubstream.</summary>
-        public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Standard.ByteStream.GetSubstreamResults.Reader, global::Wetware.Rpc.Standard.ByteStream.GetSubstreamResults.Pipeline> GetSubstream(global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.Client callback, ulong limit, global::System.Threading.CancellationToken cancellationToken = default)
+        public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamResults.Reader, global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamResults.Pipeline> GetSubstream(global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.Client callback, ulong limit, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = GetSubstreamRequest();
             request.Params.SetCallback(callback);
@@ -60,14 +60,14 @@ public static class ByteStream
         }
 
         /// <summary>Starts a request of startTls. Fill it in and send it.</summary>
-        public global::Wetware.Rpc.StreamRequest<global::Wetware.Rpc.Standard.ByteStream.StartTlsParams.Builder> StartTlsRequest() => new(Capability.NewRequest(TypeId, 3));
+        public global::Wetware.Rpc.StreamRequest<global::Wetware.Rpc.Standard.Generated.ByteStream.StartTlsParams.Builder> StartTlsRequest() => new(Capability.NewRequest(TypeId, 3));
 
         /// <summary>Calls startTls.</summary>
-        public global::System.Threading.Tasks.ValueTask StartTlsAsync(global::System.ReadOnlySpan<char> expectedServerHostname)
+        public global::System.Threading.Tasks.ValueTask StartTlsAsync(global::System.ReadOnlySpan<char> expectedServerHostname, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = StartTlsRequest();
             request.Params.SetExpectedServerHostname(expectedServerHostname);
-            return request.SendAsync();
+            return request.SendAsync(cancellationToken);
         }
 
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
@@ -85,16 +85,16 @@ public static class ByteStream
     public interface IServer : global::Wetware.Rpc.ICapabilityServer
     {
         /// <summary>Answers write.</summary>
-        global::System.Threading.Tasks.ValueTask WriteAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.ByteStream.WriteParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask WriteAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.ByteStream.WriteParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers end.</summary>
-        global::System.Threading.Tasks.ValueTask EndAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.ByteStream.EndParams.Reader, global::Wetware.Rpc.Standard.ByteStream.EndResults.Builder> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask EndAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.ByteStream.EndParams.Reader, global::Wetware.Rpc.Standard.Generated.ByteStream.EndResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers getSubstream.</summary>
-        global::System.Threading.Tasks.ValueTask GetSubstreamAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.ByteStream.GetSubstreamParams.Reader, global::Wetware.Rpc.Standard.ByteStream.GetSubstreamResults.Builder> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask GetSubstreamAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamParams.Reader, global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers startTls.</summary>
-        global::System.Threading.Tasks.ValueTask StartTlsAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.ByteStream.StartTlsParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
+        global::System.Threading.Tasks.ValueTask StartTlsAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.ByteStream.StartTlsParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
 
         global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
         {
@@ -138,10 +138,10 @@ public static class ByteStream
             public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
             /// <summary>Starts a request of ended. Fill it in and send it.</summary>
-            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.EndedParams.Builder, global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.EndedResults.Reader, global::Wetware.Rpc.NoPipeline> EndedRequest() => new(Capability.NewRequest(TypeId, 0));
+            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.EndedParams.Builder, global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.EndedResults.Reader, global::Wetware.Rpc.NoPipeline> EndedRequest() => new(Capability.NewRequest(TypeId, 0));
 
             /// <summary>Calls ended.</summary>
-            public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.EndedResults.Reader, global::Wetware.Rpc.NoPipeline> Ended(ulong byteCount, global::System.Threading.CancellationToken cancellationToken = default)
+            public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.EndedResults.Reader, global::Wetware.Rpc.NoPipeline> Ended(ulong byteCount, global::System.Threading.CancellationToken cancellationToken = default)
             {
                 var request = EndedRequest();
                 request.Params.ByteCount = byteCount;
@@ -149,10 +149,10 @@ public static class ByteStream
             }
 
             /// <summary>Starts a request of reachedLimit. Fill it in and send it.</summary>
-            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.ReachedLimitParams.Builder, global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.ReachedLimitResults.Reader, global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.ReachedLimitResults.Pipeline> ReachedLimitRequest() => new(Capability.NewRequest(TypeId, 1));
+            public global::Wetware.Rpc.Request<global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitParams.Builder, global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitResults.Reader, global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitResults.Pipeline> ReachedLimitRequest() => new(Capability.NewRequest(TypeId, 1));
 
             /// <summary>Calls reachedLimit.</summary>
-            public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.ReachedLimitResults.Reader, global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.ReachedLimitResults.Pipeline> ReachedLimit(global::System.Threading.CancellationToken cancellationToken = default) => ReachedLimitRequest().Send(cancellationToken);
+            public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitResults.Reader, global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitResults.Pipeline> ReachedLimit(global::System.Threading.CancellationToken cancellationToken = default) => ReachedLimitRequest().Send(cancellationToken);
 
             /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
             public Client AddRef() => new(Capability.AddRef());
@@ -169,10 +169,10 @@ public static class ByteStream
         public interface IServer : global::Wetware.Rpc.ICapabilityServer
         {
             /// <summary>Answers ended.</summary>
-            global::System.Threading.Tasks.ValueTask EndedAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.EndedParams.Reader, global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.EndedResults.Builder> call) => call.UnimplementedAsync();
+            global::System.Threading.Tasks.ValueTask EndedAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.EndedParams.Reader, global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.EndedResults.Builder> call) => call.UnimplementedAsync();
 
             /// <summary>Answers reachedLimit.</summary>
-            global::System.Threading.Tasks.ValueTask ReachedLimitAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.ReachedLimitParams.Reader, global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.ReachedLimitResults.Builder> call) => call.UnimplementedAsync();
+            global::System.Threading.Tasks.ValueTask ReachedLimitAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitParams.Reader, global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitResults.Builder> call) => call.UnimplementedAsync();
 
             global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
             {
@@ -233,7 +233,7 @@ public static class ByteStream
                 }
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.EndedParams.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.EndedParams.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
@@ -277,7 +277,7 @@ public static class ByteStream
                 public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.EndedResults.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.EndedResults.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -321,7 +321,7 @@ public static class ByteStream
                 public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.ReachedLimitParams.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitParams.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -352,7 +352,7 @@ public static class ByteStream
                 public bool HasNext => _raw.HasPointer(0);
 
                 /// <summary>The field next.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.Client Next => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Next => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -374,13 +374,13 @@ public static class ByteStream
                 public bool HasNext => _raw.HasPointer(0);
 
                 /// <summary>The field next.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.Client Next => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Next => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
                 /// <summary>Sets the capability. The message adds a reference.</summary>
-                public void SetNext(global::Wetware.Rpc.Standard.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+                public void SetNext(global::Wetware.Rpc.Standard.Generated.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
 
                 /// <summary>A reader of the current content.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.ReachedLimitResults.Reader AsReader() => new(_raw.AsReader());
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitResults.Reader AsReader() => new(_raw.AsReader());
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -403,7 +403,7 @@ public static class ByteStream
                 }
 
                 /// <summary>The field next.</summary>
-                public global::Wetware.Rpc.Standard.ByteStream.Client Next => new(_answer.GetCapability(_path.Field(0)));
+                public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Next => new(_answer.GetCapability(_path.Field(0)));
 
                 static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
             }
@@ -468,7 +468,7 @@ public static class ByteStream
             public global::Wetware.Capnp.Orphan DisownBytes() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.WriteParams.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.WriteParams.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -512,7 +512,7 @@ public static class ByteStream
             public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.EndParams.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.EndParams.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -556,7 +556,7 @@ public static class ByteStream
             public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.EndResults.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.EndResults.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -587,7 +587,7 @@ public static class ByteStream
             public bool HasCallback => _raw.HasPointer(0);
 
             /// <summary>The field callback.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.Client Callback => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.Client Callback => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.Client>();
 
             /// <summary>The field limit.</summary>
             public ulong Limit => _raw.GetUInt64(0, 18446744073709551615UL);
@@ -612,10 +612,10 @@ public static class ByteStream
             public bool HasCallback => _raw.HasPointer(0);
 
             /// <summary>The field callback.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.Client Callback => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.Client Callback => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.Client>();
 
             /// <summary>Sets the capability. The message adds a reference.</summary>
-            public void SetCallback(global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+            public void SetCallback(global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
 
             /// <summary>The field limit.</summary>
             public ulong Limit
@@ -625,7 +625,7 @@ public static class ByteStream
             }
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.GetSubstreamParams.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamParams.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
@@ -648,7 +648,7 @@ public static class ByteStream
             }
 
             /// <summary>The field callback.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.SubstreamCallback.Client Callback => new(_answer.GetCapability(_path.Field(0)));
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.Client Callback => new(_answer.GetCapability(_path.Field(0)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }
@@ -675,7 +675,7 @@ public static class ByteStream
             public bool HasSubstream => _raw.HasPointer(0);
 
             /// <summary>The field substream.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client Substream => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Substream => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -697,13 +697,13 @@ public static class ByteStream
             public bool HasSubstream => _raw.HasPointer(0);
 
             /// <summary>The field substream.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client Substream => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.ByteStream.Client>();
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Substream => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
 
             /// <summary>Sets the capability. The message adds a reference.</summary>
-            public void SetSubstream(global::Wetware.Rpc.Standard.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+            public void SetSubstream(global::Wetware.Rpc.Standard.Generated.ByteStream.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.GetSubstreamResults.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamResults.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -726,7 +726,7 @@ public static class ByteStream
             }
 
             /// <summary>The field substream.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.Client Substream => new(_answer.GetCapability(_path.Field(0)));
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Substream => new(_answer.GetCapability(_path.Field(0)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }
@@ -790,7 +790,7 @@ public static class ByteStream
             public global::Wetware.Capnp.Orphan DisownExpectedServerHostname() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
-            public global::Wetware.Rpc.Standard.ByteStream.StartTlsParams.Reader AsReader() => new(_raw.AsReader());
+            public global::Wetware.Rpc.Standard.Generated.ByteStream.StartTlsParams.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 

@@ -1,0 +1,73 @@
+using Wetware.Rpc;
+
+namespace Wetware.Hosting;
+
+/// <summary>Creates clients of one server, which share a connection. Safe for concurrent use.</summary>
+/// <typeparam name="TClient">The generated client of the server's bootstrap interface.</typeparam>
+/// <param name="address">The server, in a form of <see cref="Rpc.Transport.RpcAddress"/>.</param>
+/// <param name="options">The options.</param>
+public sealed class CapnpClientFactory<TClient>(Uri address, CapnpClientOptions options) : IDisposable
+    where TClient : struct, ICapabilityClient<TClient>
+{
+    private readonly Lock _gate = new();
+    private readonly ConnectionGroup _connections = new();
+    private Task<RpcConnection>? _connecting;
+    private Capability? _bootstrap;
+    private bool _isDisposed;
+
+    /// <summary>
+    /// Returns a client at once, and connects if there is no open connection. Dispose the client after its unit of work. It fails with its
+    /// connection. No call is repeated, because it may have been executed.
+    /// </summary>
+    public TClient CreateClient()
+    {
+        lock (_gate)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            if (_connecting is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result.CloseReason: not null })
+            {
+                _bootstrap?.Dispose();
+                _connecting = Task.Run(ConnectAsync);
+                _bootstrap = Capability.FromTask(BootstrapAsync(_connecting));
+            }
+
+            return TClient.From(options.Intercept(_bootstrap!.AddRef()));
+        }
+    }
+
+    /// <summary>Closes the connection. Calls in progress fail as disconnected.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isDisposed = true;
+        }
+
+        _bootstrap?.Dispose();
+        _connections.Dispose();
+    }
+
+    private static async Task<Capability> BootstrapAsync(Task<RpcConnection> connecting) =>
+        (await connecting.ConfigureAwait(false)).Bootstrap();
+
+    private async Task<RpcConnection> ConnectAsync()
+    {
+        using var limit = new CancellationTokenSource(options.ConnectTimeout);
+        try
+        {
+            return _connections.Start(await options.Connect(address, limit.Token).ConfigureAwait(false), options.Connection);
+        }
+        catch (Exception failure)
+        {
+            var reason = limit.IsCancellationRequested
+                ? $"no answer within {options.ConnectTimeout.TotalSeconds:0.###} s"
+                : failure.Message;
+            throw new RpcException(
+                RpcErrorType.Disconnected,
+                $"cannot connect to {address.GetLeftPart(UriPartial.Path)}: {reason}",
+                null,
+                failure
+            );
+        }
+    }
+}

@@ -1,0 +1,13 @@
+using Wetware.Rpc.Transport;
+
+namespace Wetware.Hosting;
+
+/// <summary>The options of <see cref="CapnpHosting.AddCapnpClient{TClient}"/>.</summary>
+public sealed class CapnpClientOptions : CapnpOptions
+{
+    /// <summary>How long connecting may take. Then the calls that wait for it fail as disconnected.</summary>
+    public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Opens a connection. Replace it for client certificates, private authorities or headers of a WebSocket.</summary>
+    public Func<Uri, CancellationToken, Task<FrameTransport>> Connect { get; set; } = RpcAddress.ConnectAsync;
+}

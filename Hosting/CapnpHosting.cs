@@ -1,0 +1,82 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Wetware.Rpc;
+using Wetware.Rpc.Transport;
+
+namespace Wetware.Hosting;
+
+/// <summary>Adds Cap'n Proto servers and clients to a host.</summary>
+public static class CapnpHosting
+{
+    /// <summary>
+    /// Serves an object while the host runs. Each connection has a service scope and gets its own object, unless the type is registered
+    /// with another lifetime. When the host stops, calls in progress can end within its shutdown timeout.
+    /// </summary>
+    /// <typeparam name="TServer">Implements a generated <c>IServer</c>. It is the bootstrap capability.</typeparam>
+    /// <exception cref="InvalidOperationException">The host has a server already.</exception>
+    public static IServiceCollection AddCapnpServer<TServer>(this IServiceCollection services, Action<CapnpServerOptions>? configure = null)
+        where TServer : class, ICapabilityServer
+    {
+        if (services.Any(service => service.ServiceType == typeof(CapnpServer)))
+        {
+            throw new InvalidOperationException("a host has one Cap'n Proto server; let its methods return the other objects");
+        }
+
+        services
+            .AddOptions<CapnpServerOptions>()
+            .Configure(options => configure?.Invoke(options))
+            .Validate(options => options.ConnectionsMax > 0, "ConnectionsMax must be at least 1")
+            .Validate(options => options.Connection.Validated().Memory is null, "a MemoryQuota cannot be shared by connections");
+        services.TryAddScoped<TServer>();
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<CapnpServer>(provider, typeof(TServer)));
+        return services.AddHostedService<LeakLog>().AddHostedService(provider => provider.GetRequiredService<CapnpServer>());
+    }
+
+    /// <summary>Registers a <see cref="CapnpClientFactory{TClient}"/> for the server at an address (<see cref="RpcAddress"/>).</summary>
+    public static IServiceCollection AddCapnpClient<TClient>(
+        this IServiceCollection services,
+        Uri address,
+        Action<CapnpClientOptions>? configure = null
+    )
+        where TClient : struct, ICapabilityClient<TClient>
+    {
+        var options = new CapnpClientOptions();
+        configure?.Invoke(options);
+        options.Connection.Validated();
+        return services.AddHostedService<LeakLog>().AddSingleton(_ => new CapnpClientFactory<TClient>(address, options));
+    }
+
+    /// <summary>Passes the connections of a Kestrel end point to the server. After <c>UseHttps</c>, they have TLS.</summary>
+    public static IConnectionBuilder UseCapnp(this IConnectionBuilder builder)
+    {
+        var server = ServerOf(builder.ApplicationServices);
+        return builder.Run(connection => server.ServeAsync(Transports.FromPipe(connection.Transport, $"{connection.RemoteEndPoint}")));
+    }
+
+    /// <summary>Passes the WebSockets at a path to the server. Conventions such as <c>RequireAuthorization</c> apply to them.</summary>
+    public static IEndpointConventionBuilder MapCapnp(this IEndpointRouteBuilder endpoints, string pattern)
+    {
+        var server = ServerOf(endpoints.ServiceProvider);
+        var pipeline = endpoints.CreateApplicationBuilder().UseWebSockets();
+        pipeline.Run(async context =>
+        {
+            if (!context.WebSockets.IsWebSocketRequest)
+            {
+                context.Response.StatusCode = StatusCodes.Status400BadRequest;
+                await context.Response.WriteAsync("This path needs a WebSocket.\n", context.RequestAborted).ConfigureAwait(false);
+                return;
+            }
+
+            var socket = await context.WebSockets.AcceptWebSocketAsync().ConfigureAwait(false);
+            await server.ServeAsync(Transports.FromWebSocket(socket, $"{context.Connection.RemoteIpAddress}")).ConfigureAwait(false);
+        });
+        return endpoints.Map(pattern, pipeline.Build());
+    }
+
+    private static CapnpServer ServerOf(IServiceProvider services) =>
+        services.GetService<CapnpServer>() ?? throw new InvalidOperationException("call AddCapnpServer first");
+}

@@ -1,0 +1,25 @@
+using Wetware.Rpc;
+
+namespace Wetware.Hosting;
+
+/// <summary>The options that servers and clients share.</summary>
+public abstract class CapnpOptions
+{
+    /// <summary>The options of each connection. By default, a peer may be silent for 30 seconds while calls wait for it.</summary>
+    public RpcOptions Connection { get; set; } = RpcOptions.Default with { SilenceMax = TimeSpan.FromSeconds(30) };
+
+    /// <summary>Code around each call to the server's objects. The first one is the outermost.</summary>
+    public IList<CallInterceptor> Interceptors { get; } = [];
+
+    /// <summary>Puts the interceptors in front of a reference, and takes ownership of it.</summary>
+    internal Capability Intercept(Capability target)
+    {
+        foreach (var interceptor in Interceptors.Reverse())
+        {
+            using var inner = target;
+            target = new Membrane(interceptor).ToOutside(inner);
+        }
+
+        return target;
+    }
+}

@@ -1,0 +1,7 @@
+namespace Wetware.Rpc;
+
+/// <summary>Takes the place of Rpc's type. Coyote has a context of its own, but the code of a node runs without one.</summary>
+internal static class AwaitContext
+{
+    public static bool Exists => false;
+}
