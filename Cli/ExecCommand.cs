@@ -30,6 +30,7 @@ internal static class ExecCommand
             at,
         };
         var rom = RomOptions.AddTo(command);
+        command.Add(rom.Engine);
         var connect = ConnectOptions.AddTo(command);
         command.Validators.Add(result =>
         {

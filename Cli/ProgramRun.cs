@@ -25,6 +25,11 @@ internal static class ProgramRun
                     .ConfigureAwait(false);
             }
 
+            if (outcome.Results.Length > 0)
+            {
+                Console.WriteLine(outcome.Results);
+            }
+
             return (int)(outcome.ExitCode & CodeMask);
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)

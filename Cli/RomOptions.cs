@@ -35,11 +35,21 @@ internal sealed class RomOptions
         HelpName = "service",
     };
 
+    private readonly Option<string> _invoke = new("--invoke")
+    {
+        Description = "Call this exported function with the arguments as numbers, and print its results.",
+        HelpName = "function",
+    };
+
     private RomOptions()
     {
         _environment.Validators.Add(Check);
         _grant.Validators.Add(CheckGrants);
     }
+
+    /// <summary>The choice among the engines of a node, for commands that start programs there.</summary>
+    public Option<string> Engine { get; } =
+        new("--engine") { Description = "wasmtime or managed. [default: the engine of the node]", HelpName = "name" };
 
     /// <summary>Adds the options to a command.</summary>
     public static RomOptions AddTo(Command command)
@@ -49,6 +59,7 @@ internal sealed class RomOptions
         command.Add(options._arguments);
         command.Add(options._environment);
         command.Add(options._grant);
+        command.Add(options._invoke);
         return options;
     }
 
@@ -85,6 +96,8 @@ internal sealed class RomOptions
         new(parsed.GetValue(_arguments) ?? [])
         {
             Session = session,
+            Function = parsed.GetValue(_invoke) ?? "",
+            Engine = parsed.GetValue(Engine) ?? "",
             Grant =
                 parsed.GetValue(_grant) is not { } names || session is null ? []
                 : names.Contains("all") ? session.Granted

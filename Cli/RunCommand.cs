@@ -1,57 +1,143 @@
 using System.CommandLine;
+using Wetware.Cli.Configuration;
 using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
 using Wetware.Host.Services.Processes;
+using Wetware.Wasm;
+using Wetware.Wasm.Wasi;
+using Wetware.Wasmtime;
 
 namespace Wetware.Cli;
 
 /// <summary><c>ww run</c>: runs a program on this machine, with services from a session with the cluster.</summary>
 internal static class RunCommand
 {
+    private static readonly string[] s_settings =
+    [
+        "processes-engine",
+        "processes-wasm-version",
+        "processes-memory-bytes-max",
+        "processes-stack-bytes",
+        "processes-wall-time-max",
+        "processes-fuel-max",
+        "processes-code-folder",
+        "processes-code-bytes-max",
+    ];
+
     public static Command Create()
     {
+        var writable = FolderOption("--dir", "Folder that the program can read and change. Repeat for several.");
+        var readable = FolderOption("--read-dir", "Folder that the program can only read. Repeat for several.");
         var command = new Command(
             "run",
-            "Run a WebAssembly program on this machine. Its granted services come from a session with the cluster."
-        );
+            "Run a WebAssembly module or component on this machine. Its granted services come from a session with the cluster."
+        )
+        {
+            writable,
+            readable,
+        };
         var rom = RomOptions.AddTo(command);
+        var settings = NodeOptions.AddTo(command, SharedOptions.DefaultAddress, s_settings);
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(
-            (parsed, cancellationToken) =>
-                rom.IsGranted(parsed)
-                    ? DialAsync(rom, parsed, connect.Read(parsed), cancellationToken)
-                    : RunAsync(rom, parsed, null, cancellationToken)
+            async (parsed, cancellationToken) =>
+            {
+                var options = settings.Read(parsed).Processes with
+                {
+                    Folders =
+                    [
+                        .. Folders(parsed.GetValue(writable), isWritable: true),
+                        .. Folders(parsed.GetValue(readable), isWritable: false),
+                    ],
+                };
+                var bytecode = await rom.LoadAsync(parsed, cancellationToken);
+                await using var client = rom.IsGranted(parsed) ? await connect.Read(parsed).ConnectAsync(cancellationToken) : null;
+                var request = rom.Request(
+                    parsed,
+                    client is null ? null : await rom.SessionAsync(parsed, client, client.Session, cancellationToken)
+                );
+                return WasmtimeComponent.IsComponent(bytecode)
+                    ? await RunComponentAsync(bytecode, request, options, cancellationToken)
+                    : await RunAsync(bytecode, request, options, cancellationToken);
+            }
         );
         return command;
     }
 
-    private static async Task<int> DialAsync(RomOptions rom, ParseResult parsed, Connector connector, CancellationToken cancellationToken)
-    {
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        var session = await rom.SessionAsync(parsed, client, client.Session, cancellationToken).ConfigureAwait(false);
-        return await RunAsync(rom, parsed, session, cancellationToken).ConfigureAwait(false);
-    }
+    private static Option<string[]> FolderOption(string name, string help) =>
+        new(name) { Description = help, HelpName = "folder[::guest path]" };
+
+    private static IEnumerable<Preopen> Folders(string[]? texts, bool isWritable) =>
+        from text in texts ?? []
+        let parts = text.Split("::", 2)
+        select Directory.Exists(parts[0])
+            ? new Preopen(parts[^1], parts[0], isWritable)
+            : throw new WetwareOptionsException($"the folder '{parts[0]}' does not exist");
 
     private static async Task<int> RunAsync(
-        RomOptions rom,
-        ParseResult parsed,
-        WetwareSession? session,
+        byte[] bytecode,
+        ProcessRequest request,
+        ProcessOptions options,
         CancellationToken cancellationToken
     )
     {
-        var bytecode = await rom.LoadAsync(parsed, cancellationToken).ConfigureAwait(false);
-        await using var host = new ProcessHost();
-        using var process = await host
-            .Processes.StartAsync(
+        using var warnings = new WarningLines();
+        await using var host = new ProcessHost(options, warnings);
+        request = request with
+        {
+            Input = Console.OpenStandardInput(),
+            Output = Console.OpenStandardOutput(),
+            Error = Console.OpenStandardError(),
+        };
+        using var process = await host.Processes.StartAsync(bytecode, request, cancellationToken);
+        return await ProgramRun.FollowAsync(process, "the program", cancellationToken);
+    }
+
+    private static async Task<int> RunComponentAsync(
+        byte[] bytecode,
+        ProcessRequest request,
+        ProcessOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var engine = new WasmtimeEngine();
+        if ((options.Engine.Length > 0 && options.Engine != engine.Name ? $"--engine is {options.Engine}" : engine.Load()) is { } reason)
+        {
+            throw new CommandException($"a component needs the engine {engine.Name}, but {reason}");
+        }
+
+        if (request.Session is not null || request.Function.Length > 0)
+        {
+            throw new CommandException("--grant and --invoke need a module, but this is a component");
+        }
+
+        using var warnings = new WarningLines();
+        var wasi = new WasiOptions
+        {
+            Arguments = [Cid.Of(bytecode).ToString(), .. request.Arguments],
+            Environment = request.Environment,
+            Preopens = options.Folders,
+        };
+        try
+        {
+            var run = WasmtimeComponent.RunAsync(
                 bytecode,
-                rom.Request(parsed, session) with
-                {
-                    Input = Console.OpenStandardInput(),
-                    Output = Console.OpenStandardOutput(),
-                    Error = Console.OpenStandardError(),
-                },
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-        return await ProgramRun.FollowAsync(process, "the program", cancellationToken).ConfigureAwait(false);
+                wasi,
+                options.StoreLimits(options.MemoryBytesMax, null),
+                ProgramCompiler.Options(options, warnings)
+            );
+            return (byte)await run.WaitAsync(options.WallTimeMax ?? Timeout.InfiniteTimeSpan, cancellationToken);
+        }
+        catch (Exception refused) when (refused is ModuleException or LinkException)
+        {
+            throw new CommandException("the component was rejected: " + refused.Message);
+        }
+        catch (Exception stopped) when (stopped is TrapException or TimeoutException)
+        {
+            var end = ProcessEnd.Trapped(stopped is TrapException ? stopped.Message : "time exhausted");
+            await Console.Error.WriteLineAsync("ww: the program trapped: " + end.Reason);
+            return (int)end.ExitCode;
+        }
     }
 }

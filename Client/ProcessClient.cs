@@ -49,6 +49,7 @@ public sealed class ProcessClient
                 var call = _executor().ExecRequest();
                 call.Params.SetBytecode(bytecode.Span);
                 call.Params.Ppid = request.Parent;
+                Write(call.Params.InitLaunch(), request);
                 TextList.Write(call.Params.InitArgs(request.Arguments.Count), request.Arguments);
                 TextList.Write(call.Params.InitEnv(request.Environment.Count), Entries(request));
                 request.Session?.Write(call.Params.InitSession(), request.Grant);
@@ -69,6 +70,7 @@ public sealed class ProcessClient
                 var call = _executor().ExecCachedRequest();
                 call.Params.SetCid(cid.Span);
                 call.Params.Ppid = request.Parent;
+                Write(call.Params.InitLaunch(), request);
                 TextList.Write(call.Params.InitArgs(request.Arguments.Count), request.Arguments);
                 TextList.Write(call.Params.InitEnv(request.Environment.Count), Entries(request));
                 request.Session?.Write(call.Params.InitSession(), request.Grant);
@@ -171,6 +173,12 @@ public sealed class ProcessClient
         {
             _large.Release();
         }
+    }
+
+    private static void Write(Launch.Builder wire, ProcessRequest request)
+    {
+        wire.SetEngine(request.Engine);
+        wire.SetFunction(request.Function);
     }
 
     private static string[] Entries(ProcessRequest request) => [.. request.Environment.Select(static pair => $"{pair.Key}={pair.Value}")];

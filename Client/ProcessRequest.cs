@@ -7,6 +7,15 @@ public sealed record ProcessRequest(params IReadOnlyList<string> Arguments)
     /// <summary>Its environment.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
+    /// <summary>The name of the engine, such as <c>managed</c>; empty for the default of the node.</summary>
+    public string Engine { get; init; } = "";
+
+    /// <summary>
+    /// An exported function to call with the arguments as numbers, after <c>_initialize</c> or <c>_start</c>; empty for none. Its results
+    /// are in <see cref="ProcessOutcome.Results"/>.
+    /// </summary>
+    public string Function { get; init; } = "";
+
     /// <summary>Its parent process; 0 for the node itself.</summary>
     public uint Parent { get; init; }
 

@@ -32,7 +32,10 @@ public sealed class RemoteProcess : IDisposable
             {
                 using var answer = _process.Wait(cancellationToken);
                 var end = await answer.ConfigureAwait(false);
-                return new ProcessOutcome(end.ExitCode, (ProcessEnding)end.Ending, end.Reason.ToString());
+                return new ProcessOutcome(end.ExitCode, (ProcessEnding)end.Ending, end.Reason.ToString())
+                {
+                    Results = end.Results.ToString(),
+                };
             },
             cancellationToken
         );

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -40,15 +41,17 @@ internal sealed class StandardStreams : IDisposable
     private sealed class Source(Stream stream) : ByteSource.IServer
     {
         // The size of a part of a large read. It limits the memory that the node can make this process use.
-        private const int PieceBytes = 64 << 10;
+        private const int PieceBytes = 256 << 10;
 
         public async ValueTask ReadAsync(CallContext<ByteSource.ReadParams.Reader, ByteSource.ReadResults.Builder> call)
         {
-            var buffer = new byte[Math.Min(call.Params.BytesMax, PieceBytes)];
+            var wanted = (int)Math.Min(call.Params.BytesMax, PieceBytes);
+            var buffer = ArrayPool<byte>.Shared.Rent(wanted);
             try
             {
-                var count = await stream.ReadAsync(buffer, call.Cancellation).ConfigureAwait(false);
+                var count = await stream.ReadAsync(buffer.AsMemory(0, wanted), call.Cancellation).ConfigureAwait(false);
                 call.Results.SetBytes(buffer.AsSpan(0, count));
+                ArrayPool<byte>.Shared.Return(buffer);
             }
             catch (IOException failure)
             {
@@ -63,7 +66,11 @@ internal sealed class StandardStreams : IDisposable
         {
             try
             {
-                await stream.WriteAsync(call.Params.Bytes.ToArray(), call.Cancellation).ConfigureAwait(false);
+                var count = call.Params.Bytes.Span.Length;
+                var buffer = ArrayPool<byte>.Shared.Rent(count);
+                call.Params.Bytes.Span.CopyTo(buffer);
+                await stream.WriteAsync(buffer.AsMemory(0, count), call.Cancellation).ConfigureAwait(false);
+                ArrayPool<byte>.Shared.Return(buffer);
                 await stream.FlushAsync(call.Cancellation).ConfigureAwait(false);
             }
             catch (IOException failure)

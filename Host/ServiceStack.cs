@@ -59,7 +59,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         _admission = admission;
         _policy = policy;
         _logger = logger;
-        _bytecode = new BytecodeStore(options.Processes);
+        _bytecode = new BytecodeStore(options.Processes, logger);
         _processes = new ProcessTable(options.Processes, logger);
         _topics = new TopicHub(publish);
     }

@@ -13,4 +13,10 @@ public sealed record CompileOptions
     /// Whether the code counts its executed instructions against <see cref="StoreOptions.Fuel"/>. The count is the same on every machine.
     /// </summary>
     public bool Fuel { get; init; }
+
+    /// <summary>Whether modules may use the features of WebAssembly 3.0 that the engine has. Tail calls are always allowed.</summary>
+    public bool Version3 { get; init; } = true;
+
+    /// <summary>Where an engine keeps machine code for later processes; null for nowhere. The managed engine keeps none.</summary>
+    public CodeCache? Cache { get; init; }
 }

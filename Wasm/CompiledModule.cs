@@ -9,7 +9,7 @@ namespace Wetware.Wasm;
 /// A compiled module. All its instances share the code. Immutable and safe for concurrent use. The code is unloaded some time after the
 /// last reference to the module and its instances is gone.
 /// </summary>
-public sealed class CompiledModule
+public sealed class CompiledModule : IModule
 {
     private readonly ModuleCode _code;
     private readonly Lazy<MemoryImage?> _image;
@@ -71,6 +71,16 @@ public sealed class CompiledModule
         limits.Validate();
         ModuleValidator.Validate(ModuleDecoder.Decode(bytes, limits), limits, new Deadline(limits.CompileTimeMax));
     }
+
+    /// <inheritdoc/>
+    public FunctionType? TypeOf(string export) =>
+        Definition
+            .Exports.Where(each => each.Name == export && each.Kind == ExternKind.Function)
+            .Select(each => Definition.TypeOf(each.Index))
+            .FirstOrDefault();
+
+    /// <inheritdoc/>
+    public IInstance Instantiate(Store store, Imports imports) => Instance.Create(store, this, imports);
 
     internal string NameOf(int function) => Definition.NameOf(function);
 

@@ -14,4 +14,7 @@ public enum ExternKind : byte
 
     /// <summary>A global variable.</summary>
     Global = 3,
+
+    /// <summary>The tag of an exception.</summary>
+    Tag = 4,
 }

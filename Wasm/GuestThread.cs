@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm;
 
@@ -30,6 +31,13 @@ public static unsafe class GuestThread
         return new Thread(() => Run(body, size), size) { IsBackground = true, Name = "guest" };
     }
 
+    /// <summary>Bytes of stack that a guest can have on this thread, with at least half of the head-room below them.</summary>
+    internal static long Room()
+    {
+        byte here;
+        return _floor == 0 ? StoreOptions.ForeignStackBytesMax : (long)&here - (long)_floor - (HeadroomBytes / 2);
+    }
+
     /// <summary>The lowest address at which a guest's frame may start on this thread.</summary>
     internal static nuint Limit(int stackBytes)
     {
@@ -49,6 +57,8 @@ public static unsafe class GuestThread
         byte here;
         _floor = (nuint)(&here) - (nuint)size + StartBytes;
         Invariant.Check(_floor < (nuint)(&here));
+        MappingBudget.Process.Add(MappingBudget.PerThread);
         body();
+        MappingBudget.Process.Add(-MappingBudget.PerThread);
     }
 }

@@ -5,7 +5,7 @@ namespace Wetware.Wasm;
 /// <summary>
 /// The functions and objects that a host offers to modules, by module and name. Functions are typed delegates. int, long, float, double,
 /// Vector128&lt;byte&gt;, <see cref="FuncRef"/> and object represent the value types. A ValueTuple represents several results. An optional
-/// first parameter of type <see cref="Instance"/> receives the instance that imported the function.
+/// first parameter of type <see cref="IInstance"/>, or <see cref="Wasm.Instance"/> on the managed engine, receives the importing instance.
 /// </summary>
 public sealed class Imports
 {
@@ -17,7 +17,7 @@ public sealed class Imports
         ArgumentNullException.ThrowIfNull(function);
 
         // An invalid delegate type fails here, instead of when a guest imports it.
-        _ = HostThunk.Of(function.GetType());
+        _ = DelegateShape.Of(function.GetType());
         _items[(module, name)] = function;
         return this;
     }

@@ -5,7 +5,7 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm;
 
 /// <summary>An instance of a module in a store. It has its own memory, tables and globals, and shares the module's code.</summary>
-public sealed class Instance
+public sealed class Instance : IInstance
 {
     private readonly InstanceContext _context;
     private readonly FuncRef?[] _functions;
@@ -34,6 +34,9 @@ public sealed class Instance
 
     /// <summary>Its memory; null if it has none.</summary>
     public Memory? Memory => _context.Memory;
+
+    /// <inheritdoc/>
+    public long MemoryBytes => Memory?.Length ?? 0;
 
     internal Global[] Globals { get; }
 
@@ -101,6 +104,13 @@ public sealed class Instance
         ArgumentNullException.ThrowIfNull(function);
         ArgumentNullException.ThrowIfNull(arguments);
         return Invoker.Call(Store, function, arguments);
+    }
+
+    /// <inheritdoc/>
+    public bool TrySpan(uint address, uint count, out Span<byte> span)
+    {
+        span = default;
+        return Memory is { } memory && memory.TrySpan(address, count, out span);
     }
 
     internal FuncRef Function(int index)

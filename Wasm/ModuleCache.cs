@@ -16,7 +16,7 @@ public sealed class ModuleCache
     private long _bytes;
     private long _compilations;
 
-    /// <param name="bytesMax">The limit for the sum of <see cref="CompiledModule.SizeBytes"/> in the cache.</param>
+    /// <param name="bytesMax">The limit for the sum of <see cref="IModule.SizeBytes"/> in the cache.</param>
     /// <param name="options">How modules are compiled.</param>
     public ModuleCache(long bytesMax, CompileOptions? options = null)
     {
@@ -44,15 +44,17 @@ public sealed class ModuleCache
     /// Returns the compiled module for these bytes, identified by their SHA-256. The bytes must not change as long as the module exists.
     /// </summary>
     /// <exception cref="ModuleException">The module was rejected. Rejections are not cached.</exception>
-    public CompiledModule Get(ReadOnlyMemory<byte> bytes) => Get(Convert.ToHexString(SHA256.HashData(bytes.Span)), bytes);
+    public IModule Get(IEngine engine, ReadOnlyMemory<byte> bytes) => Get(engine, Convert.ToHexString(SHA256.HashData(bytes.Span)), bytes);
 
     /// <summary>
-    /// Like <see cref="Get(ReadOnlyMemory{byte})"/>, for a caller that already has an identifier of the content, such as a CID. Equal
+    /// Like <see cref="Get(IEngine, ReadOnlyMemory{byte})"/>, for a caller that already has an identifier of the content, such as a CID.
+    /// Equal
     /// identifiers must mean equal bytes.
     /// </summary>
-    public CompiledModule Get(string contentId, ReadOnlyMemory<byte> bytes)
+    public IModule Get(IEngine engine, string contentId, ReadOnlyMemory<byte> bytes)
     {
         ArgumentNullException.ThrowIfNull(contentId);
+        contentId = $"{engine.Name}/{contentId}";
         LinkedListNode<Entry> node;
         lock (_lock)
         {
@@ -64,7 +66,7 @@ public sealed class ModuleCache
             }
             else
             {
-                node = _byUse.AddFirst(new Entry(contentId, new Lazy<CompiledModule>(() => Compile(bytes))));
+                node = _byUse.AddFirst(new Entry(contentId, new Lazy<IModule>(() => Compile(engine, bytes))));
                 _entries.Add(contentId, node);
             }
         }
@@ -75,17 +77,26 @@ public sealed class ModuleCache
             Account(node);
             return module;
         }
-        catch (ModuleException)
+        catch
         {
             Forget(node);
             throw;
         }
     }
 
-    private CompiledModule Compile(ReadOnlyMemory<byte> bytes)
+    /// <summary>Whether a module is compiled and in the cache, so that getting it does not wait.</summary>
+    public bool Contains(IEngine engine, string contentId)
+    {
+        lock (_lock)
+        {
+            return _entries.TryGetValue($"{engine.Name}/{contentId}", out var known) && known.Value.IsCounted;
+        }
+    }
+
+    private IModule Compile(IEngine engine, ReadOnlyMemory<byte> bytes)
     {
         Interlocked.Increment(ref _compilations);
-        return CompiledModule.Compile(bytes, _options);
+        return engine.Compile(bytes, _options);
     }
 
     private void Account(LinkedListNode<Entry> node)
@@ -135,11 +146,11 @@ public sealed class ModuleCache
         Core.Invariant.Check(_entries.Count == _byUse.Count);
     }
 
-    private sealed class Entry(string contentId, Lazy<CompiledModule> module)
+    private sealed class Entry(string contentId, Lazy<IModule> module)
     {
         public string ContentId { get; } = contentId;
 
-        public Lazy<CompiledModule> Module { get; } = module;
+        public Lazy<IModule> Module { get; } = module;
 
         /// <summary>Whether its size is included in the sum. It is known only after the compilation.</summary>
         public bool IsCounted { get; set; }

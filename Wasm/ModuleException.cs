@@ -11,10 +11,14 @@ public sealed class ModuleException : Exception
         Reason = reason;
     }
 
+    /// <summary>For an engine whose reason already names the place.</summary>
+    internal ModuleException(ModuleFault fault, string reason)
+        : base(reason) => (Fault, Reason) = (fault, reason);
+
     /// <summary>The class of the fault.</summary>
     public ModuleFault Fault { get; }
 
-    /// <summary>The offset in the module at which the error was detected.</summary>
+    /// <summary>The offset in the module at which the error was detected; 0 if the engine does not say.</summary>
     public long Offset { get; }
 
     /// <summary>The error, for people.</summary>

@@ -64,7 +64,7 @@ public sealed record ModuleLimits
     /// <summary>Targets of one br_table.</summary>
     public int BranchTargetsMax { get; init; } = 65_536;
 
-    /// <summary>The time to decode, validate and emit one module. The JIT runs later, when a function is first called.</summary>
+    /// <summary>Processor time to decode, validate and emit one module. The JIT runs later, when a function is first called.</summary>
     public TimeSpan CompileTimeMax { get; init; } = TimeSpan.FromSeconds(30);
 
     internal void Validate()

@@ -18,7 +18,7 @@ public sealed unsafe class Store : IDisposable
     private readonly Lock _lock = new();
     private readonly List<InstanceContext> _contexts = [];
     private readonly List<HostContext> _hosts = [];
-    private readonly List<Memory> _memories = [];
+    private readonly List<IDisposable> _owned = [];
     private readonly CancellationTokenSource _stopping = new();
     private readonly ITimer? _timer;
     private byte[] _results = GC.AllocateArray<byte>(ResultSlots * Global.SlotBytes, pinned: true);
@@ -34,7 +34,7 @@ public sealed unsafe class Store : IDisposable
     {
         Options = options ?? StoreOptions.Default;
         Options.Validate();
-        Fuel = Options.Fuel is { } fuel ? new Fuel { Left = fuel } : Fuel.Unlimited;
+        Fuel = Options.Fuel is { } fuel ? new Fuel { Left = fuel } : new Fuel { Left = long.MaxValue };
         if (Options.WallTimeMax is { } wall)
         {
             _timer = Options.Clock.CreateTimer(
@@ -56,9 +56,12 @@ public sealed unsafe class Store : IDisposable
     public long? FuelLeft => Options.Fuel is null ? null : Fuel.Left;
 
     /// <summary>The number of instances in the store.</summary>
-    public int Instances => _contexts.Count;
+    public int Instances { get; private set; }
 
     internal Fuel Fuel { get; }
+
+    /// <summary>Why the guests must stop; null if they may run.</summary>
+    internal TrapKind? StopReason => Volatile.Read(ref _interrupt) is var reason and not 0 ? (TrapKind)(reason - 1) : null;
 
     /// <summary>
     /// Stops the store's guests permanently. A running guest traps at its next call or loop iteration, and later calls trap at once. Can be
@@ -76,23 +79,19 @@ public sealed unsafe class Store : IDisposable
 
         Stop(TrapKind.Interrupted);
         _timer?.Dispose();
-        foreach (var memory in _memories)
+        foreach (var owned in _owned)
         {
-            memory.Dispose();
+            owned.Dispose();
         }
 
         Invariant.Check(_interrupt != 0);
-        _memories.Clear();
+        _owned.Clear();
         _stopping.Dispose();
     }
 
     internal void Add(InstanceContext context, int results)
     {
-        if (_contexts.Count >= Options.InstancesMax)
-        {
-            throw new LinkException($"more than {nameof(StoreOptions.InstancesMax)} = {Options.InstancesMax} allows");
-        }
-
+        Admit();
         lock (_lock)
         {
             _contexts.Add(context);
@@ -113,7 +112,18 @@ public sealed unsafe class Store : IDisposable
         }
     }
 
-    internal void Own(Memory memory) => _memories.Add(memory);
+    internal void Own(IDisposable part) => _owned.Add(part);
+
+    /// <summary>Counts a new instance of any engine.</summary>
+    internal void Admit()
+    {
+        if (Instances >= Options.InstancesMax)
+        {
+            throw new LinkException($"more than {nameof(StoreOptions.InstancesMax)} = {Options.InstancesMax} allows");
+        }
+
+        Instances++;
+    }
 
     /// <summary>Called on this thread before guest code runs.</summary>
     internal void Enter()
@@ -142,7 +152,7 @@ public sealed unsafe class Store : IDisposable
     internal TrapException StoppedTrap()
     {
         Invariant.Check(_interrupt != 0);
-        return Trap.Make((TrapKind)(_interrupt - 1), null, -1, 0);
+        return new TrapException(StopReason!.Value, -1, "the program", 0);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]

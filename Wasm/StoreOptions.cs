@@ -8,10 +8,10 @@ public sealed record StoreOptions
     /// <summary>The default options.</summary>
     public static StoreOptions Default { get; } = new();
 
-    /// <summary>Pages of 64 KiB in each memory. The default is 1 GiB. Beyond it, memory.grow fails.</summary>
+    /// <summary>Pages of 64 KiB in the memories of an instance, which get equal parts. Beyond it, memory.grow fails.</summary>
     public uint MemoryPagesMax { get; init; } = 16_384;
 
-    /// <summary>Elements in each table. 10 million references take 80 MB.</summary>
+    /// <summary>Elements in the tables of an instance, which get equal parts. 10 million references take 80 MB.</summary>
     public uint TableElementsMax { get; init; } = 10_000_000;
 
     /// <summary>Instances in the store.</summary>

@@ -10,8 +10,8 @@ public sealed class TrapException : Exception
 
     private IReadOnlyList<string>? _frames;
 
-    internal TrapException(TrapKind kind, int function, string name, int offset, Exception? inner = null)
-        : base($"{Describe(kind)} in {name}" + (offset > 0 ? $" at byte {offset}" : string.Empty), inner)
+    internal TrapException(TrapKind kind, int function, string name, int offset, Exception? inner = null, string? what = null)
+        : base($"{what ?? Describe(kind)} in {name}" + (offset > 0 ? $" at byte {offset}" : string.Empty), inner)
     {
         Kind = kind;
         Function = function;
@@ -38,7 +38,11 @@ public sealed class TrapException : Exception
     /// The active guest functions, innermost first, at most <see cref="GuestFramesMax"/>. The JIT may have inlined small ones into their
     /// callers.
     /// </summary>
-    public IReadOnlyList<string> GuestFrames => _frames ??= Trace();
+    public IReadOnlyList<string> GuestFrames
+    {
+        get => _frames ??= Trace();
+        internal init => _frames = value;
+    }
 
     /// <summary>The stack trace. If the JIT replaced the last call by a jump, it lacks the frame of the function itself.</summary>
     private List<string> Trace()

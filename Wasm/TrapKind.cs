@@ -41,4 +41,7 @@ public enum TrapKind
 
     /// <summary>The guest exceeded <see cref="StoreOptions.Fuel"/>.</summary>
     FuelExhausted,
+
+    /// <summary>A trap of WebAssembly 3.0, such as a null reference or an exception that the guest did not catch.</summary>
+    Other,
 }

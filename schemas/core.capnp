@@ -9,11 +9,11 @@ interface Executor {
   # only that program's descendants. Programs that were started through the executor of a login are killed when its last reference is
   # released, so they end with the connection of their starter.
 
-  exec @0 (session :Session, bytecode :Data, ppid :UInt32, args :List(Text), stdio :Process.Stdio, env :List(Text)) -> (process :Process.Process, pid :UInt32, cid :Data);
+  exec @0 (session :Session, bytecode :Data, ppid :UInt32, args :List(Text), stdio :Process.Stdio, env :List(Text), launch :Process.Launch) -> (process :Process.Process, pid :UInt32, cid :Data);
   # Starts a program. It finds `session` in its BootContext. A `ppid` of 0 makes it a child of the executor's owner. Any other parent must
   # be a descendant of the owner. A child ends with its parent. Entries of `env` are "NAME=value".
 
-  execCached @1 (session :Session, cid :Data, ppid :UInt32, args :List(Text), stdio :Process.Stdio, env :List(Text)) -> (process :Process.Process, pid :UInt32, cid :Data);
+  execCached @1 (session :Session, cid :Data, ppid :UInt32, args :List(Text), stdio :Process.Stdio, env :List(Text), launch :Process.Launch) -> (process :Process.Process, pid :UInt32, cid :Data);
   # Like exec, for bytecode in the node's cache.
 
   cache @2 () -> (cache :Process.BytecodeCache);

@@ -18,7 +18,7 @@ interface BytecodeCache {
 }
 
 interface Process {
-  wait @0 () -> (exitCode :UInt32, ending :Ending, reason :Text);
+  wait @0 () -> (exitCode :UInt32, ending :Ending, reason :Text, results :Text);
   # Returns when the program has ended, for any reason, and its output has been delivered. Can be called several times.
 
   kill @1 () -> ();
@@ -43,6 +43,17 @@ struct Info {
   argv @3 :List(Text);
   time @4 :Int64;
   # The start time: milliseconds since 1970.
+}
+
+struct Launch {
+  # How a program is run. Null selects the defaults.
+
+  engine @0 :Text;
+  # The name of the engine, such as "managed"; empty for the default of the node.
+
+  function @1 :Text;
+  # An exported function to call with the arguments as numbers, after `_initialize` or `_start`. `wait` returns its results, with spaces
+  # between them.
 }
 
 struct Stdio {

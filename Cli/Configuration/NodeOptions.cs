@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using Wetware.Core;
 using Wetware.Host;
 using Wetware.Host.Settings;
+using Wetware.Wasmtime;
 
 namespace Wetware.Cli.Configuration;
 
@@ -20,10 +21,11 @@ internal sealed class NodeOptions
     /// <summary>Adds the options to a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="listen">The default address on which a node listens.</param>
-    public static NodeOptions AddTo(Command command, string listen)
+    /// <param name="only">The names of the settings that the command has; none for all.</param>
+    public static NodeOptions AddTo(Command command, string listen, params string[] only)
     {
         var options = new NodeOptions(WetwareOptions.Default with { Listen = [listen] });
-        foreach (var setting in WetwareOptions.Settings)
+        foreach (var setting in WetwareOptions.Settings.Where(setting => only.Length == 0 || only.Contains(setting.Name)))
         {
             var option = options.Create(setting);
             options._options.Add((setting, option));
@@ -46,7 +48,10 @@ internal sealed class NodeOptions
             }
         }
 
-        return options;
+        return options with
+        {
+            Processes = options.Processes with { Engines = [new WasmtimeEngine()] },
+        };
     }
 
     private Option Create(Setting setting)

@@ -184,6 +184,12 @@ public static class Executor
             /// <summary>The field env.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Env => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
+            /// <summary>Whether launch is set.</summary>
+            public bool HasLaunch => _raw.HasPointer(5);
+
+            /// <summary>The field launch.</summary>
+            public global::Wetware.Protocol.Wire.Launch.Reader Launch => _raw.GetPointer(5).Get<global::Wetware.Protocol.Wire.Launch.Reader>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -297,14 +303,32 @@ public static class Executor
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownEnv() => _raw.GetPointer(4).Disown();
 
+            /// <summary>Whether launch is set.</summary>
+            public bool HasLaunch => _raw.HasPointer(5);
+
+            /// <summary>The field launch.</summary>
+            public global::Wetware.Protocol.Wire.Launch.Builder Launch => _raw.GetPointer(5).Get<global::Wetware.Protocol.Wire.Launch.Builder>();
+
+            /// <summary>Copies a struct in.</summary>
+            public void SetLaunch(global::Wetware.Protocol.Wire.Launch.Reader value) => _raw.GetPointer(5).Set(value.Raw);
+
+            /// <summary>Creates a new struct of zeros.</summary>
+            public global::Wetware.Protocol.Wire.Launch.Builder InitLaunch() => _raw.GetPointer(5).Init<global::Wetware.Protocol.Wire.Launch.Builder>();
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptLaunch(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(5).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownLaunch() => _raw.GetPointer(5).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Executor.ExecParams.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 5);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 5)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 6)));
         }
 
         /// <summary>The capabilities in a ExecParams that has not arrived yet.</summary>
@@ -492,6 +516,12 @@ public static class Executor
             /// <summary>The field env.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Env => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
+            /// <summary>Whether launch is set.</summary>
+            public bool HasLaunch => _raw.HasPointer(5);
+
+            /// <summary>The field launch.</summary>
+            public global::Wetware.Protocol.Wire.Launch.Reader Launch => _raw.GetPointer(5).Get<global::Wetware.Protocol.Wire.Launch.Reader>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -605,14 +635,32 @@ public static class Executor
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownEnv() => _raw.GetPointer(4).Disown();
 
+            /// <summary>Whether launch is set.</summary>
+            public bool HasLaunch => _raw.HasPointer(5);
+
+            /// <summary>The field launch.</summary>
+            public global::Wetware.Protocol.Wire.Launch.Builder Launch => _raw.GetPointer(5).Get<global::Wetware.Protocol.Wire.Launch.Builder>();
+
+            /// <summary>Copies a struct in.</summary>
+            public void SetLaunch(global::Wetware.Protocol.Wire.Launch.Reader value) => _raw.GetPointer(5).Set(value.Raw);
+
+            /// <summary>Creates a new struct of zeros.</summary>
+            public global::Wetware.Protocol.Wire.Launch.Builder InitLaunch() => _raw.GetPointer(5).Init<global::Wetware.Protocol.Wire.Launch.Builder>();
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptLaunch(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(5).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownLaunch() => _raw.GetPointer(5).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Executor.ExecCachedParams.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 5);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 5)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 6)));
         }
 
         /// <summary>The capabilities in a ExecCachedParams that has not arrived yet.</summary>

@@ -647,6 +647,12 @@ public static class Process
             /// <summary>The field reason.</summary>
             public global::Wetware.Capnp.TextReader Reason => _raw.GetPointer(0).GetText();
 
+            /// <summary>Whether results is set.</summary>
+            public bool HasResults => _raw.HasPointer(1);
+
+            /// <summary>The field results.</summary>
+            public global::Wetware.Capnp.TextReader Results => _raw.GetPointer(1).GetText();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -695,14 +701,32 @@ public static class Process
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownReason() => _raw.GetPointer(0).Disown();
 
+            /// <summary>Whether results is set.</summary>
+            public bool HasResults => _raw.HasPointer(1);
+
+            /// <summary>The field results.</summary>
+            public global::Wetware.Capnp.TextBuilder Results => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetResults(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetResults(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptResults(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownResults() => _raw.GetPointer(1).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Process.WaitResults.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
         }
     }
 
@@ -927,6 +951,104 @@ public static class Info
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
         static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 2)));
+    }
+}
+
+/// <summary>How a program is run. Null selects the defaults.</summary>
+public static class Launch
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xf4a4d3fcefeae81cUL;
+
+    /// <summary>Reads Launch. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>Whether engine is set.</summary>
+        public bool HasEngine => _raw.HasPointer(0);
+
+        /// <summary>The name of the engine, such as "managed"; empty for the default of the node.</summary>
+        public global::Wetware.Capnp.TextReader Engine => _raw.GetPointer(0).GetText();
+
+        /// <summary>Whether function is set.</summary>
+        public bool HasFunction => _raw.HasPointer(1);
+
+        /// <summary>
+        /// An exported function to call with the arguments as numbers, after `_initialize` or `_start`. `wait` returns its results, with spaces
+        /// between them.
+        /// </summary>
+        public global::Wetware.Capnp.TextReader Function => _raw.GetPointer(1).GetText();
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Launch. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>Whether engine is set.</summary>
+        public bool HasEngine => _raw.HasPointer(0);
+
+        /// <summary>The name of the engine, such as "managed"; empty for the default of the node.</summary>
+        public global::Wetware.Capnp.TextBuilder Engine => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetEngine(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetEngine(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptEngine(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownEngine() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether function is set.</summary>
+        public bool HasFunction => _raw.HasPointer(1);
+
+        /// <summary>
+        /// An exported function to call with the arguments as numbers, after `_initialize` or `_start`. `wait` returns its results, with spaces
+        /// between them.
+        /// </summary>
+        public global::Wetware.Capnp.TextBuilder Function => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetFunction(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetFunction(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptFunction(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownFunction() => _raw.GetPointer(1).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Wire.Launch.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 2)));
     }
 }
 

@@ -89,7 +89,7 @@ internal static class ModuleDecoder
         return mutability <= 1 ? new GlobalType(type, mutability == 1) : throw reader.Malformed("malformed mutability");
     }
 
-    private static void Preamble(ref ByteReader reader)
+    public static void Preamble(ref ByteReader reader)
     {
         if (reader.FixedU32() != Magic)
         {
@@ -98,7 +98,11 @@ internal static class ModuleDecoder
 
         if (reader.FixedU32() != Version)
         {
-            throw new ModuleException(ModuleFault.Malformed, sizeof(uint), "unknown binary version");
+            throw new ModuleException(
+                ModuleFault.Malformed,
+                sizeof(uint),
+                "unknown binary version; a component needs 'ww run' with Wasmtime"
+            );
         }
     }
 

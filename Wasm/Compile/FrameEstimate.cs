@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Reflection.Emit;
 using Wetware.Wasm.Binary;
 using Wetware.Wasm.Runtime;
@@ -32,15 +33,26 @@ internal static class FrameEstimate
         + (body.Code.Length * BytesPerCodeByte);
 
     /// <summary>
-    /// Emits a method that traps if the stack has no room for a frame of this size, and otherwise calls <paramref name="inner"/>.
+    /// Emits a method that traps if the stack has no room for the measured frame of <paramref name="inner"/>, and otherwise calls it.
     /// </summary>
-    public static void EmitCheck(ILGenerator il, FunctionType type, MethodBuilder inner, int frame, int function, int offset)
+    public static void EmitCheck(
+        TypeBuilder home,
+        ILGenerator il,
+        FunctionType type,
+        MethodBuilder inner,
+        int frame,
+        int function,
+        int offset
+    )
     {
         var enough = il.DefineLabel();
         var probe = il.DeclareLocal(typeof(byte));
         il.Emit(OpCodes.Ldloca, probe);
         il.Emit(OpCodes.Conv_U);
+        il.Emit(OpCodes.Ldsflda, home.DefineField("frame" + inner.Name, typeof(int), FieldAttributes.Static));
+        il.Emit(OpCodes.Ldftn, EmitEntry(home, type, inner));
         il.Emit(OpCodes.Ldc_I4, frame);
+        il.Emit(OpCodes.Call, typeof(FrameMeter).GetMethod(nameof(FrameMeter.Bytes))!);
         il.Emit(OpCodes.Sub);
         il.Emit(OpCodes.Ldarg_0);
         il.Emit(OpCodes.Volatile);
@@ -60,5 +72,26 @@ internal static class FrameEstimate
         il.Emit(OpCodes.Tailcall);
         il.Emit(OpCodes.Call, inner);
         il.Emit(OpCodes.Ret);
+    }
+
+    /// <summary>Emits a method that calls <paramref name="inner"/> with zeros, for <see cref="FrameMeter"/>.</summary>
+    private static MethodBuilder EmitEntry(TypeBuilder home, FunctionType type, MethodBuilder inner)
+    {
+        var entry = home.DefineMethod("enter" + inner.Name, MethodAttributes.Static, typeof(void), [typeof(InstanceContext)]);
+        var il = entry.GetILGenerator();
+        il.Emit(OpCodes.Ldarg_0);
+        foreach (var parameter in type.Parameters)
+        {
+            il.Emit(OpCodes.Ldloc, il.DeclareLocal(Results.IlType(parameter)));
+        }
+
+        il.Emit(OpCodes.Call, inner);
+        if (type.Results.Length > 0)
+        {
+            il.Emit(OpCodes.Pop);
+        }
+
+        il.Emit(OpCodes.Ret);
+        return entry;
     }
 }

@@ -18,7 +18,7 @@ internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions o
     private readonly ModuleFacts _facts = new(module);
 
     /// <summary>Emits the body. Returns false if it is too large for the JIT to optimise.</summary>
-    public bool Compile(int body, MethodBuilder method)
+    public bool Compile(int body, MethodBuilder method, bool isLarge)
     {
         var il = method.GetILGenerator();
         var definition = module.Bodies[body];
@@ -33,7 +33,7 @@ internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions o
             frame.ZeroLocals();
         }
 
-        emitter.Begin(definition.Offset);
+        emitter.Begin(definition.Offset, isLarge);
         var reader = new InstructionReader(new ByteReader(definition.Code.Span, definition.Offset), options.Limits);
         while (!reader.AtEnd)
         {

@@ -41,9 +41,9 @@ internal sealed class FunctionEmitter
         _control = new ControlEmitter(module, frame, _stack, _memory, _calls, _stops);
     }
 
-    public void Begin(int offset)
+    public void Begin(int offset, bool isLarge)
     {
-        if (_facts.Calls || _facts.Loops)
+        if (isLarge || _facts.Calls || _facts.Loops)
         {
             _stops.CheckStack();
         }

@@ -52,7 +52,7 @@ internal sealed class ModuleCompiler
 
         var references = References();
         var entries = Entries(references);
-        var invokers = Invokers(references);
+        var invokers = Invokers([.. references, .. Enumerable.Range(0, _module.ImportedFunctions)]);
         var results = 1;
         foreach (var type in _module.Types)
         {
@@ -77,11 +77,11 @@ internal sealed class ModuleCompiler
             var type = _module.TypeOf((uint)index);
             var inner = Define(string.Create(CultureInfo.InvariantCulture, $"{GuestTrace.LargeMethodPrefix}{index}"), type);
             inner.SetImplementationFlags(MethodImplAttributes.NoInlining);
-            FrameEstimate.EmitCheck(method.GetILGenerator(), type, inner, frame, index, _module.Bodies[body].Offset);
+            FrameEstimate.EmitCheck(_type, method.GetILGenerator(), type, inner, frame, index, _module.Bodies[body].Offset);
             method = inner;
         }
 
-        return compiler.Compile(body, method);
+        return compiler.Compile(body, method, isLarge: frame > FrameEstimate.UncheckedBytesMax);
     }
 
     private List<int> References()

@@ -166,6 +166,15 @@ internal static class Arithmetic
         }
     }
 
+    /// <summary>Charges a bulk instruction one unit for each byte or element. The segments of a new instance are free.</summary>
+    public static void BurnBulk(InstanceContext context, uint count, int function, int offset)
+    {
+        if (context.CountsFuel && function >= 0)
+        {
+            Burn(context, count, function, offset);
+        }
+    }
+
     /// <summary>The callee of an indirect call, after the three checks of the specification.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static FuncRef Callee(object?[] elements, int index, long key, InstanceContext context, int function, int offset)

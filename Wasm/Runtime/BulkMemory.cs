@@ -19,6 +19,7 @@ internal static unsafe class BulkMemory
             return;
         }
 
+        Arithmetic.BurnBulk(context, count, function, offset);
         source.Slice((int)from, (int)count).CopyTo(target);
     }
 
@@ -27,6 +28,7 @@ internal static unsafe class BulkMemory
     public static void Fill(uint to, int value, uint count, InstanceContext context, int function, int offset)
     {
         Check(to, count, context, function, offset);
+        Arithmetic.BurnBulk(context, count, function, offset);
         var at = context.MemoryBase + to;
         while (count > PieceBytes)
         {
@@ -43,6 +45,7 @@ internal static unsafe class BulkMemory
     {
         Check(to, count, context, function, offset);
         Check(from, count, context, function, offset);
+        Arithmetic.BurnBulk(context, count, function, offset);
         var target = context.MemoryBase + to;
         var source = context.MemoryBase + from;
         if (to <= from)

@@ -27,20 +27,30 @@ internal static class BulkTable
 
     public static int Size(int table, InstanceContext context) => context.Tables[table].Elements.Length;
 
-    public static int Grow(object? initial, uint delta, int table, InstanceContext context) => context.Tables[table].Grow(initial, delta);
+    public static int Grow(object? initial, uint delta, int table, InstanceContext context)
+    {
+        var before = context.Tables[table].Grow(initial, delta);
+        if (before >= 0 && delta > 0 && context.CountsFuel)
+        {
+            // Growing copies the table.
+            Arithmetic.Burn(context, before + delta, -1, 0);
+        }
+
+        return before;
+    }
 
     public static void Fill(uint start, object? value, uint count, int table, InstanceContext context, int function, int offset) =>
-        Range(context.Tables[table].Elements, start, count, context, function, offset).Fill(value);
+        Written(table, start, count, context, function, offset).Fill(value);
 
     public static void Copy(uint to, uint from, uint count, int target, int source, InstanceContext context, int function, int offset)
     {
-        var destination = Range(context.Tables[target].Elements, to, count, context, function, offset);
+        var destination = Written(target, to, count, context, function, offset);
         Range(context.Tables[source].Elements, from, count, context, function, offset).CopyTo(destination);
     }
 
     public static void Init(uint to, uint from, uint count, int segment, int table, InstanceContext context, int function, int offset)
     {
-        var destination = Range(context.Tables[table].Elements, to, count, context, function, offset);
+        var destination = Written(table, to, count, context, function, offset);
         Range(context.Instance!.ElementSegment(segment), from, count, context, function, offset).CopyTo(destination);
     }
 
@@ -57,5 +67,12 @@ internal static class BulkTable
         }
 
         return elements.AsSpan((int)start, (int)count);
+    }
+
+    private static Span<object?> Written(int table, uint start, uint count, InstanceContext context, int function, int offset)
+    {
+        var range = Range(context.Tables[table].Elements, start, count, context, function, offset);
+        Arithmetic.BurnBulk(context, count, function, offset);
+        return range;
     }
 }

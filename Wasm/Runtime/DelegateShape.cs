@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
@@ -7,12 +8,15 @@ namespace Wetware.Wasm.Runtime;
 /// <summary>The WebAssembly function type of a delegate type.</summary>
 internal sealed class DelegateShape
 {
-    public DelegateShape(Type delegateType)
+    private static readonly ConcurrentDictionary<Type, DelegateShape> Known = new();
+
+    private DelegateShape(Type delegateType)
     {
         Invoke = delegateType.GetMethod("Invoke")
             ?? throw new ArgumentException($"{delegateType} is not a delegate type", nameof(delegateType));
         var parameters = Array.ConvertAll(Invoke.GetParameters(), static parameter => parameter.ParameterType);
-        TakesInstance = parameters.Length > 0 && parameters[0] == typeof(Instance);
+        TakesInstance = parameters.Length > 0 && (parameters[0] == typeof(IInstance) || parameters[0] == typeof(Instance));
+        NeedsManagedEngine = TakesInstance && parameters[0] == typeof(Instance);
         ParameterTypes = TakesInstance ? parameters[1..] : parameters;
         ReturnsTuple = typeof(ITuple).IsAssignableFrom(Invoke.ReturnType) && Invoke.ReturnType.IsValueType;
         ResultTypes =
@@ -24,7 +28,7 @@ internal sealed class DelegateShape
             throw new ArgumentException($"{delegateType}: more than {MaxResults} results", nameof(delegateType));
         }
 
-        Type = new FunctionType(Array.ConvertAll(ParameterTypes, Of), Array.ConvertAll(ResultTypes, Of));
+        Type = new FunctionType(Array.ConvertAll(ParameterTypes, ValueType), Array.ConvertAll(ResultTypes, ValueType));
     }
 
     // A ValueTuple with more than seven elements is nested.
@@ -34,6 +38,8 @@ internal sealed class DelegateShape
 
     public bool TakesInstance { get; }
 
+    public bool NeedsManagedEngine { get; }
+
     public bool ReturnsTuple { get; }
 
     public Type[] ParameterTypes { get; }
@@ -42,7 +48,10 @@ internal sealed class DelegateShape
 
     public FunctionType Type { get; }
 
-    private static ValType Of(Type type) =>
+    /// <exception cref="ArgumentException">A parameter or result has no corresponding WebAssembly type.</exception>
+    public static DelegateShape Of(Type delegateType) => Known.GetOrAdd(delegateType, static type => new DelegateShape(type));
+
+    private static ValType ValueType(Type type) =>
         type == typeof(int) || type == typeof(uint) ? ValType.I32
         : type == typeof(long) || type == typeof(ulong) ? ValType.I64
         : type == typeof(float) ? ValType.F32

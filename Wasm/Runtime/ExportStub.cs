@@ -23,7 +23,7 @@ internal static class ExportStub
 
     private static (FunctionType, MethodInfo) Make(Type delegateType)
     {
-        var shape = new DelegateShape(delegateType);
+        var shape = DelegateShape.Of(delegateType);
         if (shape.TakesInstance)
         {
             throw new ArgumentException($"{delegateType}: a guest function cannot take an {nameof(Instance)}", nameof(delegateType));

@@ -27,7 +27,7 @@ internal sealed class HostThunk
 
     private static HostThunk Make(Type delegateType)
     {
-        var shape = new DelegateShape(delegateType);
+        var shape = DelegateShape.Of(delegateType);
         Type[] parameters = [typeof(HostContext), .. shape.ParameterTypes];
         var result = shape.ResultTypes.Length == 0 ? typeof(void) : shape.ResultTypes[0];
         var method = StubAssembly.Emit("host", delegateType, result, parameters, il => Body(il, shape));

@@ -69,4 +69,10 @@ internal unsafe class InstanceContext
 
     /// <summary>The instance of this context; null for a host function's.</summary>
     public Instance? Instance;
+
+    /// <summary>The depth of the stack when the guest was last stopped.</summary>
+    public nuint StoppedAt;
+
+    /// <summary>Whether the module was compiled to count fuel.</summary>
+    public bool CountsFuel;
 }

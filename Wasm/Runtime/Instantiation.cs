@@ -12,7 +12,7 @@ internal static unsafe class Instantiation
     public static Instance Run(Store store, CompiledModule module, Imports imports)
     {
         var definition = module.Definition;
-        var context = new InstanceContext();
+        var context = new InstanceContext { CountsFuel = module.Options.Fuel };
         var globals = new Global[definition.Globals.Count];
         var instance = new Instance(store, module, context, globals);
         context.Instance = instance;
@@ -108,7 +108,8 @@ internal static unsafe class Instantiation
         for (var i = definition.ImportedTables; i < definition.Tables.Count; i++)
         {
             var type = definition.Tables[i];
-            if (type.Size.Minimum > store.Options.TableElementsMax)
+            var share = store.Options.TableElementsMax / (uint)(definition.Tables.Count - definition.ImportedTables);
+            if (type.Size.Minimum > share)
             {
                 throw new LinkException(
                     $"a table of {type.Size.Minimum}: more than {nameof(StoreOptions.TableElementsMax)} = "
@@ -116,7 +117,7 @@ internal static unsafe class Instantiation
                 );
             }
 
-            context.Tables[i] = new Table(type, store.Options.TableElementsMax);
+            context.Tables[i] = new Table(type, share);
         }
 
         if (definition.Memories.Count > 0 && !definition.ImportsMemory)

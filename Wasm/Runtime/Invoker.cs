@@ -7,26 +7,27 @@ internal static class Invoker
 
     public static Value[] Call(Store store, FuncRef function, Value[] arguments)
     {
-        var parameters = function.Type.Parameters;
-        if (arguments.Length != parameters.Length)
+        Check(function.Type, arguments);
+        var owner = function.Context.Instance ?? (function.Context as HostContext)?.Caller;
+        Core.Invariant.Check(owner is not null);
+        return Call(store, function, owner.Module.Code.Invoker(function.Type), arguments);
+    }
+
+    /// <exception cref="ArgumentException">A function of this type takes other arguments.</exception>
+    public static void Check(FunctionType type, Value[] arguments)
+    {
+        if (arguments.Length != type.Parameters.Length)
         {
-            throw new ArgumentException($"the function is {function.Type}, but {arguments.Length} arguments are given", nameof(arguments));
+            throw new ArgumentException($"the function is {type}, but {arguments.Length} arguments are given", nameof(arguments));
         }
 
         for (var i = 0; i < arguments.Length; i++)
         {
-            if (arguments[i].Type != parameters[i])
+            if (arguments[i].Type != type.Parameters[i])
             {
-                throw new ArgumentException($"the function is {function.Type}, but argument {i} is {arguments[i].Type}", nameof(arguments));
+                throw new ArgumentException($"the function is {type}, but argument {i} is {arguments[i].Type}", nameof(arguments));
             }
         }
-
-        if (function.Context.Instance is not { } owner)
-        {
-            throw new ArgumentException("the function is the host's own; call its delegate", nameof(function));
-        }
-
-        return Call(store, function, owner.Module.Code.Invoker(function.Type), arguments);
     }
 
     private static Value[] Call(Store store, FuncRef function, Stub stub, Value[] arguments)

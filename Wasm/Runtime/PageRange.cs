@@ -1,5 +1,6 @@
 using System.Runtime.ConstrainedExecution;
 using System.Runtime.InteropServices;
+using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Runtime;
 
@@ -39,9 +40,11 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
         var flags = OperatingSystem.IsMacOS()
             ? MapPrivate | MapAnonymousMac | MapNoReserveMac
             : MapPrivate | MapAnonymousLinux | MapNoReserveLinux;
+        MappingBudget.Process.Take(MappingBudget.PerMemory);
         var mapped = Map(0, reserved, ProtNone, flags, -1, 0);
         if (mapped == -1)
         {
+            MappingBudget.Process.Add(-MappingBudget.PerMemory);
             throw new LinkException("the machine has no address range left for a guest's memory");
         }
 
@@ -112,6 +115,7 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
         {
             // Unmapping an own mapping cannot fail.
             _ = Unmap((nint)_base, _reserved);
+            MappingBudget.Process.Add(-MappingBudget.PerMemory);
         }
 
         _base = null;

@@ -24,8 +24,10 @@ internal static class Trap
     /// reason.
     /// </summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static Exception Stopped(InstanceContext context, int function, int offset)
+    public static unsafe Exception Stopped(InstanceContext context, int function, int offset)
     {
+        byte here;
+        context.StoppedAt = (nuint)(&here);
         var reason = Volatile.Read(ref context.Interrupt);
         return Make(reason == 0 ? TrapKind.CallStackExhausted : (TrapKind)(reason - 1), context, function, offset);
     }

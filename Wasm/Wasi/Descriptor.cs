@@ -1,3 +1,5 @@
+using Wetware.Wasm.Platform;
+
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>An open descriptor of a guest. The methods here reject operations that a kind of descriptor does not support.</summary>
@@ -18,6 +20,13 @@ internal abstract class Descriptor
     /// <summary>The flags of fd_fdstat_get: append is 1, non-blocking is 4.</summary>
     public int Flags { get; set; }
 
+    public Rights Rights { get; set; } = Rights.Stream;
+
+    /// <summary>The rights that descriptors which are opened through this one can have.</summary>
+    public Rights Inheriting { get; set; }
+
+    public virtual FileStatus Status => new(Type);
+
     public virtual bool CanRead => true;
 
     public virtual bool CanWrite => true;
@@ -36,6 +45,11 @@ internal abstract class Descriptor
         count = 0;
         return Errno.BadF;
     }
+
+    /// <summary>Sets times in nanoseconds since 1970. Null keeps one.</summary>
+    public virtual void SetTimes(long? accessed, long? modified) => throw new NotSupportedException();
+
+    public virtual void Flush() { }
 
     public virtual void Close() { }
 }

@@ -6,56 +6,47 @@ namespace Wetware.Wasm.Wasi;
 /// <summary>
 /// The fd_* functions that query or change a descriptor. Those that transfer bytes are in <see cref="TransferFunctions"/>.
 /// </summary>
-internal sealed class DescriptorFunctions(WasiProcess process)
+internal sealed class DescriptorFunctions(DescriptorTable descriptors, Clocks clocks)
 {
     private const int FdStatBytes = 24;
-    private const int SetAccessNow = 2;
-    private const int SetModified = 4;
-    private const int SetModifiedNow = 8;
-    private const int SetAccess = 1;
+    private const int AdviceMax = 5;
+    private const int FlagsMax = 31;
+    private const string Module = WasiProcess.ModuleName;
 
     public void Define(Imports imports) =>
         imports
-            .Function(WasiProcess.ModuleName, "fd_close", (int fd) => (int)process.Close(fd))
-            .Function(WasiProcess.ModuleName, "fd_renumber", (int from, int to) => (int)process.Renumber(from, to))
-            .Function(WasiProcess.ModuleName, "fd_fdstat_get", (Instance guest, int fd, int result) => (int)Stat(guest, fd, result))
-            .Function(WasiProcess.ModuleName, "fd_fdstat_set_flags", (int fd, int flags) => (int)SetFlags(fd, flags))
-            .Function(WasiProcess.ModuleName, "fd_fdstat_set_rights", (int fd, long own, long inherited) =>
-                (int)SetRights(fd, (ulong)own, (ulong)inherited)
+            .Function(Module, "fd_close", (int fd) => (int)descriptors.Close(fd))
+            .Function(Module, "fd_renumber", (int from, int to) => (int)descriptors.Renumber(from, to))
+            .Function(Module, "fd_fdstat_get", (IInstance guest, int fd, int result) => (int)Stat(guest, fd, result))
+            .Function(Module, "fd_fdstat_set_flags", (int fd, int flags) => (int)SetFlags(fd, flags))
+            .Function(Module, "fd_fdstat_set_rights", (int fd, long own, long inherited) =>
+                (int)SetRights(fd, (Rights)own, (Rights)inherited)
             )
-            .Function(WasiProcess.ModuleName, "fd_prestat_get", (Instance guest, int fd, int result) => (int)Prestat(guest, fd, result))
-            .Function(WasiProcess.ModuleName, "fd_prestat_dir_name", (Instance guest, int fd, int path, int count) =>
+            .Function(Module, "fd_prestat_get", (IInstance guest, int fd, int result) => (int)Prestat(guest, fd, result))
+            .Function(Module, "fd_prestat_dir_name", (IInstance guest, int fd, int path, int count) =>
                 (int)PrestatName(guest, fd, path, count)
             )
-            .Function(WasiProcess.ModuleName, "fd_filestat_get", (Instance guest, int fd, int result) => (int)FileStatOf(guest, fd, result))
-            .Function(WasiProcess.ModuleName, "fd_filestat_set_size", (int fd, long size) => (int)Resize(fd, size))
-            .Function(WasiProcess.ModuleName, "fd_filestat_set_times", (int fd, long access, long modified, int flags) =>
-                (int)SetTimes(fd, access, modified, flags)
+            .Function(Module, "fd_filestat_get", (IInstance guest, int fd, int result) =>
+                (int)descriptors.Use<Descriptor>(fd, Rights.Status, open => new GuestMemory(guest).Write(result, open.Status))
             )
-            .Function(WasiProcess.ModuleName, "fd_advise", (int fd, long offset, long count, int advice) => (int)Known(fd))
-            .Function(WasiProcess.ModuleName, "fd_allocate", (int fd, long offset, long count) => (int)Allocate(fd, offset, count))
-            .Function(WasiProcess.ModuleName, "fd_sync", (int fd) => (int)Sync(fd))
-            .Function(WasiProcess.ModuleName, "fd_datasync", (int fd) => (int)Sync(fd));
+            .Function(Module, "fd_filestat_set_size", (int fd, long size) =>
+                (int)descriptors.Use<FileDescriptor>(fd, Rights.Resize, file => Resize(file, size))
+            )
+            .Function(Module, "fd_filestat_set_times", (int fd, long access, long modified, int flags) =>
+                (int)descriptors.Use<Descriptor>(fd, Rights.SetTimes, open => clocks.SetTimes(access, modified, flags, open.SetTimes))
+            )
+            .Function(Module, "fd_advise", (int fd, long offset, long count, int advice) =>
+                (int)descriptors.Use<FileDescriptor>(fd, Rights.Advise, _ => (uint)advice > AdviceMax ? Errno.Inval : Errno.Success)
+            )
+            .Function(Module, "fd_allocate", (int fd, long offset, long count) =>
+                (int)descriptors.Use<FileDescriptor>(fd, Rights.Allocate, file => Allocate(file, offset, count))
+            )
+            .Function(Module, "fd_sync", (int fd) => (int)descriptors.Use<Descriptor>(fd, Rights.None, Sync))
+            .Function(Module, "fd_datasync", (int fd) => (int)descriptors.Use<Descriptor>(fd, Rights.None, Sync));
 
-    /// <summary>The times to set according to the flags; null for one that does not change.</summary>
-    public static (DateTime? Accessed, DateTime? Modified) Times(TimeProvider clock, long accessed, long modified, int flags)
+    private Errno Stat(IInstance guest, int fd, int result)
     {
-        var now = clock.GetUtcNow().UtcDateTime;
-        return (
-            (flags & SetAccessNow) != 0 ? now
-            : (flags & SetAccess) != 0 ? FileStat.Time(accessed)
-            : null,
-            (flags & SetModifiedNow) != 0 ? now
-            : (flags & SetModified) != 0 ? FileStat.Time(modified)
-            : null
-        );
-    }
-
-    private Errno Known(int fd) => process.Find(fd) is null ? Errno.BadF : Errno.Success;
-
-    private Errno Stat(Instance guest, int fd, int result)
-    {
-        if (process.Find(fd) is not { } descriptor)
+        if (descriptors.Find(fd) is not { } descriptor)
         {
             return Errno.BadF;
         }
@@ -68,34 +59,37 @@ internal sealed class DescriptorFunctions(WasiProcess process)
         stat.Clear();
         stat[0] = (byte)descriptor.Type;
         BinaryPrimitives.WriteUInt16LittleEndian(stat[2..], (ushort)descriptor.Flags);
-        BinaryPrimitives.WriteUInt64LittleEndian(stat[8..], Rights.Of(descriptor));
-        BinaryPrimitives.WriteUInt64LittleEndian(stat[16..], Rights.Inheriting(descriptor));
+        BinaryPrimitives.WriteUInt64LittleEndian(stat[8..], (ulong)descriptor.Rights);
+        BinaryPrimitives.WriteUInt64LittleEndian(stat[16..], (ulong)descriptor.Inheriting);
         return Errno.Success;
     }
 
-    private Errno SetFlags(int fd, int flags)
-    {
-        if (process.Find(fd) is not { } descriptor)
+    private Errno SetFlags(int fd, int flags) => descriptors.Use<Descriptor>(fd, Rights.SetFlags, open =>
         {
-            return Errno.BadF;
-        }
+            if ((uint)flags > FlagsMax)
+            {
+                return Errno.Inval;
+            }
 
-        descriptor.Flags = flags;
-        return Errno.Success;
-    }
+            open.Flags = flags;
+            return Errno.Success;
+        });
 
-    /// <summary>
-    /// Checks a change of rights. A guest cannot get additional ones. Dropping some has no effect, because the way in which the file was
-    /// opened determines what is allowed.
-    /// </summary>
-    private Errno SetRights(int fd, ulong own, ulong inherited) =>
-        process.Find(fd) is not { } descriptor ? Errno.BadF
-        : (own & ~Rights.Of(descriptor)) != 0 || (inherited & ~Rights.Inheriting(descriptor)) != 0 ? Errno.NotCapable
-        : Errno.Success;
+    private Errno SetRights(int fd, Rights own, Rights inherited) => descriptors.Use<Descriptor>(fd, own, open =>
+        {
+            if (!open.Inheriting.HasFlag(inherited))
+            {
+                return Errno.NotCapable;
+            }
 
-    private Errno Prestat(Instance guest, int fd, int result)
+            Core.Invariant.Check(open.Rights.HasFlag(own));
+            (open.Rights, open.Inheriting) = (own, inherited);
+            return Errno.Success;
+        });
+
+    private Errno Prestat(IInstance guest, int fd, int result)
     {
-        if (process.Find(fd) is not DirectoryDescriptor { GuestName: { } name })
+        if (descriptors.Find(fd) is not DirectoryDescriptor { GuestName: { } name })
         {
             return Errno.BadF;
         }
@@ -106,9 +100,9 @@ internal sealed class DescriptorFunctions(WasiProcess process)
             : Errno.Fault;
     }
 
-    private Errno PrestatName(Instance guest, int fd, int path, int count)
+    private Errno PrestatName(IInstance guest, int fd, int path, int count)
     {
-        if (process.Find(fd) is not DirectoryDescriptor { GuestName: { } name })
+        if (descriptors.Find(fd) is not DirectoryDescriptor { GuestName: { } name })
         {
             return Errno.BadF;
         }
@@ -128,65 +122,20 @@ internal sealed class DescriptorFunctions(WasiProcess process)
         return Errno.Success;
     }
 
-    private Errno FileStatOf(Instance guest, int fd, int result) =>
-        process.Find(fd) switch
-        {
-            null => Errno.BadF,
-            FileDescriptor file => Errnos.Run((guest, file, result), static s => FileStat.Write(s.guest, s.result, s.file)),
-            DirectoryDescriptor { IsReplaced: true } => Errno.NoEnt,
-            DirectoryDescriptor folder => Errnos.Run((guest, folder, result), static s =>
-                FileStat.Write(s.guest, s.result, FileType.Directory, new DirectoryInfo(s.folder.HostPath), 0)
-            ),
-            { } other => FileStat.Write(guest, result, other.Type),
-        };
-
-    private Errno Resize(int fd, long size) =>
-        process.Find(fd) is not FileDescriptor file ? Errno.BadF
-        : size < 0 ? Errno.Inval
-        : Errnos.Run((file, size), static s => s.file.Resize(s.size));
-
-    private Errno Allocate(int fd, long offset, long count)
+    private static Errno Resize(FileDescriptor file, long size)
     {
-        if (process.Find(fd) is not FileDescriptor file)
-        {
-            return Errno.BadF;
-        }
-
-        if (offset < 0 || count < 0 || offset > long.MaxValue - count)
-        {
-            return Errno.Inval;
-        }
-
-        return Errnos.Run((file, end: offset + count), static s => s.end > s.file.Length ? s.file.Resize(s.end) : Errno.Success);
+        file.Length = size;
+        return Errno.Success;
     }
 
-    private Errno SetTimes(int fd, long access, long modified, int flags) =>
-        process.Find(fd) switch
-        {
-            FileDescriptor { IsWritable: true } file => Errnos.Run(
-                (file, times: Times(process.Options.Clock, access, modified, flags)),
-                static s =>
-                {
-                    s.file.Accessed = s.times.Accessed ?? s.file.Accessed;
-                    s.file.Modified = s.times.Modified ?? s.file.Modified;
-                    return Errno.Success;
-                }
-            ),
-            null => Errno.BadF,
-            _ => Errno.NotCapable,
-        };
+    private static Errno Allocate(FileDescriptor file, long offset, long count) =>
+        offset < 0 || count < 0 || offset > long.MaxValue - count ? Errno.Inval
+        : offset + count > file.Length ? Resize(file, offset + count)
+        : Errno.Success;
 
-    private Errno Sync(int fd)
+    private static Errno Sync(Descriptor open)
     {
-        if (process.Find(fd) is not FileDescriptor file)
-        {
-            return process.Find(fd) is null ? Errno.BadF : Errno.Success;
-        }
-
-        return Errnos.Run(file, static file =>
-        {
-            file.Flush();
-            return Errno.Success;
-        });
+        open.Flush();
+        return Errno.Success;
     }
 }

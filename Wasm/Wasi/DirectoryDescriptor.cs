@@ -1,3 +1,5 @@
+using Wetware.Wasm.Platform;
+
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>A preopened folder, or one that was opened inside it. Relative paths are resolved below it and never leave its root.</summary>
@@ -27,7 +29,7 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
         {
             for (var i = 1; i <= Inside.Length; i++)
             {
-                if (PathResolver.LinkTarget(Root, Inside.AsSpan(0, i)) is not null)
+                if (new FileInfo(Path.Combine([Root, .. Inside.AsSpan(0, i)])).LinkTarget is not null)
                 {
                     return true;
                 }
@@ -37,5 +39,13 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
         }
     }
 
-    public string HostPath => Path.Combine([Root, .. Inside]);
+    /// <exception cref="DirectoryNotFoundException">The folder has been replaced.</exception>
+    public string HostPath => IsReplaced ? throw new DirectoryNotFoundException() : Path.Combine([Root, .. Inside]);
+
+    public override FileStatus Status => HostFiles.Status(HostPath) ?? throw new DirectoryNotFoundException();
+
+    /// <summary>The names of the listing in progress. A cookie is an index, so it stays valid while the guest removes entries.</summary>
+    public string[]? Listing { get; set; }
+
+    public override void SetTimes(long? accessed, long? modified) => HostFiles.SetTimes(HostPath, accessed, modified);
 }

@@ -27,6 +27,8 @@ internal enum Errno
     NotSup = 58,
     Perm = 63,
     Pipe = 64,
+    RoFs = 69,
     SPipe = 70,
+    XDev = 75,
     NotCapable = 76,
 }

@@ -1,44 +1,40 @@
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>Converts the base library's exceptions about files to error numbers.</summary>
+/// <summary>Converts exceptions about files to error numbers.</summary>
 internal static class Errnos
 {
-    // The errno values that .NET stores in HResult on Unix.
-    private const int UnixNotEmptyLinux = 39;
-    private const int UnixNotEmptyMac = 66;
-    private const int UnixNoSpace = 28;
-    private const int UnixExists = 17;
-
-    /// <summary>Runs a file operation. Converts its exceptions about files to error numbers. Others are not caught.</summary>
-    public static Errno Run<T>(T state, Func<T, Errno> operation)
-    {
-        try
-        {
-            return operation(state);
-        }
-        catch (Exception fault) when (Of(fault) is not Errno.Success)
-        {
-            return Of(fault);
-        }
-    }
-
-    private static Errno Of(Exception fault) =>
+    /// <summary>Null for an exception that is not about files.</summary>
+    public static Errno? Of(Exception fault) =>
         fault switch
         {
             FileNotFoundException or DirectoryNotFoundException => Errno.NoEnt,
             PathTooLongException => Errno.NameTooLong,
             UnauthorizedAccessException => Errno.Access,
-            IOException io => OfHResult(io.HResult),
+            IOException io => OfUnix(io.HResult),
+            PlatformNotSupportedException => Errno.NotSup,
             ArgumentException or NotSupportedException => Errno.Inval,
-            _ => Errno.Success,
+            _ => null,
         };
 
-    private static Errno OfHResult(int code) =>
-        code switch
+    private static Errno OfUnix(int number) =>
+        number switch
         {
-            UnixNotEmptyLinux or UnixNotEmptyMac => Errno.NotEmpty,
-            UnixNoSpace => Errno.NoSpc,
-            UnixExists => Errno.Exist,
+            1 => Errno.Perm,
+            2 => Errno.NoEnt,
+            13 => Errno.Access,
+            16 => Errno.Busy,
+            17 => Errno.Exist,
+            18 => Errno.XDev,
+            20 => Errno.NotDir,
+            21 => Errno.IsDir,
+            22 => Errno.Inval,
+            24 => Errno.MFile,
+            27 => Errno.FBig,
+            28 => Errno.NoSpc,
+            30 => Errno.RoFs,
+            32 => Errno.Pipe,
+            36 => Errno.NameTooLong,
+            39 or 66 => Errno.NotEmpty,
             _ => Errno.Io,
         };
 }

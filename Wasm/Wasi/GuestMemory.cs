@@ -1,20 +1,41 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Unicode;
+using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>
 /// Accesses a guest's memory for WASI functions. Every method checks the address and returns false if it is out of bounds.
 /// </summary>
-internal readonly struct GuestMemory(Instance instance)
+internal readonly struct GuestMemory(IInstance instance)
 {
-    private readonly Memory? _memory = instance.Memory;
+    private const int StatusBytes = 64;
 
-    public bool Span(int address, int count, out Span<byte> span)
+    public bool Span(int address, int count, out Span<byte> span) => instance.TrySpan((uint)address, (uint)count, out span);
+
+    /// <summary>Writes a filestat.</summary>
+    public Errno Write(int address, in FileStatus status)
     {
-        span = default;
-        return _memory is not null && _memory.TrySpan((uint)address, (uint)count, out span);
+        if (!Span(address, StatusBytes, out var span))
+        {
+            return Errno.Fault;
+        }
+
+        ReadOnlySpan<long> fields =
+        [
+            (long)status.Device,
+            (long)status.Inode,
+            (long)status.Type,
+            status.Links,
+            status.Size,
+            status.Accessed,
+            status.Modified,
+            status.Changed,
+        ];
+        MemoryMarshal.AsBytes(fields).CopyTo(span);
+        return Errno.Success;
     }
 
     public bool Write32(int address, int value)

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
 
@@ -14,11 +15,9 @@ namespace Wetware.Wasm.Wasi;
 )]
 internal sealed class InputDescriptor(Stream stream) : Descriptor
 {
-    // The size of a part of a large read. It limits the host's memory.
-    private const int PieceBytes = 64 << 10;
-
-    // The number of bytes that a poll reads ahead, because no read has stated how many it wants.
-    private const int AheadBytes = 4 << 10;
+    // The buffer starts small, so that a waiting guest costs little, and doubles while the stream fills it.
+    private const int BufferBytesMin = 1 << 10;
+    private const int BufferBytesMax = 256 << 10;
 
     private readonly CancellationTokenSource _closing = new();
     private byte[] _buffer = [];
@@ -38,7 +37,7 @@ internal sealed class InputDescriptor(Stream stream) : Descriptor
     {
         if (_taken == _filled)
         {
-            Begin(AheadBytes);
+            Begin();
         }
     }
 
@@ -47,7 +46,7 @@ internal sealed class InputDescriptor(Stream stream) : Descriptor
         count = 0;
         if (_taken == _filled)
         {
-            Begin(Math.Min(destination.Length, PieceBytes));
+            Begin();
             if (!_reading!.IsCompleted && (Flags & NonBlocking) != 0)
             {
                 return Errno.Again;
@@ -66,7 +65,7 @@ internal sealed class InputDescriptor(Stream stream) : Descriptor
 
     public override void Close() => _closing.Cancel();
 
-    private void Begin(int bytes)
+    private void Begin()
     {
         if (_reading is not null)
         {
@@ -74,12 +73,12 @@ internal sealed class InputDescriptor(Stream stream) : Descriptor
         }
 
         Core.Invariant.Check(_taken == _filled);
-        if (_buffer.Length < bytes)
+        if (_filled == _buffer.Length && _filled < BufferBytesMax)
         {
-            _buffer = new byte[bytes];
+            _buffer = new byte[Math.Max(2 * _filled, BufferBytesMin)];
         }
 
-        _reading = stream.ReadAsync(_buffer.AsMemory(0, bytes), _closing.Token).AsTask();
+        _reading = stream.ReadAsync(_buffer, _closing.Token).AsTask();
         if (!_reading.IsCompleted)
         {
             _ = _reading.ContinueWith(

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
 

@@ -1,377 +1,153 @@
 using System.Text;
+using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>The path_* functions. Every path is resolved below a folder that the guest was given. Changes need a writable folder.</summary>
-internal sealed class PathFunctions(WasiProcess process)
+/// <summary>The path_* functions. Every path is resolved below a folder that the guest was given.</summary>
+internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
 {
-    private const int Create = 1;
-    private const int MustBeFolder = 2;
-    private const int Exclusive = 4;
-    private const int Truncate = 8;
     private const int FollowLinks = 1;
+    private const string Module = WasiProcess.ModuleName;
 
     public void Define(Imports imports) =>
         imports
             .Function(
-                WasiProcess.ModuleName,
+                Module,
                 "path_open",
-                (Instance guest, int fd, int lookup, int path, int count, int open, long rights, long inherited, int flags, int result) =>
-                    (int)Open(guest, (fd, path, count, (lookup & FollowLinks) != 0), open, (ulong)rights, flags, result)
+                (IInstance guest, int fd, int lookup, int path, int count, int how, long rights, long inherited, int flags, int result) =>
+                    (int)At(new(guest, fd, path, count, lookup), Rights.Open, place =>
+                        Open(new GuestMemory(guest), place, new OpenRequest(how, (Rights)rights, flags), result)
+                    )
             )
-            .Function(WasiProcess.ModuleName, "path_create_directory", (Instance guest, int fd, int path, int count) =>
-                (int)Change(guest, (fd, path, count, false), MakeFolder)
+            .Function(Module, "path_create_directory", (IInstance guest, int fd, int path, int count) =>
+                (int)At(new(guest, fd, path, count), Rights.CreateFolder, MakeFolder)
             )
-            .Function(WasiProcess.ModuleName, "path_remove_directory", (Instance guest, int fd, int path, int count) =>
-                (int)Change(guest, (fd, path, count, false), RemoveFolder)
+            .Function(Module, "path_remove_directory", (IInstance guest, int fd, int path, int count) =>
+                (int)At(new(guest, fd, path, count), Rights.RemoveFolder, RemoveFolder)
             )
-            .Function(WasiProcess.ModuleName, "path_unlink_file", (Instance guest, int fd, int path, int count) =>
-                (int)Change(guest, (fd, path, count, false), RemoveFile)
+            .Function(Module, "path_unlink_file", (IInstance guest, int fd, int path, int count) =>
+                (int)At(new(guest, fd, path, count), Rights.RemoveFile, RemoveFile)
             )
-            .Function(WasiProcess.ModuleName, "path_filestat_get", (Instance guest, int fd, int lookup, int path, int count, int result) =>
-                (int)Stat(guest, (fd, path, count, (lookup & FollowLinks) != 0), result)
+            .Function(Module, "path_filestat_get", (IInstance guest, int fd, int lookup, int path, int count, int result) =>
+                (int)At(new(guest, fd, path, count, lookup), Rights.PathStatus, place =>
+                    place.Status is { } status ? new GuestMemory(guest).Write(result, status) : Errno.NoEnt
+                )
             )
             .Function(
-                WasiProcess.ModuleName,
+                Module,
                 "path_filestat_set_times",
-                (Instance guest, int fd, int lookup, int path, int count, long access, long modified, int flags) =>
-                    (int)Change(guest, (fd, path, count, (lookup & FollowLinks) != 0), host => SetTimes(host, access, modified, flags))
+                (IInstance guest, int fd, int lookup, int path, int count, long access, long modified, int flags) =>
+                    (int)At(new(guest, fd, path, count, lookup), Rights.PathSetTimes, place =>
+                        clocks.SetTimes(access, modified, flags, (read, written) => HostFiles.SetTimes(place.Host, read, written))
+                    )
             )
-            .Function(
-                WasiProcess.ModuleName,
-                "path_readlink",
-                (Instance guest, int fd, int path, int count, int buffer, int size, int result) =>
-                    (int)ReadLink(guest, (fd, path, count, false), buffer, size, result)
+            .Function(Module, "path_readlink", (IInstance guest, int fd, int path, int count, int buffer, int size, int result) =>
+                (int)At(new(guest, fd, path, count), Rights.ReadLink, place =>
+                    ReadLink(new GuestMemory(guest), place, buffer, size, result)
+                )
             )
-            .Function(
-                WasiProcess.ModuleName,
-                "path_rename",
-                (Instance guest, int fd, int path, int count, int toFd, int toPath, int toCount) =>
-                    (int)Rename(guest, (fd, path, count, false), (toFd, toPath, toCount, false))
+            .Function(Module, "path_rename", (IInstance guest, int fd, int path, int count, int toFd, int toPath, int toCount) =>
+                (int)At(new(guest, fd, path, count), Rights.RenameSource, from =>
+                    At(new(guest, toFd, toPath, toCount), Rights.RenameTarget, to => Rename(from, to))
+                )
             )
-            .Function(WasiProcess.ModuleName, "path_symlink", (Instance guest, int target, int targetCount, int fd, int path, int count) =>
-                (int)Link(guest, target, targetCount, (fd, path, count, false))
+            .Function(Module, "path_symlink", (IInstance guest, int target, int targetCount, int fd, int path, int count) =>
+                (int)At(new(guest, fd, path, count), Rights.Symlink, place => Symlink(new GuestMemory(guest), target, targetCount, place))
             )
-            .Function(
-                WasiProcess.ModuleName,
-                "path_link",
-                (Instance guest, int fd, int lookup, int path, int count, int toFd, int toPath, int toCount) => (int)Errno.NotSup
+            .Function(Module, "path_link", (IInstance guest, int fd, int lookup, int path, int count, int toFd, int toPath, int toCount) =>
+                (int)At(new(guest, fd, path, count, lookup), Rights.LinkSource, from =>
+                    At(new(guest, toFd, toPath, toCount), Rights.LinkTarget, to => Link(from, to))
+                )
             );
 
-    private static Errno MakeFolder(string host)
+    private static Errno Do(Action change)
     {
-        if (Path.Exists(host))
-        {
-            return Errno.Exist;
-        }
-
-        if (!Directory.Exists(Path.GetDirectoryName(host)))
-        {
-            return Errno.NoEnt;
-        }
-
-        Directory.CreateDirectory(host);
+        change();
         return Errno.Success;
     }
 
-    private static Errno RemoveFolder(string host)
-    {
-        if (!Directory.Exists(host) || new DirectoryInfo(host).LinkTarget is not null)
-        {
-            return Path.Exists(host) ? Errno.NotDir : Errno.NoEnt;
-        }
+    private static Errno MakeFolder(ResolvedPath place) =>
+        place.Status is null ? Do(() => Directory.CreateDirectory(place.Host)) : Errno.Exist;
 
-        if (Directory.EnumerateFileSystemEntries(host).Any())
-        {
-            return Errno.NotEmpty;
-        }
+    private static Errno RemoveFolder(ResolvedPath place) =>
+        place.Status is not { } status ? Errno.NoEnt
+        : status.Type != FileType.Directory ? Errno.NotDir
+        : place.IsStart ? Errno.Inval
+        : Directory.EnumerateFileSystemEntries(place.Host).Any() ? Errno.NotEmpty
+        : Do(() => Directory.Delete(place.Host));
 
-        Directory.Delete(host);
-        return Errno.Success;
-    }
+    private static Errno RemoveFile(ResolvedPath place) =>
+        place.Status is not { } status ? Errno.NoEnt
+        : status.Type == FileType.Directory ? Errno.IsDir
+        : Do(() => File.Delete(place.Host));
 
-    private static Errno RemoveFile(string host)
-    {
-        var info = new FileInfo(host);
-        if (info.LinkTarget is null && !info.Exists)
-        {
-            return Directory.Exists(host) ? Errno.IsDir : Errno.NoEnt;
-        }
+    private static Errno Rename(ResolvedPath from, ResolvedPath to) =>
+        from.Status is not { } status ? Errno.NoEnt
+        : from.IsStart || to.IsStart ? Errno.Busy
+        : to.NeedsFolder && status.Type != FileType.Directory ? Errno.NotDir
+        : Do(() => HostFiles.Move(from.Host, to.Host));
 
-        File.Delete(host);
-        return Errno.Success;
-    }
-
-    /// <summary>The folder, file or link at a path; null if there is none.</summary>
-    private static FileSystemInfo? Look(string host)
-    {
-        var file = new FileInfo(host);
-        return file.LinkTarget is not null || file.Exists ? file
-            : Directory.Exists(host) ? new DirectoryInfo(host)
-            : null;
-    }
-
-    private Errno SetTimes(string host, long access, long modified, int flags)
-    {
-        if (Look(host) is not { } info)
-        {
-            return Errno.NoEnt;
-        }
-
-        if (info.LinkTarget is not null)
-        {
-            // Setting the times of a link could affect its target.
-            return Errno.NotSup;
-        }
-
-        var times = DescriptorFunctions.Times(process.Options.Clock, access, modified, flags);
-        info.LastAccessTimeUtc = times.Accessed ?? info.LastAccessTimeUtc;
-        info.LastWriteTimeUtc = times.Modified ?? info.LastWriteTimeUtc;
-        return Errno.Success;
-    }
-
-    /// <summary>Resolves a guest's path to a folder, and the path's components below the root of that folder.</summary>
-    private Errno Resolve(
-        Instance guest,
-        (int Fd, int Path, int Count, bool Follow) named,
-        out DirectoryDescriptor folder,
-        out List<string> inside
-    )
-    {
-        inside = [];
-        folder = (process.Find(named.Fd) as DirectoryDescriptor)!;
-        if (folder is null)
-        {
-            return process.Find(named.Fd) is null ? Errno.BadF : Errno.NotDir;
-        }
-
-        var errno = new GuestMemory(guest).Text(named.Path, named.Count, out var path);
-        return errno != Errno.Success ? errno : PathResolver.Resolve(folder, path, named.Follow, out inside);
-    }
-
-    private Errno Change(Instance guest, (int Fd, int Path, int Count, bool Follow) named, Func<string, Errno> change) =>
-        Errnos.Run((this, guest, named, change), static s =>
-        {
-            var errno = s.Item1.Resolve(s.guest, s.named, out var folder, out var inside);
-            return errno != Errno.Success ? errno
-                : !folder.Writable || inside.Count == 0 ? Errno.NotCapable
-                : s.change(PathResolver.HostPath(folder, inside));
-        });
-
-    private Errno Open(Instance guest, (int Fd, int Path, int Count, bool Follow) named, int open, ulong rights, int flags, int result) =>
-        Errnos.Run((this, guest, named, open, rights, flags, result), static s =>
-        {
-            var errno = s.Item1.Resolve(s.guest, s.named, out var folder, out var inside);
-            if (errno != Errno.Success)
-            {
-                return errno;
-            }
-
-            // Checked before the file is opened. If there is no room for the result, no descriptor may stay open.
-            if (!new GuestMemory(s.guest).Write32(s.result, -1))
-            {
-                return Errno.Fault;
-            }
-
-            errno = OpenAt(folder, inside, s.open, s.rights, s.flags, out var opened);
-            if (errno != Errno.Success)
-            {
-                return errno;
-            }
-
-            var fd = s.Item1.Add(opened!);
-            if (fd < 0)
-            {
-                opened!.Close();
-                return Errno.MFile;
-            }
-
-            return new GuestMemory(s.guest).Write32(s.result, fd) ? Errno.Success : Errno.Fault;
-        });
-
-    private int Add(Descriptor descriptor) => process.Add(descriptor);
-
-    private static Errno OpenAt(DirectoryDescriptor folder, List<string> inside, int open, ulong rights, int flags, out Descriptor? opened)
-    {
-        opened = null;
-        var host = PathResolver.HostPath(folder, inside);
-        var info = Look(host);
-        if (info?.LinkTarget is not null)
-        {
-            return Errno.Loop;
-        }
-
-        if (info is DirectoryInfo || (info is null && Directory.Exists(host)))
-        {
-            if ((open & (Create | Exclusive)) == (Create | Exclusive))
-            {
-                return Errno.Exist;
-            }
-
-            opened = new DirectoryDescriptor(folder.Root, [.. inside], folder.Writable, null) { Flags = flags };
-            return Errno.Success;
-        }
-
-        if ((open & MustBeFolder) != 0)
-        {
-            return info is null ? Errno.NoEnt : Errno.NotDir;
-        }
-
-        var write = Rights.MayWrite(rights) || (open & Truncate) != 0;
-        if ((write || (info is null && (open & Create) != 0)) && !folder.Writable)
-        {
-            return Errno.NotCapable;
-        }
-
-        return OpenFile(host, info is not null, open, write, Rights.MayRead(rights) || !write, flags, out opened);
-    }
-
-    private static Errno OpenFile(string host, bool exists, int open, bool write, bool read, int flags, out Descriptor? opened)
-    {
-        opened = null;
-        if (exists && (open & (Create | Exclusive)) == (Create | Exclusive))
-        {
-            return Errno.Exist;
-        }
-
-        if (!exists && (open & Create) == 0)
-        {
-            return Errno.NoEnt;
-        }
-
-        var mode =
-            !exists ? FileMode.CreateNew
-            : (open & Truncate) != 0 ? FileMode.Truncate
-            : FileMode.Open;
-        var access =
-            write || !exists
-                ? read
-                    ? FileAccess.ReadWrite
-                    : FileAccess.Write
-                : FileAccess.Read;
-        var handle = File.OpenHandle(host, mode, access, FileShare.ReadWrite | FileShare.Delete);
-        opened = new FileDescriptor(handle, host, read, write) { Flags = flags };
-        return Errno.Success;
-    }
-
-    private Errno Stat(Instance guest, (int Fd, int Path, int Count, bool Follow) named, int result) =>
-        Errnos.Run((this, guest, named, result), static s =>
-        {
-            var errno = s.Item1.Resolve(s.guest, s.named, out var folder, out var inside);
-            return errno != Errno.Success ? errno
-                : Look(PathResolver.HostPath(folder, inside)) is not { } info ? Errno.NoEnt
-                : FileStat.Write(
-                    s.guest,
-                    s.result,
-                    FileStat.TypeOf(info),
-                    info,
-                    info is FileInfo { LinkTarget: null } file ? file.Length : 0
-                );
-        });
-
-    private Errno ReadLink(Instance guest, (int Fd, int Path, int Count, bool Follow) named, int buffer, int size, int result) =>
-        Errnos.Run((this, guest, named, buffer, size, result), static s =>
-        {
-            var errno = s.Item1.Resolve(s.guest, s.named, out var folder, out var inside);
-            if (errno != Errno.Success)
-            {
-                return errno;
-            }
-
-            if (Look(PathResolver.HostPath(folder, inside)) is not { } info)
-            {
-                return Errno.NoEnt;
-            }
-
-            if (info.LinkTarget is not { } target)
-            {
-                return Errno.Inval;
-            }
-
-            var bytes = Encoding.UTF8.GetBytes(target);
-            var memory = new GuestMemory(s.guest);
-            var count = Math.Min(bytes.Length, (int)Math.Min((uint)s.size, int.MaxValue));
-            if (!memory.Span(s.buffer, count, out var space))
-            {
-                return Errno.Fault;
-            }
-
-            bytes.AsSpan(0, count).CopyTo(space);
-            return memory.Write32(s.result, count) ? Errno.Success : Errno.Fault;
-        });
-
-    private Errno Rename(Instance guest, (int Fd, int Path, int Count, bool Follow) from, (int Fd, int Path, int Count, bool Follow) to) =>
-        Errnos.Run((this, guest, from, to), static s =>
-        {
-            var errno = s.Item1.Resolve(s.guest, s.to, out var toFolder, out var toInside);
-            if (errno != Errno.Success)
-            {
-                return errno;
-            }
-
-            errno = s.Item1.Resolve(s.guest, s.from, out var folder, out var inside);
-            if (errno != Errno.Success)
-            {
-                return errno;
-            }
-
-            if (!folder.Writable || !toFolder.Writable || inside.Count == 0 || toInside.Count == 0)
-            {
-                return Errno.NotCapable;
-            }
-
-            return Move(PathResolver.HostPath(folder, inside), PathResolver.HostPath(toFolder, toInside));
-        });
-
-    private static Errno Move(string source, string target)
-    {
-        switch (Look(source))
-        {
-            case null:
-                return Errno.NoEnt;
-            case DirectoryInfo:
-                if (Look(target) is DirectoryInfo)
-                {
-                    if (RemoveFolder(target) is var errno and not Errno.Success)
-                    {
-                        return errno;
-                    }
-                }
-                else if (Look(target) is not null)
-                {
-                    return Errno.NotDir;
-                }
-
-                Directory.Move(source, target);
-                return Errno.Success;
-            default:
-                if (Look(target) is DirectoryInfo)
-                {
-                    return Errno.IsDir;
-                }
-
-                File.Move(source, target, overwrite: true);
-                return Errno.Success;
-        }
-    }
+    private static Errno Link(ResolvedPath from, ResolvedPath to) =>
+        !OperatingSystem.IsLinux() ? Errno.NotSup
+        : to.Vacancy is not Errno.Success and var taken ? taken
+        : Do(() => LinuxFiles.Link(from.Host, to.Host));
 
     /// <summary>Creates a link. Its target must not be absolute. The target is checked when the link is followed.</summary>
-    private Errno Link(Instance guest, int target, int targetCount, (int Fd, int Path, int Count, bool Follow) named)
-    {
-        var errno = new GuestMemory(guest).Text(target, targetCount, out var text);
-        return errno != Errno.Success ? errno
-            : text.Length == 0 ? Errno.NoEnt
-            : text.Contains('\0', StringComparison.Ordinal) ? Errno.IlSeq
-            : Path.IsPathRooted(text) ? Errno.NotCapable
-            : Change(guest, named, host =>
-            {
-                if (Look(host) is not null)
-                {
-                    return Errno.Exist;
-                }
+    private static Errno Symlink(GuestMemory memory, int address, int count, ResolvedPath place) =>
+        memory.Text(address, count, out var target) is not Errno.Success and var unread ? unread
+        : target.Length == 0 ? Errno.NoEnt
+        : target.Contains('\0', StringComparison.Ordinal) ? Errno.IlSeq
+        : Path.IsPathRooted(target) ? Errno.NotCapable
+        : place.Vacancy is not Errno.Success and var taken ? taken
+        : Do(() => File.CreateSymbolicLink(place.Host, target));
 
-                File.CreateSymbolicLink(host, text);
-                return Errno.Success;
-            });
+    private static Errno ReadLink(GuestMemory memory, ResolvedPath place, int buffer, int size, int result)
+    {
+        if (new FileInfo(place.Host).LinkTarget is not { } target)
+        {
+            return place.Status is null ? Errno.NoEnt : Errno.Inval;
+        }
+
+        var bytes = Encoding.UTF8.GetBytes(target);
+        var count = (int)Math.Min((uint)bytes.Length, (uint)size);
+        return memory.Span(buffer, count, out var space) && bytes.AsSpan(0, count).TryCopyTo(space) && memory.Write32(result, count)
+            ? Errno.Success
+            : Errno.Fault;
     }
+
+    private Errno At(GuestPath named, Rights needed, Func<ResolvedPath, Errno> operation) =>
+        descriptors.Use<DirectoryDescriptor>(named.Fd, needed, folder =>
+        {
+            var errno = new GuestMemory(named.Guest).Text(named.Address, named.Count, out var path);
+            var follow = named.Lookup is { } lookup && ((lookup & FollowLinks) != 0 || path.EndsWith('/'));
+            return errno == Errno.Success ? PathResolver.Resolve(folder, path, follow, operation) : errno;
+        });
+
+    private Errno Open(GuestMemory memory, ResolvedPath place, OpenRequest request, int result)
+    {
+        // Checked before the file is opened. If there is no room for the result, no descriptor may stay open.
+        if (!memory.Write32(result, -1))
+        {
+            return Errno.Fault;
+        }
+
+        var type = place.Status?.Type;
+        if (request.Refusal(place, type) is { } refusal)
+        {
+            return refusal;
+        }
+
+        var opened = request.Open(place, type);
+        var fd = descriptors.Add(opened);
+        if (fd < 0)
+        {
+            opened.Close();
+            return Errno.MFile;
+        }
+
+        return memory.Write32(result, fd) ? Errno.Success : Errno.Fault;
+    }
+
+    /// <summary>A path in a guest's memory. A function without lookup flags works on a link itself.</summary>
+    private readonly record struct GuestPath(IInstance Guest, int Fd, int Address, int Count, int? Lookup = null);
 }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
 
@@ -14,68 +15,69 @@ internal static class PathResolver
     /// <param name="folder">Where the path starts.</param>
     /// <param name="path">The guest's path.</param>
     /// <param name="followLast">Whether a link at the end of the path is followed.</param>
-    /// <param name="inside">The components below the folder's root.</param>
-    public static Errno Resolve(DirectoryDescriptor folder, string path, bool followLast, out List<string> inside)
+    /// <param name="then">Runs with the result, unless the path is refused.</param>
+    public static Errno Resolve(DirectoryDescriptor folder, string path, bool followLast, Func<ResolvedPath, Errno> then)
     {
-        inside = [.. folder.Inside];
-        if (path.Length == 0)
-        {
-            return Errno.NoEnt;
-        }
-
-        if (path.Contains('\0', StringComparison.Ordinal))
-        {
-            return Errno.IlSeq;
-        }
-
-        if (folder.IsReplaced)
-        {
-            return Errno.NoEnt;
-        }
-
         var waiting = new Stack<string>();
-        if (!Expand(path, waiting))
-        {
-            return Errno.NotCapable;
-        }
+        return path.Length == 0 || folder.IsReplaced ? Errno.NoEnt
+            : path.Contains('\0', StringComparison.Ordinal) ? Errno.IlSeq
+            : !Expand(path, waiting) ? Errno.NotCapable
+            : Walk(folder, waiting, followLast, path.EndsWith('/'), then);
+    }
 
-        // A folder that was opened inside a preopened one has its own root: only its content was granted.
-        var floor = folder.Inside.Length;
+    private static Errno Walk(
+        DirectoryDescriptor folder,
+        Stack<string> waiting,
+        bool followLast,
+        bool needsFolder,
+        Func<ResolvedPath, Errno> then
+    )
+    {
+        List<string> inside = [.. folder.Inside];
         for (var links = 0; waiting.TryPop(out var component); )
         {
-            if (component == "..")
+            if (component is "." or "..")
             {
-                if (inside.Count == floor)
+                // A folder that was opened inside a preopened one has its own root: only its content was granted.
+                var depth = component == "." ? inside.Count : inside.Count - 1;
+                if (depth < folder.Inside.Length)
                 {
                     return Errno.NotCapable;
                 }
 
-                inside.RemoveAt(inside.Count - 1);
+                CollectionsMarshal.SetCount(inside, depth);
                 continue;
             }
 
-            inside.Add(component);
-            if ((waiting.Count == 0 && !followLast) || LinkTarget(folder.Root, CollectionsMarshal.AsSpan(inside)) is not { } target)
+            var host = Path.Combine([folder.Root, .. inside, component]);
+            var (type, isLast) = (HostFiles.Status(host)?.Type, waiting.Count == 0);
+            if (type == FileType.SymbolicLink && (!isLast || followLast))
             {
-                continue;
-            }
+                if (++links > LinksMax || waiting.Count > ComponentsMax)
+                {
+                    return Errno.Loop;
+                }
 
-            inside.RemoveAt(inside.Count - 1);
-            if (++links > LinksMax || waiting.Count > ComponentsMax)
-            {
-                return Errno.Loop;
-            }
+                if (new FileInfo(host).LinkTarget is not { Length: > 0 } target || !Expand(target, waiting))
+                {
+                    return Errno.NotCapable;
+                }
 
-            if (!Expand(target, waiting))
+                needsFolder |= isLast && target.EndsWith('/');
+            }
+            else if (type == FileType.Directory || (isLast && (type is null || !needsFolder)))
             {
-                return Errno.NotCapable;
+                inside.Add(component);
+            }
+            else
+            {
+                return type is null ? Errno.NoEnt : Errno.NotDir;
             }
         }
 
-        return Errno.Success;
+        Core.Invariant.Check(inside.Count >= folder.Inside.Length);
+        return then(new ResolvedPath(folder, [.. inside], needsFolder));
     }
-
-    public static string HostPath(DirectoryDescriptor folder, List<string> inside) => Path.Combine([folder.Root, .. inside]);
 
     /// <summary>Pushes a path's components on the stack, the first one on top. Returns false for an absolute path.</summary>
     private static bool Expand(string path, Stack<string> waiting)
@@ -94,19 +96,12 @@ internal static class PathResolver
                 return false;
             }
 
-            if (components[i] is not ("" or "."))
+            if (components[i].Length > 0)
             {
                 waiting.Push(components[i]);
             }
         }
 
         return true;
-    }
-
-    /// <summary>The target of the link at a path; null if there is no link.</summary>
-    public static string? LinkTarget(string root, ReadOnlySpan<string> inside)
-    {
-        var target = new FileInfo(Path.Combine([root, .. inside])).LinkTarget;
-        return string.IsNullOrEmpty(target) ? null : target;
     }
 }

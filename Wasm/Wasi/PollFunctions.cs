@@ -5,7 +5,7 @@ namespace Wetware.Wasm.Wasi;
 /// <summary>
 /// poll_oneoff: waits for a time, for input or for the socket. Files and output are always ready. Ends at once if the guest is stopped.
 /// </summary>
-internal sealed class PollFunctions(WasiProcess process)
+internal sealed class PollFunctions(DescriptorTable descriptors, Clocks clocks)
 {
     private const int SubscriptionBytes = 48;
     private const int EventBytes = 32;
@@ -15,14 +15,12 @@ internal sealed class PollFunctions(WasiProcess process)
     private const byte WriteTag = 2;
     private const int NanosecondsPerTick = 100;
 
-    private readonly long _start = process.Options.Clock.GetTimestamp();
-
     public void Define(Imports imports) =>
-        imports.Function(WasiProcess.ModuleName, "poll_oneoff", (Instance guest, int subscriptions, int events, int count, int result) =>
+        imports.Function(WasiProcess.ModuleName, "poll_oneoff", (IInstance guest, int subscriptions, int events, int count, int result) =>
             (int)Poll(guest, subscriptions, events, count, result)
         );
 
-    private Errno Poll(Instance guest, int subscriptions, int events, int count, int result)
+    private Errno Poll(IInstance guest, int subscriptions, int events, int count, int result)
     {
         var memory = new GuestMemory(guest);
         if (count is <= 0 or > SubscriptionsMax)
@@ -72,7 +70,7 @@ internal sealed class PollFunctions(WasiProcess process)
             var subscription = wanted.AsSpan(at, SubscriptionBytes);
             if (
                 subscription[8] is ReadTag or WriteTag
-                && process.Find(BinaryPrimitives.ReadInt32LittleEndian(subscription[16..])) is { } descriptor
+                && descriptors.Find(BinaryPrimitives.ReadInt32LittleEndian(subscription[16..])) is { } descriptor
             )
             {
                 watched.Add(descriptor);
@@ -86,14 +84,14 @@ internal sealed class PollFunctions(WasiProcess process)
         return watched;
     }
 
-    private int Wait(Instance guest, byte[] wanted, Span<byte> happened, SemaphoreSlim changed)
+    private int Wait(IInstance guest, byte[] wanted, Span<byte> happened, SemaphoreSlim changed)
     {
-        var began = process.Options.Clock.GetTimestamp();
+        var began = clocks.Time.GetTimestamp();
         var deadlines = Deadlines(wanted);
         while (true)
         {
             guest.Store.Stopping.ThrowIfCancellationRequested();
-            var elapsed = process.Options.Clock.GetElapsedTime(began);
+            var elapsed = clocks.Time.GetElapsedTime(began);
             var ready = Ready(wanted, deadlines, elapsed, happened);
             if (ready > 0)
             {
@@ -122,7 +120,7 @@ internal sealed class PollFunctions(WasiProcess process)
 
         // The base library's timers use milliseconds, with this maximum. Waking too early only causes another check.
         var bounded = longest > TimeSpan.FromDays(1) ? TimeSpan.FromDays(1) : longest;
-        using var timer = process.Options.Clock.CreateTimer(
+        using var timer = clocks.Time.CreateTimer(
             static state => ((SemaphoreSlim)state!).Release(),
             changed,
             RoundUp(bounded),
@@ -149,7 +147,7 @@ internal sealed class PollFunctions(WasiProcess process)
             var clock = BinaryPrimitives.ReadInt32LittleEndian(subscription[16..]);
             var time = BinaryPrimitives.ReadUInt64LittleEndian(subscription[24..]);
             var isAbsolute = (subscription[40] & 1) != 0;
-            var now = EnvironmentFunctions.Now(process.Options.Clock, clock, _start);
+            var now = clocks.Now(clock);
             var nanoseconds = isAbsolute
                 ? time > (ulong)(now ?? 0)
                     ? time - (ulong)(now ?? 0)
@@ -180,7 +178,7 @@ internal sealed class PollFunctions(WasiProcess process)
             }
             else
             {
-                var descriptor = tag > WriteTag ? null : process.Find(BinaryPrimitives.ReadInt32LittleEndian(subscription[16..]));
+                var descriptor = tag > WriteTag ? null : descriptors.Find(BinaryPrimitives.ReadInt32LittleEndian(subscription[16..]));
                 if (descriptor is not null && !(tag == WriteTag ? descriptor.CanWrite : descriptor.CanRead))
                 {
                     continue;

@@ -1,53 +1,45 @@
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>The rights that fd_fdstat_get reports. C libraries request only these when they open a file.</summary>
-internal static class Rights
+/// <summary>The operations that a descriptor allows. A guest can drop rights, but never get them back.</summary>
+[Flags]
+internal enum Rights : long
 {
-    private const ulong Read = 1UL << 1;
-    private const ulong Seek = 1UL << 2;
-    private const ulong SetFlags = 1UL << 3;
-    private const ulong Tell = 1UL << 5;
-    private const ulong Write = 1UL << 6;
-    private const ulong Stat = 1UL << 21;
-    private const ulong Poll = 1UL << 27;
-    private const ulong All = (1UL << 30) - 1;
+    None = 0,
+    DataSync = 1L << 0,
+    Read = 1L << 1,
+    Seek = 1L << 2,
+    SetFlags = 1L << 3,
+    Sync = 1L << 4,
+    Tell = 1L << 5,
+    Write = 1L << 6,
+    Advise = 1L << 7,
+    Allocate = 1L << 8,
+    CreateFolder = 1L << 9,
+    CreateFile = 1L << 10,
+    LinkSource = 1L << 11,
+    LinkTarget = 1L << 12,
+    Open = 1L << 13,
+    List = 1L << 14,
+    ReadLink = 1L << 15,
+    RenameSource = 1L << 16,
+    RenameTarget = 1L << 17,
+    PathStatus = 1L << 18,
+    PathResize = 1L << 19,
+    PathSetTimes = 1L << 20,
+    Status = 1L << 21,
+    Resize = 1L << 22,
+    SetTimes = 1L << 23,
+    Symlink = 1L << 24,
+    RemoveFolder = 1L << 25,
+    RemoveFile = 1L << 26,
+    Poll = 1L << 27,
+    Shutdown = 1L << 28,
+    Accept = 1L << 29,
 
-    // fd_datasync, fd_sync, write, allocate, create, link, rename, set size and times, symlink, remove, unlink.
-    private const ulong Changing =
-        (1UL << 0)
-        | (1UL << 4)
-        | Write
-        | (1UL << 8)
-        | (1UL << 9)
-        | (1UL << 10)
-        | (1UL << 11)
-        | (1UL << 12)
-        | (1UL << 16)
-        | (1UL << 17)
-        | (1UL << 19)
-        | (1UL << 20)
-        | (1UL << 22)
-        | (1UL << 23)
-        | (1UL << 24)
-        | (1UL << 25)
-        | (1UL << 26);
-
-    public static ulong Of(Descriptor descriptor) =>
-        descriptor switch
-        {
-            DirectoryDescriptor folder => folder.Writable ? All & ~(Seek | Tell | Read | Write) : All & ~(Changing | Seek | Tell | Read),
-            FileDescriptor file => file.IsWritable ? All : All & ~Changing,
-            _ => Read | Write | SetFlags | Stat | Poll,
-        };
-
-    /// <summary>
-    /// All rights for a folder, even a read-only one. A C library would silently drop a missing right, and a write would fail later instead
-    /// of the open.
-    /// </summary>
-    public static ulong Inheriting(Descriptor descriptor) => descriptor is DirectoryDescriptor ? All : 0;
-
-    /// <summary>Whether these rights allow changes of a file's content.</summary>
-    public static bool MayWrite(ulong rights) => (rights & Write) != 0;
-
-    public static bool MayRead(ulong rights) => (rights & Read) != 0;
+    Stream = Read | Write | SetFlags | Status | Poll,
+    File = Stream | DataSync | Sync | Seek | Tell | Advise | Allocate | Resize | SetTimes,
+    ReadOnlyFolder = SetFlags | DataSync | Sync | Open | List | ReadLink | PathStatus | Status,
+    Creating = CreateFolder | CreateFile | LinkTarget | RenameTarget | Symlink,
+    Folder = ReadOnlyFolder | Creating | LinkSource | RenameSource | PathResize | PathSetTimes | SetTimes | RemoveFolder | RemoveFile,
+    All = File | Folder | Shutdown | Accept,
 }

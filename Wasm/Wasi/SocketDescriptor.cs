@@ -1,3 +1,5 @@
+using Wetware.Wasm.Platform;
+
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>The guest's socket. It never blocks: the guest waits in poll_oneoff.</summary>

@@ -5,21 +5,21 @@ namespace Wetware.Wasm.Wasi;
 /// and never blocks. After EAGAIN, wait in poll_oneoff on descriptor <see cref="WasiProcess.SocketDescriptorNumber"/>. A read of 0 bytes is
 /// the end.
 /// </summary>
-internal sealed class SocketFunctions(WasiProcess process)
+internal sealed class SocketFunctions(DescriptorTable descriptors)
 {
     private const string ModuleName = "ww";
 
     public void Define(Imports imports) =>
         imports
-            .Function(ModuleName, "sock_read", (Instance guest, int address, int count, int result) =>
+            .Function(ModuleName, "sock_read", (IInstance guest, int address, int count, int result) =>
                 (int)Read(guest, address, count, result)
             )
-            .Function(ModuleName, "sock_write", (Instance guest, int address, int count, int result) =>
+            .Function(ModuleName, "sock_write", (IInstance guest, int address, int count, int result) =>
                 (int)Write(guest, address, count, result)
             )
-            .Function(ModuleName, "sock_close", () => (int)process.Close(WasiProcess.SocketDescriptorNumber));
+            .Function(ModuleName, "sock_close", () => (int)descriptors.Close(WasiProcess.SocketDescriptorNumber));
 
-    private Errno Read(Instance guest, int address, int count, int result)
+    private Errno Read(IInstance guest, int address, int count, int result)
     {
         var memory = new GuestMemory(guest);
         if (!memory.Span(address, count, out var buffer))
@@ -27,7 +27,7 @@ internal sealed class SocketFunctions(WasiProcess process)
             return Errno.Fault;
         }
 
-        if (process.Find(WasiProcess.SocketDescriptorNumber) is not SocketDescriptor socket)
+        if (descriptors.Find(WasiProcess.SocketDescriptorNumber) is not SocketDescriptor socket)
         {
             return Errno.BadF;
         }
@@ -36,7 +36,7 @@ internal sealed class SocketFunctions(WasiProcess process)
         return !memory.Write32(result, moved) ? Errno.Fault : errno;
     }
 
-    private Errno Write(Instance guest, int address, int count, int result)
+    private Errno Write(IInstance guest, int address, int count, int result)
     {
         var memory = new GuestMemory(guest);
         if (!memory.Span(address, count, out var buffer))
@@ -44,7 +44,7 @@ internal sealed class SocketFunctions(WasiProcess process)
             return Errno.Fault;
         }
 
-        if (process.Find(WasiProcess.SocketDescriptorNumber) is not SocketDescriptor socket)
+        if (descriptors.Find(WasiProcess.SocketDescriptorNumber) is not SocketDescriptor socket)
         {
             return Errno.BadF;
         }

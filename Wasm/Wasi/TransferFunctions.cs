@@ -1,10 +1,11 @@
 using System.Buffers.Binary;
 using System.Text;
+using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>fd_read, fd_write and similar functions, fd_seek and fd_readdir.</summary>
-internal sealed class TransferFunctions(WasiProcess process)
+internal sealed class TransferFunctions(DescriptorTable descriptors)
 {
     // As in POSIX, a call with more buffers is rejected.
     private const int VectorsMax = 1024;
@@ -13,38 +14,38 @@ internal sealed class TransferFunctions(WasiProcess process)
     // The most bytes per call, so that a guest which is stopped during the call stops soon. The caller sees a partial transfer.
     private const int TransferBytesMax = 1 << 20;
 
-    private delegate Errno Move(Span<byte> buffer, out int count);
+    private const string Module = WasiProcess.ModuleName;
 
     public void Define(Imports imports) =>
         imports
-            .Function(WasiProcess.ModuleName, "fd_read", (Instance guest, int fd, int vectors, int count, int result) =>
-                (int)Read(guest, fd, vectors, count, result)
+            .Function(Module, "fd_read", (IInstance guest, int fd, int vectors, int count, int result) =>
+                (int)descriptors.Use<Descriptor, Transfer>(fd, Rights.Read, new(guest, Rights.Read, vectors, count, result), Move)
             )
-            .Function(WasiProcess.ModuleName, "fd_write", (Instance guest, int fd, int vectors, int count, int result) =>
-                (int)Write(guest, fd, vectors, count, result)
+            .Function(Module, "fd_write", (IInstance guest, int fd, int vectors, int count, int result) =>
+                (int)descriptors.Use<Descriptor, Transfer>(fd, Rights.Write, new(guest, Rights.Write, vectors, count, result), Move)
             )
-            .Function(WasiProcess.ModuleName, "fd_pread", (Instance guest, int fd, int vectors, int count, long at, int result) =>
-                (int)ReadAt(guest, fd, vectors, count, at, result)
+            .Function(Module, "fd_pread", (IInstance guest, int fd, int vectors, int count, long at, int result) =>
+                (int)MoveAt(fd, at, new(guest, Rights.Read, vectors, count, result))
             )
-            .Function(WasiProcess.ModuleName, "fd_pwrite", (Instance guest, int fd, int vectors, int count, long at, int result) =>
-                (int)WriteAt(guest, fd, vectors, count, at, result)
+            .Function(Module, "fd_pwrite", (IInstance guest, int fd, int vectors, int count, long at, int result) =>
+                (int)MoveAt(fd, at, new(guest, Rights.Write, vectors, count, result))
             )
-            .Function(WasiProcess.ModuleName, "fd_seek", (Instance guest, int fd, long offset, int whence, int result) =>
+            .Function(Module, "fd_seek", (IInstance guest, int fd, long offset, int whence, int result) =>
                 (int)Seek(guest, fd, offset, whence, result)
             )
-            .Function(WasiProcess.ModuleName, "fd_tell", (Instance guest, int fd, int result) => (int)Seek(guest, fd, 0, 1, result))
-            .Function(WasiProcess.ModuleName, "fd_readdir", (Instance guest, int fd, int buffer, int count, long cookie, int result) =>
-                (int)List(guest, fd, buffer, count, cookie, result)
+            .Function(Module, "fd_tell", (IInstance guest, int fd, int result) => (int)Seek(guest, fd, 0, 1, result))
+            .Function(Module, "fd_readdir", (IInstance guest, int fd, int buffer, int count, long cookie, int result) =>
+                (int)List(new GuestMemory(guest), fd, buffer, count, cookie, result)
             )
-            .Function(WasiProcess.ModuleName, "sock_recv", (int fd, int vectors, int count, int flags, int result, int outFlags) =>
-                (int)NotASocket(fd)
-            )
-            .Function(WasiProcess.ModuleName, "sock_send", (int fd, int vectors, int count, int flags, int result) => (int)NotASocket(fd))
-            .Function(WasiProcess.ModuleName, "sock_shutdown", (int fd, int how) => (int)NotASocket(fd))
-            .Function(WasiProcess.ModuleName, "sock_accept", (int fd, int flags, int result) => (int)NotASocket(fd));
+            .Function(Module, "sock_recv", (int fd, int vectors, int count, int flags, int result, int outFlags) => (int)NotASocket(fd))
+            .Function(Module, "sock_send", (int fd, int vectors, int count, int flags, int result) => (int)NotASocket(fd))
+            .Function(Module, "sock_shutdown", (int fd, int how) => (int)NotASocket(fd))
+            .Function(Module, "sock_accept", (int fd, int flags, int result) => (int)NotASocket(fd));
 
-    private static Errno Each(Instance guest, int vectors, int count, int result, Move move, Descriptor? source = null)
+    private static Errno Move(Descriptor open, Transfer transfer)
     {
+        var (guest, direction, vectors, count, result) = transfer;
+        var (isRead, stopping) = (direction == Rights.Read, guest.Store.Stopping);
         var memory = new GuestMemory(guest);
         if ((uint)count > VectorsMax)
         {
@@ -65,7 +66,7 @@ internal sealed class TransferFunctions(WasiProcess process)
             }
 
             var piece = buffer[..Math.Min(buffer.Length, TransferBytesMax - total)];
-            var errno = move(piece, out var moved);
+            var errno = isRead ? open.Read(piece, stopping, out var moved) : open.Write(piece, stopping, out moved);
             Core.Invariant.Check(moved >= 0 && moved <= piece.Length);
             total += moved;
             if (errno != Errno.Success && total == 0)
@@ -74,7 +75,7 @@ internal sealed class TransferFunctions(WasiProcess process)
             }
 
             // A read with some data does not wait for more.
-            if (errno != Errno.Success || moved < buffer.Length || total == TransferBytesMax || source is { CanRead: false })
+            if (errno != Errno.Success || moved < buffer.Length || total == TransferBytesMax || (isRead && !open.CanRead))
             {
                 break;
             }
@@ -83,134 +84,84 @@ internal sealed class TransferFunctions(WasiProcess process)
         return memory.Write32(result, total) ? Errno.Success : Errno.Fault;
     }
 
-    private Errno NotASocket(int fd) => process.Find(fd) is null ? Errno.BadF : Errno.NotSock;
+    private Errno NotASocket(int fd) => descriptors.Find(fd) is null ? Errno.BadF : Errno.NotSock;
 
-    private Errno Read(Instance guest, int fd, int vectors, int count, int result) =>
-        process.Find(fd) is not { } descriptor
-            ? Errno.BadF
-            : Errnos.Run((guest, descriptor, vectors, count, result), static s =>
-                Each(
-                    s.guest,
-                    s.vectors,
-                    s.count,
-                    s.result,
-                    (buffer, out moved) => s.descriptor.Read(buffer, s.guest.Store.Stopping, out moved),
-                    s.descriptor
-                )
-            );
-
-    private Errno Write(Instance guest, int fd, int vectors, int count, int result) =>
-        process.Find(fd) is not { } descriptor
-            ? Errno.BadF
-            : Errnos.Run((guest, descriptor, vectors, count, result), static s =>
-                Each(s.guest, s.vectors, s.count, s.result, (buffer, out moved) =>
-                    s.descriptor.Write(buffer, s.guest.Store.Stopping, out moved)
-                )
-            );
-
-    private Errno ReadAt(Instance guest, int fd, int vectors, int count, long at, int result)
-    {
-        if (process.Find(fd) is not FileDescriptor file)
+    private Errno MoveAt(int fd, long at, Transfer transfer) =>
+        descriptors.Use<FileDescriptor>(fd, transfer.Direction | Rights.Seek, file =>
         {
-            return process.Find(fd) is null ? Errno.BadF : Errno.SPipe;
-        }
-
-        return at < 0 ? Errno.Inval : Errnos.Run((guest, file, vectors, count, at, result), static s =>
+            var before = file.Position;
+            try
             {
-                var position = s.at;
-                return Each(s.guest, s.vectors, s.count, s.result, (buffer, out moved) =>
-                {
-                    var errno = s.file.ReadAt(buffer, position, out moved);
-                    position += moved;
-                    return errno;
-                });
-            });
-    }
-
-    private Errno WriteAt(Instance guest, int fd, int vectors, int count, long at, int result)
-    {
-        if (process.Find(fd) is not FileDescriptor file)
-        {
-            return process.Find(fd) is null ? Errno.BadF : Errno.SPipe;
-        }
-
-        return at < 0 ? Errno.Inval : Errnos.Run((guest, file, vectors, count, at, result), static s =>
+                file.Position = at;
+                return at < 0 ? Errno.Inval : Move(file, transfer);
+            }
+            finally
             {
-                var position = s.at;
-                return Each(s.guest, s.vectors, s.count, s.result, (buffer, out moved) =>
-                {
-                    var errno = s.file.WriteAt(buffer, position, out moved);
-                    position += moved;
-                    return errno;
-                });
-            });
-    }
+                file.Position = before;
+            }
+        });
 
-    private Errno Seek(Instance guest, int fd, long offset, int whence, int result)
-    {
-        if (process.Find(fd) is not FileDescriptor file)
+    private Errno Seek(IInstance guest, int fd, long offset, int whence, int result) =>
+        descriptors.Use<FileDescriptor>(fd, (offset, whence) == (0, 1) ? Rights.Tell : Rights.Seek, file =>
         {
-            return process.Find(fd) is null ? Errno.BadF : Errno.SPipe;
-        }
-
-        return Errnos.Run((guest, file, offset, whence, result), static s =>
-        {
-            var from = s.whence switch
+            var from = whence switch
             {
                 0 => 0,
-                1 => s.file.Position,
-                2 => s.file.Length,
+                1 => file.Position,
+                2 => file.Length,
                 _ => -1,
             };
-            var position = from + s.offset;
-            if (from < 0 || (s.offset > 0 ? position < from : position > from) || position < 0)
+
+            // A sum that overflows is negative too.
+            if (from < 0 || from + offset < 0)
             {
                 return Errno.Inval;
             }
 
-            s.file.Position = position;
-            return new GuestMemory(s.guest).Write64(s.result, position) ? Errno.Success : Errno.Fault;
+            file.Position = from + offset;
+            return new GuestMemory(guest).Write64(result, file.Position) ? Errno.Success : Errno.Fault;
         });
-    }
 
-    private Errno List(Instance guest, int fd, int buffer, int count, long cookie, int result)
-    {
-        if (process.Find(fd) is not DirectoryDescriptor folder)
-        {
-            return process.Find(fd) is null ? Errno.BadF : Errno.NotDir;
-        }
-
-        return folder.IsReplaced ? Errno.NoEnt : Errnos.Run((guest, folder, buffer, count, cookie, result), static s =>
-            {
-                var memory = new GuestMemory(s.guest);
-                if (!memory.Span(s.buffer, s.count, out var space))
-                {
-                    return Errno.Fault;
-                }
-
-                var used = Fill(s.folder, s.cookie, space);
-                return memory.Write32(s.result, used) ? Errno.Success : Errno.Fault;
-            });
-    }
+    private Errno List(GuestMemory memory, int fd, int buffer, int count, long cookie, int result) =>
+        descriptors.Use<DirectoryDescriptor>(fd, Rights.List, folder =>
+            memory.Span(buffer, count, out var space) && memory.Write32(result, Fill(folder, cookie, space)) ? Errno.Success : Errno.Fault
+        );
 
     /// <summary>
     /// Writes directory entries from the cookie on. The last one may be cut, so that the guest asks again with a larger buffer.
     /// </summary>
     private static int Fill(DirectoryDescriptor folder, long cookie, Span<byte> space)
     {
-        var entries = new DirectoryInfo(folder.HostPath).GetFileSystemInfos();
-        Array.Sort(entries, static (a, b) => string.CompareOrdinal(a.Name, b.Name));
+        var path = folder.HostPath;
+        if (cookie == 0 || folder.Listing is null)
+        {
+            folder.Listing =
+            [
+                ".",
+                "..",
+                .. new DirectoryInfo(path).EnumerateFileSystemInfos().Select(static info => info.Name).Order(StringComparer.Ordinal),
+            ];
+        }
+
         var used = 0;
         Span<byte> head = stackalloc byte[EntryBytes];
-        for (var i = Math.Max(cookie, 0); i < entries.Length + 2L && used < space.Length; i++)
+        for (var i = Math.Max(cookie, 0); i < folder.Listing.Length && used < space.Length; i++)
         {
-            var info = i < 2 ? null : entries[i - 2];
-            var name = Encoding.UTF8.GetBytes(info?.Name ?? (i == 0 ? "." : ".."));
+            // A preopened folder is its own parent, like the root of a file system.
+            if (
+                HostFiles.Status(i == 0 || (i == 1 && folder.Inside.Length == 0) ? path : Path.Combine(path, folder.Listing[i]))
+                is not { } status
+            )
+            {
+                continue;
+            }
+
+            var name = Encoding.UTF8.GetBytes(folder.Listing[i]);
             head.Clear();
             BinaryPrimitives.WriteInt64LittleEndian(head, i + 1);
-            BinaryPrimitives.WriteUInt64LittleEndian(head[8..], info is null ? 0 : FileStat.Inode(info.FullName));
+            BinaryPrimitives.WriteUInt64LittleEndian(head[8..], status.Inode);
             BinaryPrimitives.WriteInt32LittleEndian(head[16..], name.Length);
-            head[20] = (byte)(info is null ? FileType.Directory : FileStat.TypeOf(info));
+            head[20] = (byte)status.Type;
             used += CopyCut(head, space[used..]);
             used += CopyCut(name, space[used..]);
         }
@@ -226,4 +177,6 @@ internal sealed class TransferFunctions(WasiProcess process)
         source[..count].CopyTo(target);
         return count;
     }
+
+    private readonly record struct Transfer(IInstance Guest, Rights Direction, int Vectors, int Count, int Result);
 }

@@ -21,7 +21,7 @@ public sealed class WasiProcess : IDisposable
     /// <summary>Bytes of a path.</summary>
     internal const int PathBytesMax = 4096;
 
-    private readonly Dictionary<int, Descriptor> _descriptors = [];
+    private readonly DescriptorTable _descriptors;
 
     /// <summary>Prepares the resources in the options.</summary>
     public WasiProcess(WasiOptions options)
@@ -29,9 +29,10 @@ public sealed class WasiProcess : IDisposable
         ArgumentNullException.ThrowIfNull(options);
         Options = options;
         options.Validate();
-        _descriptors[0] = new InputDescriptor(options.Input);
-        _descriptors[1] = new OutputDescriptor(options.Output);
-        _descriptors[2] = new OutputDescriptor(options.Error);
+        _descriptors = new DescriptorTable(options.DescriptorsMax);
+        _descriptors.Set(0, new InputDescriptor(options.Input));
+        _descriptors.Set(1, new OutputDescriptor(options.Output));
+        _descriptors.Set(2, new OutputDescriptor(options.Error));
         for (var i = 0; i < options.Preopens.Count; i++)
         {
             var preopen = options.Preopens[i];
@@ -42,12 +43,21 @@ public sealed class WasiProcess : IDisposable
                 throw new DirectoryNotFoundException($"the preopened folder {preopen.HostPath} does not exist");
             }
 
-            _descriptors[FirstPreopen + i] = new DirectoryDescriptor(root, [], preopen.Writable, preopen.GuestPath);
+            _descriptors.Set(
+                FirstPreopen + i,
+                new DirectoryDescriptor(root, [], preopen.Writable, preopen.GuestPath)
+                {
+                    Rights = preopen.Writable ? Rights.Folder : Rights.ReadOnlyFolder,
+                    // Also if it is read-only: a C library would silently drop a missing right, and the write would fail instead of the
+                    // open.
+                    Inheriting = Rights.All,
+                }
+            );
         }
 
         if (options.Socket is { } socket)
         {
-            _descriptors[SocketDescriptorNumber] = new SocketDescriptor(socket);
+            _descriptors.Set(SocketDescriptorNumber, new SocketDescriptor(socket));
         }
     }
 
@@ -57,14 +67,15 @@ public sealed class WasiProcess : IDisposable
     public Imports Define(Imports imports)
     {
         ArgumentNullException.ThrowIfNull(imports);
-        new EnvironmentFunctions(this).Define(imports);
-        new DescriptorFunctions(this).Define(imports);
-        new TransferFunctions(this).Define(imports);
-        new PathFunctions(this).Define(imports);
-        new PollFunctions(this).Define(imports);
+        var clocks = new Clocks(Options.Clock);
+        new EnvironmentFunctions(Options, clocks).Define(imports);
+        new DescriptorFunctions(_descriptors, clocks).Define(imports);
+        new TransferFunctions(_descriptors).Define(imports);
+        new PathFunctions(_descriptors, clocks).Define(imports);
+        new PollFunctions(_descriptors, clocks).Define(imports);
         if (Options.Socket is not null)
         {
-            new SocketFunctions(this).Define(imports);
+            new SocketFunctions(_descriptors).Define(imports);
         }
 
         return imports;
@@ -73,14 +84,12 @@ public sealed class WasiProcess : IDisposable
     /// <summary>Runs a program's <c>_start</c> and returns its exit code.</summary>
     /// <exception cref="ArgumentException">The instance exports no <c>_start</c>.</exception>
     /// <exception cref="TrapException">The guest trapped or was stopped.</exception>
-    public static uint Run(Instance instance)
+    public static uint Run(IInstance instance)
     {
         ArgumentNullException.ThrowIfNull(instance);
-        var start = instance.Function<Action>("_start")
-            ?? throw new ArgumentException("the module does not export _start", nameof(instance));
         try
         {
-            start();
+            instance.Call("_start");
             return 0;
         }
         catch (WasiExitException exit)
@@ -95,62 +104,5 @@ public sealed class WasiProcess : IDisposable
     }
 
     /// <summary>Closes all descriptors.</summary>
-    public void Dispose()
-    {
-        foreach (var descriptor in _descriptors.Values)
-        {
-            descriptor.Close();
-        }
-
-        _descriptors.Clear();
-    }
-
-    internal Descriptor? Find(int number) => _descriptors.GetValueOrDefault(number);
-
-    /// <summary>Assigns the lowest free number to a descriptor. Returns -1 if <see cref="WasiOptions.DescriptorsMax"/> are open.</summary>
-    internal int Add(Descriptor descriptor)
-    {
-        if (_descriptors.Count >= Options.DescriptorsMax)
-        {
-            return -1;
-        }
-
-        var number = 0;
-        while (_descriptors.ContainsKey(number))
-        {
-            number++;
-        }
-
-        _descriptors.Add(number, descriptor);
-        Core.Invariant.Check(_descriptors.Count <= Options.DescriptorsMax);
-        return number;
-    }
-
-    internal Errno Close(int number)
-    {
-        if (!_descriptors.Remove(number, out var descriptor))
-        {
-            return Errno.BadF;
-        }
-
-        descriptor.Close();
-        return Errno.Success;
-    }
-
-    internal Errno Renumber(int from, int to)
-    {
-        if (!_descriptors.ContainsKey(to) || !_descriptors.TryGetValue(from, out var moved))
-        {
-            return Errno.BadF;
-        }
-
-        if (from != to)
-        {
-            Close(to);
-            _descriptors.Remove(from);
-            _descriptors.Add(to, moved);
-        }
-
-        return Errno.Success;
-    }
+    public void Dispose() => _descriptors.CloseAll();
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Wasm;
+using Wetware.Wasmtime;
 
 namespace Wetware.Bench.Wasm;
 
@@ -54,11 +55,26 @@ internal static class BorderBench
         var theirs = smoke ? [] : NodeRun.Lines(Script, [Convert.ToBase64String(BorderModule.Bytes)]);
         Row("host call from guest", host, hostBytes, theirs, 0);
         Row("guest call from host", guest, guestBytes, theirs, 1);
-        var stop = WorstStop(smoke ? 2 : 50);
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"running guest stops after {stop:0.000} ms at most, goal 10"));
+        ThroughInterface(new ManagedEngine(), smoke);
+        ThroughInterface(new WasmtimeEngine(), smoke);
         var isRight = hostSum == expected && guestSum == expected && hostBytes == 0 && guestBytes == 0;
         Console.WriteLine(isRight ? "results are right, nothing allocated" : "WRONG result, or something allocated");
         return isRight ? 0 : 1;
+    }
+
+    private static void ThroughInterface(IEngine engine, bool smoke)
+    {
+        var calls = smoke ? 100 : 1_000_000;
+        using var store = new Store();
+        var module = engine.Compile(BorderModule.Bytes);
+        var instance = module.Instantiate(store, BorderModule.Imports());
+        var host = Best(() => instance.Call("calls", Value.From(calls))[0].AsI32(), calls).Nanoseconds;
+        var guest = Best(
+            () => Enumerable.Range(0, calls).Max(i => instance.Call("add", Value.From(i), Value.From(1))[0].AsI32()),
+            calls
+        ).Nanoseconds;
+        var stop = WorstStop(module, smoke ? 2 : 100);
+        Console.WriteLine($"{engine.Name}: host call {host:0} ns, guest call by name {guest:0} ns, stop {stop:0.00} ms at most (goal 10)");
     }
 
     private static void Row(string name, double nanoseconds, long bytes, string[] theirs, int index)
@@ -89,15 +105,14 @@ internal static class BorderBench
     }
 
     /// <summary>Milliseconds from the interrupt until the guest's thread has stopped.</summary>
-    private static double WorstStop(int count)
+    private static double WorstStop(IModule module, int count)
     {
-        var module = CompiledModule.Compile(BorderModule.Bytes);
         var worst = 0.0;
         for (var i = 0; i < count; i++)
         {
             using var store = new Store();
             using var running = new ManualResetEventSlim();
-            var spin = Instance.Create(store, module, BorderModule.Imports()).Function<Action>("spin")!;
+            var instance = module.Instantiate(store, BorderModule.Imports());
             long stopped = 0;
             var thread = GuestThread.Create(
                 () =>
@@ -105,7 +120,7 @@ internal static class BorderBench
                     running.Set();
                     try
                     {
-                        spin();
+                        instance.Call("spin");
                     }
                     catch (TrapException)
                     {

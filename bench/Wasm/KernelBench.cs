@@ -1,10 +1,11 @@
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Wasm;
+using Wetware.Wasmtime;
 
 namespace Wetware.Bench.Wasm;
 
-/// <summary>Runs kernels that clang compiled, in this engine and V8 in turn, and natively. Fails if a result is wrong.</summary>
+/// <summary>Runs kernels that clang compiled, in both engines and V8 in turn, and natively. Fails if a result is wrong.</summary>
 internal static class KernelBench
 {
     private const int Turns = 4;
@@ -20,19 +21,22 @@ internal static class KernelBench
         }
 
         var ours = new Dictionary<string, double>();
+        var wasmtime = new Dictionary<string, double>();
         var theirs = new Dictionary<string, double>();
         var failed = 0;
         for (var turn = 0; turn < (smoke ? 1 : Turns); turn++)
         {
             // Compiles again for each turn, because the position of the code in memory affects the time by a few per cent.
-            failed += Ours(module, smoke ? 1 : Rounds, ours);
+            failed += Ours(new ManagedEngine(), module, smoke ? 1 : Rounds, ours);
             if (!smoke)
             {
+                failed += Ours(new WasmtimeEngine(), module, Rounds, wasmtime);
                 Best(theirs, NodeRun.Kernels(module, Rounds));
             }
         }
 
-        Compare(ours, theirs);
+        Compare(ours, "V8", theirs);
+        Compare(ours, "Wasmtime", wasmtime);
         if (!smoke && NativeRun.Kernels(Turns * Rounds).TryGetValue(Hash, out var native))
         {
             var argument = Array.Find(Kernels.All, static kernel => kernel.Name == Hash).Argument;
@@ -48,11 +52,11 @@ internal static class KernelBench
         return failed == 0 ? 0 : 1;
     }
 
-    private static int Ours(byte[] module, int rounds, Dictionary<string, double> best)
+    private static int Ours(IEngine engine, byte[] module, int rounds, Dictionary<string, double> best)
     {
         var failed = 0;
         using var store = new Store(new StoreOptions { MemoryPagesMax = 4096 });
-        var instance = Instance.Create(store, CompiledModule.Compile(module), new Imports());
+        var instance = engine.Compile(module).Instantiate(store, new Imports());
         foreach (var (name, argument, expected) in Kernels.All)
         {
             var kernel = Kernels.Bind(instance, name);
@@ -83,10 +87,10 @@ internal static class KernelBench
     private static void Best(Dictionary<string, double> best, string name, double time) =>
         best[name] = Math.Min(best.GetValueOrDefault(name, double.MaxValue), time);
 
-    private static void Compare(Dictionary<string, double> ours, Dictionary<string, double> theirs)
+    private static void Compare(Dictionary<string, double> ours, string rival, Dictionary<string, double> theirs)
     {
         var (product, count) = (1.0, 0);
-        Console.WriteLine($"{"kernel", -10} {"ours ms", 10} {"V8 ms", 10} {"ratio", 7}");
+        Console.WriteLine($"{"kernel", -10} {"managed ms", 10} {rival, 10} {"ratio", 7}");
         foreach (var (name, mine) in ours)
         {
             if (theirs.TryGetValue(name, out var other))

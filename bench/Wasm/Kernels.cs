@@ -64,14 +64,9 @@ internal static class Kernels
     }
 
     /// <summary>A kernel of an instance, with its result as a double.</summary>
-    public static Func<uint, double> Bind(Instance instance, string name)
-    {
-        if (name == "k_mat")
-        {
-            return instance.Function<Func<uint, double>>(name)!;
-        }
-
-        var kernel = instance.Function<Func<uint, uint>>(name)!;
-        return argument => kernel(argument);
-    }
+    public static Func<uint, double> Bind(IInstance instance, string name) =>
+        argument =>
+            instance.Call(name, Value.From((int)argument))[0] is var result && result.Type == ValType.F64
+                ? result.AsF64()
+                : (uint)result.AsI32();
 }

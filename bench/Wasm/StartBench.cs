@@ -84,9 +84,9 @@ internal static class StartBench
             var eager = smoke ? [] : Best(() => NodeRun.Lines(Script, [path], s_eager));
             var lazy = smoke ? [] : Best(() => NodeRun.Lines(Script, [path]));
             var cache = new ModuleCache(1L << 30);
-            var module = cache.Get(bytes);
+            var module = (CompiledModule)cache.Get(new ManagedEngine(), bytes);
             var start = Stopwatch.GetTimestamp();
-            _ = cache.Get(bytes);
+            _ = cache.Get(new ManagedEngine(), bytes);
             var cached = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
             var instance = MedianInstance(module, smoke ? 5 : Instances);
             Console.WriteLine(

@@ -3,10 +3,10 @@ using Wetware.Wasm;
 
 namespace Wetware.Fuzz.Wasm;
 
-/// <summary>The result of a call, in the notation of both engines: the bits of the value, "nan", or "trap".</summary>
+/// <summary>The result of a call, in the notation of all engines: the bits of the value, "nan", or "trap" with its kind.</summary>
 internal static class Outcome
 {
-    public static string Of(Instance instance, string function, Value[] arguments)
+    public static string Of(IInstance instance, string function, Value[] arguments)
     {
         try
         {
@@ -23,17 +23,19 @@ internal static class Outcome
                     : BitConverter.DoubleToInt64Bits(value.AsF64()).ToString(CultureInfo.InvariantCulture),
             };
         }
-        catch (TrapException)
+        catch (TrapException trap)
         {
-            return "trap";
+            // Wasmtime has one kind for both.
+            return $"trap:{(trap.Kind == TrapKind.UndefinedElement ? TrapKind.TableOutOfBounds : trap.Kind)}";
         }
     }
 
     /// <summary>The checksum of a memory, computed like in <see cref="NodeEngine"/>.</summary>
-    public static string Sum(Memory memory)
+    public static string Sum(IInstance instance)
     {
         uint sum = 0;
-        foreach (var part in memory.Span(0, (int)memory.Length))
+        instance.TrySpan(0, (uint)instance.MemoryBytes, out var memory);
+        foreach (var part in memory)
         {
             sum = (sum * 31) + part;
         }

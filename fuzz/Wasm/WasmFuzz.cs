@@ -3,12 +3,13 @@ using System.Globalization;
 using Wetware.Core;
 using Wetware.Tooling;
 using Wetware.Wasm;
+using Wetware.Wasmtime;
 
 namespace Wetware.Fuzz.Wasm;
 
 /// <summary>
-/// Generated modules must run as in Node.js. Mutated ones must be refused or run, and must never crash, hang or produce invalid IL. A
-/// module that is accepted must also be valid in Node.js.
+/// Generated modules must run alike on both engines and in Node.js. Mutated ones must be refused or run, and must never crash, hang or
+/// produce invalid IL. A module that is accepted must also be valid in Node.js.
 /// </summary>
 internal static class WasmFuzz
 {
@@ -19,7 +20,7 @@ internal static class WasmFuzz
         var mutants = new CountOption("--mutants", 20_000, "The number of damaged modules.");
         var command = new Command(
             "wasm",
-            "The WebAssembly engine: generated modules against node's, damaged modules against the validator."
+            "The WebAssembly engines: generated modules against each other and node's, damaged modules against the validator."
         )
         {
             seed,
@@ -43,61 +44,64 @@ internal static class WasmFuzz
 
     private static int Differ(ulong seed, int count)
     {
-        var items = new List<object>();
-        var ours = new List<string>();
-        var traps = 0;
+        var (items, ours, failures) = (new List<object>(), new List<string[]>(), 0);
         for (var i = 0; i < count; i++)
         {
             var (bytes, parameters) = Generator.Draw(seed + (ulong)i);
-            using var store = new Store();
-            var instance = Instance.Create(store, CompiledModule.Compile(bytes), new Imports());
-            var random = new Prng(seed ^ (ulong)i);
-            var said = new List<string>();
-            var calls = new List<object>();
-            for (var f = 0; f < parameters.Length; f++)
-            {
-                var values = Array.ConvertAll(parameters[f], type => Draw(ref random, type));
-                said.Add(Outcome.Of(instance, $"f{f}", values));
-                traps += said[^1] == "trap" ? 1 : 0;
-                calls.Add(
+            var random = new Prng(seed + (ulong)i);
+            var arguments = Array.ConvertAll(parameters, types => Array.ConvertAll(types, type => Draw(ref random, type)));
+            var module = CompiledModule.Compile(bytes);
+            ours.Add(Outcomes(module, arguments));
+            failures += Compare(seed + (ulong)i, ours[i], "wasmtime", Outcomes(new WasmtimeEngine().Compile(bytes), arguments));
+            var calls = arguments.Select(
+                (values, f) =>
                     new
                     {
                         name = $"f{f}",
-                        result = (int)((FuncRef)instance.Export($"f{f}")!).Type.Results[0],
+                        result = (int)module.TypeOf($"f{f}")!.Results[0],
                         args = values.Select(static value =>
                             new object[] { (int)value.Type, value.AsI64().ToString(CultureInfo.InvariantCulture) }
                         ),
                     }
-                );
-            }
-
-            said.Add(Outcome.Sum(instance.Memory!));
-            ours.Add(string.Join(' ', said));
-            items.Add(new { module = Convert.ToBase64String(bytes), calls });
+            );
+            items.Add(new { module = Convert.ToBase64String(bytes), calls = calls.ToArray() });
         }
 
-        if (NodeEngine.Run(items) is not { } theirs)
+        var theirs = NodeEngine.Run(items);
+        for (var i = 0; theirs is not null && i < count; i++)
         {
-            Console.WriteLine("node is not installed: results are not compared");
+            // Node.js does not say the kind of a trap.
+            failures += Compare(
+                seed + (ulong)i,
+                [.. ours[i].Select(static said => said.Split(':')[0])],
+                "node",
+                theirs.ElementAtOrDefault(i)?.Split(' ') ?? []
+            );
+        }
+
+        var traps = ours.Sum(static all => all.Count(static said => said[0] == 't'));
+        var rivals = theirs is null ? "Wasmtime (node is not installed)" : "Wasmtime and node";
+        Console.WriteLine($"{count} modules compared with {rivals}, {ours.Sum(static all => all.Length - 1)} calls, {traps} traps");
+        return failures;
+    }
+
+    private static string[] Outcomes(IModule module, Value[][] arguments)
+    {
+        using var store = new Store();
+        var instance = module.Instantiate(store, new Imports());
+        return [.. arguments.Select((values, f) => Outcome.Of(instance, $"f{f}", values)), Outcome.Sum(instance)];
+    }
+
+    private static int Compare(ulong seed, string[] ours, string rival, string[] theirs)
+    {
+        if (ours.SequenceEqual(theirs))
+        {
             return 0;
         }
 
-        var failures = theirs.Length == count ? 0 : 1;
-        for (var i = 0; i < Math.Min(count, theirs.Length); i++)
-        {
-            if (ours[i] != theirs[i])
-            {
-                failures++;
-                Console.WriteLine(
-                    $"differs, replay with --seed {seed + (ulong)i} --modules 1 --mutants 0\n  ours  {ours[i]}\n  node  {theirs[i]}"
-                );
-            }
-        }
-
-        Console.WriteLine(
-            $"{count} modules compared with node, {ours.Sum(static line => line.Count(static c => c == ' '))} calls, {traps} traps"
-        );
-        return failures;
+        Console.WriteLine($"differs, replay with --seed {seed} --modules 1 --mutants 0");
+        Console.WriteLine($"  managed  {string.Join(' ', ours)}\n  {rival, -8} {string.Join(' ', theirs)}");
+        return 1;
     }
 
     private static Value Draw(ref Prng random, byte type)

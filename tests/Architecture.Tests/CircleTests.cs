@@ -22,7 +22,8 @@ public class CircleTests
             { "Wetware.Membership", 8 },
             { "Wetware.Raft", 19 },
             { "Wetware.Queue", 2 },
-            { "Wetware.Wasm", 62 },
+            { "Wetware.Wasm", 56 },
+            { "Wetware.Wasmtime", 0 },
             { "Wetware.Crawler", 0 },
             { "Wetware.Host", 22 },
         };

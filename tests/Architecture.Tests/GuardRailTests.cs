@@ -19,6 +19,7 @@ public sealed partial class GuardRailTests
     [InlineData("Raft", 6)]
     [InlineData("Queue", 15)]
     [InlineData("Wasm", 6)]
+    [InlineData("Wasmtime", 6)]
     [InlineData("Crawler", 8)]
     [InlineData("Host", 6)]
     public void A_project_checks_its_invariants(string project, double floor)

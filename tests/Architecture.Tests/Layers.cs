@@ -14,6 +14,7 @@ internal static class Layers
         ["Wetware.Raft"] = ["Wetware.Core"],
         ["Wetware.Queue"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Protocol"],
         ["Wetware.Wasm"] = ["Wetware.Core"],
+        ["Wetware.Wasmtime"] = ["Wetware.Core", "Wetware.Wasm"],
         ["Wetware.Crawler"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Protocol", "Wetware.Queue"],
         ["Wetware.Host"] =
         [

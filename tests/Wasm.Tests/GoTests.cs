@@ -7,8 +7,9 @@ namespace Wetware.Wasm.Tests;
 /// <summary>The functions that only Go's runtime needs from its host.</summary>
 public class GoTests
 {
-    [Fact]
-    public async Task Goroutines_sleep_and_compute_while_one_waits_for_input()
+    [Theory]
+    [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
+    public async Task Goroutines_sleep_and_compute_while_one_waits_for_input(string engine)
     {
         var input = new Pipe();
         var output = new Pipe();
@@ -20,7 +21,7 @@ public class GoTests
                 Output = output.Writer.AsStream(),
             }
         );
-        var instance = Guests.Instantiate(Guests.Program("go"), imports: process.Define(new Imports()));
+        var instance = Guests.Start(engine, "go", process.Define(new Imports()));
         var running = Task.Run(() => WasiProcess.Run(instance), TestContext.Current.CancellationToken);
         using var lines = new StreamReader(output.Reader.AsStream());
         Assert.Equal("squares: 338350", await lines.ReadLineAsync(TestContext.Current.CancellationToken));
@@ -32,12 +33,13 @@ public class GoTests
         Assert.Equal(0u, await running);
     }
 
-    [Fact]
-    public void A_panic_is_told_on_standard_error_and_ends_with_2()
+    [Theory]
+    [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
+    public void A_panic_is_told_on_standard_error_and_ends_with_2(string engine)
     {
         using var error = new MemoryStream();
         using var process = new WasiProcess(new WasiOptions { Arguments = ["go", "panic"], Error = error });
-        var instance = Guests.Instantiate(Guests.Program("go"), imports: process.Define(new Imports()));
+        var instance = Guests.Start(engine, "go", process.Define(new Imports()));
         Assert.Equal(2u, WasiProcess.Run(instance));
         Assert.StartsWith(
             "panic: assignment to entry in nil map\n\ngoroutine 1 [running]:\n",

@@ -1,11 +1,23 @@
+using System.Collections.Concurrent;
 using System.IO.Compression;
 using Wetware.Fuzz.Wasm;
+using Wetware.Wasmtime;
 
 namespace Wetware.Wasm.Tests;
 
 /// <summary>The modules for tests: small ones built byte by byte, and programs compiled by clang.</summary>
 internal static class Guests
 {
+    private static readonly ConcurrentDictionary<(string, string), Lazy<IModule>> s_programs = new();
+
+    public static TheoryData<string> Engines() => ["managed", "wasmtime"];
+
+    public static IEngine Engine(string name) => name == "managed" ? new ManagedEngine() : new WasmtimeEngine();
+
+    /// <summary>An instance of a program, which is compiled once for all tests.</summary>
+    public static IInstance Start(string engine, string name, Imports imports) =>
+        s_programs.GetOrAdd((engine, name), _ => new(() => Engine(engine).Compile(Program(name)))).Value.Instantiate(new Store(), imports);
+
     public static byte[] Program(string name)
     {
         var assembly = typeof(Guests).Assembly;

@@ -31,12 +31,13 @@ public class InterruptTests
         Assert.Equal(TrapKind.Interrupted, Guests.TrapOf(() => instance.Call("recurse", Value.From(1))));
     }
 
-    [Fact]
-    public void A_guest_that_waits_in_the_host_stops_too()
+    [Theory]
+    [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
+    public void A_guest_that_waits_in_the_host_stops_too(string engine)
     {
         using var socket = new MemorySocket(16);
         using var process = new WasiProcess(new WasiOptions { Socket = socket });
-        var instance = Guests.Instantiate(Guests.Program("echo"), imports: process.Define(new Imports()));
+        var instance = Guests.Start(engine, "echo", process.Define(new Imports()));
         var kind = TrapKind.Unreachable;
         var guest = new Thread(() => kind = Guests.TrapOf(() => WasiProcess.Run(instance)));
         guest.Start();
@@ -65,18 +66,18 @@ public class InterruptTests
         var bytes = Guests.Misbehaving();
         var one = CompiledModule.Compile(bytes).SizeBytes;
         var cache = new ModuleCache((one * 2) + (one / 2));
-        var found = new CompiledModule[8];
-        Parallel.For(0, found.Length, i => found[i] = cache.Get("a", bytes));
+        var found = new IModule[8];
+        Parallel.For(0, found.Length, i => found[i] = cache.Get(new ManagedEngine(), "a", bytes));
         Assert.Equal(1, cache.Compilations);
         Assert.All(found, module => Assert.Same(found[0], module));
 
-        cache.Get("b", bytes);
-        cache.Get("a", bytes);
-        cache.Get("c", bytes);
+        cache.Get(new ManagedEngine(), "b", bytes);
+        cache.Get(new ManagedEngine(), "a", bytes);
+        cache.Get(new ManagedEngine(), "c", bytes);
         Assert.Equal(3, cache.Compilations);
-        Assert.Same(found[0], cache.Get("a", bytes));
+        Assert.Same(found[0], cache.Get(new ManagedEngine(), "a", bytes));
         Assert.Equal(one * 2, cache.Bytes);
-        cache.Get("b", bytes);
+        cache.Get(new ManagedEngine(), "b", bytes);
         Assert.Equal(4, cache.Compilations);
     }
 
@@ -84,8 +85,8 @@ public class InterruptTests
     public void A_cache_does_not_keep_refused_modules()
     {
         var cache = new ModuleCache(1 << 20);
-        Assert.Throws<ModuleException>(() => cache.Get(new byte[] { 1, 2, 3 }));
-        Assert.Throws<ModuleException>(() => cache.Get(new byte[] { 1, 2, 3 }));
+        Assert.Throws<ModuleException>(() => cache.Get(new ManagedEngine(), new byte[] { 1, 2, 3 }));
+        Assert.Throws<ModuleException>(() => cache.Get(new ManagedEngine(), new byte[] { 1, 2, 3 }));
         Assert.Equal(0, cache.Bytes);
     }
 

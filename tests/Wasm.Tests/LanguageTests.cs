@@ -19,11 +19,11 @@ public class LanguageTests
 
         """;
 
-    public static TheoryData<string> Languages() => ["rust", "cpp", "assemblyscript", "go"];
+    public static MatrixTheoryData<string, string> Languages() => new(["managed", "wasmtime"], ["rust", "cpp", "assemblyscript", "go"]);
 
     [Theory]
     [MemberData(nameof(Languages))]
-    public void A_program_sees_arguments_environment_input_files_clocks_and_nothing_else(string language)
+    public void A_program_sees_arguments_environment_input_files_clocks_and_nothing_else(string engine, string language)
     {
         var top = Directory.CreateTempSubdirectory();
         try
@@ -42,7 +42,7 @@ public class LanguageTests
                     Error = error,
                 }
             );
-            var instance = Guests.Instantiate(Guests.Program(language), imports: process.Define(new Imports()));
+            var instance = Guests.Start(engine, language, process.Define(new Imports()));
             Assert.Equal(42u, WasiProcess.Run(instance));
             Assert.Equal(Expected, Encoding.UTF8.GetString(output.ToArray()));
             Assert.Equal("to error\n", Encoding.UTF8.GetString(error.ToArray()));

@@ -63,6 +63,7 @@ public sealed class WasiEscapeTests : IDisposable
         Assert.Equal(Errno.NotCapable, _guest.Rename(Data, path, Data, "b"));
         Assert.Equal(Errno.NotCapable, _guest.Rename(Data, "a", Data, path));
         Assert.Equal(Errno.NotCapable, _guest.Link("a", Data, path));
+        Assert.Equal(Errno.NotCapable, _guest.HardLink(Data, path, Data, "b"));
         AssertOutsideIsUntouched();
     }
 
@@ -148,7 +149,7 @@ public sealed class WasiEscapeTests : IDisposable
         Assert.Equal("given", _guest.Read);
         Assert.Equal(Errno.BadF, _guest.Open(99, "x"));
         Assert.Equal(Errno.NotDir, _guest.Open(given, "x"));
-        Assert.Equal(Errno.NotSup, _guest.Call("path_link", [.. new int[] { Data, 0, 0, 1, Data, 1, 1 }.Select(Value.From)]));
+        Assert.Equal(Errno.NotCapable, _guest.HardLink(ReadOnly, "given", Data, "mine"));
         Assert.Equal(Errno.NotSock, _guest.Call("sock_recv", [.. new int[] { given, 0, 0, 0, 0, 0 }.Select(Value.From)]));
         Assert.Equal(Errno.BadF, _guest.Call("fd_close", Value.From(1000)));
     }
@@ -202,6 +203,7 @@ public sealed class WasiEscapeTests : IDisposable
 
                     break;
                 case 3 or 4:
+                    _guest.HardLink(fd, Name(ref random), fd, Name(ref random));
                     _guest.Link(Name(ref random), fd, Name(ref random));
                     break;
                 case 5 or 6:

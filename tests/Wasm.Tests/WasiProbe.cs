@@ -86,8 +86,17 @@ internal sealed class WasiProbe : IDisposable
     public Errno Stat(int fd, string path, bool follow = true) =>
         Call("path_filestat_get", I(fd), I(follow ? 1 : 0), I(PathAt), Path(path), I(BufferAt));
 
-    public Errno SetTimes(int fd, string path) =>
-        Call("path_filestat_set_times", I(fd), I(1), I(PathAt), Path(path), Value.From(0L), Value.From(1_000_000_000L), I(4));
+    public Errno SetTimes(int fd, string path, bool follow = true, int flags = 4) =>
+        Call(
+            "path_filestat_set_times",
+            I(fd),
+            I(follow ? 1 : 0),
+            I(PathAt),
+            Path(path),
+            Value.From(0L),
+            Value.From(1_000_000_001L),
+            I(flags)
+        );
 
     public Errno SetTimes(int fd) => Call("fd_filestat_set_times", I(fd), Value.From(0L), Value.From(1_000_000_000L), I(4));
 
@@ -97,7 +106,13 @@ internal sealed class WasiProbe : IDisposable
     public Errno Link(string target, int fd, string path) =>
         Call("path_symlink", I(PathAt), Path(target), I(fd), I(OtherPathAt), Path(path, OtherPathAt));
 
-    public Errno List(int fd) => Call("fd_readdir", I(fd), I(BufferAt), I(BufferBytes), Value.From(0L), I(ResultAt));
+    public Errno HardLink(int fd, string from, int toFd, string to) =>
+        Call("path_link", I(fd), I(1), I(PathAt), Path(from), I(toFd), I(OtherPathAt), Path(to, OtherPathAt));
+
+    /// <summary>A word of the last filestat or listing.</summary>
+    public long Word(int index) => BitConverter.ToInt64(_instance.Memory!.Span((uint)(BufferAt + (8 * index)), 8));
+
+    public Errno List(int fd, long cookie = 0) => Call("fd_readdir", I(fd), I(BufferAt), I(BufferBytes), Value.From(cookie), I(ResultAt));
 
     public Errno ReadFile(int fd) => Transfer("fd_read", fd, BufferBytes);
 

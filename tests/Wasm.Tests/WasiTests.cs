@@ -41,8 +41,9 @@ public class WasiTests
 
         """;
 
-    [Fact]
-    public void A_C_program_sees_only_what_it_was_granted()
+    [Theory]
+    [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
+    public void A_C_program_sees_only_what_it_was_granted(string engine)
     {
         var top = Directory.CreateTempSubdirectory();
         try
@@ -65,7 +66,7 @@ public class WasiTests
                     Error = error,
                 }
             );
-            var instance = Guests.Instantiate(Guests.Program("tour"), imports: process.Define(new Imports()));
+            var instance = Guests.Start(engine, "tour", process.Define(new Imports()));
             Assert.Equal(42u, WasiProcess.Run(instance));
             Assert.Equal(TourOutput, Encoding.UTF8.GetString(output.ToArray()));
             Assert.Equal("to error\n", Encoding.UTF8.GetString(error.ToArray()));
@@ -78,12 +79,13 @@ public class WasiTests
         }
     }
 
-    [Fact]
-    public void A_guest_echoes_over_its_socket_through_a_buffer_smaller_than_the_message()
+    [Theory]
+    [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
+    public void A_guest_echoes_over_its_socket_through_a_buffer_smaller_than_the_message(string engine)
     {
         using var socket = new MemorySocket(16);
         using var process = new WasiProcess(new WasiOptions { Socket = socket });
-        var instance = Guests.Instantiate(Guests.Program("echo"), imports: process.Define(new Imports()));
+        var instance = Guests.Start(engine, "echo", process.Define(new Imports()));
         uint code = 1;
         var guest = new Thread(() => code = WasiProcess.Run(instance));
         guest.Start();
@@ -96,13 +98,12 @@ public class WasiTests
         Assert.True(socket.IsClosed);
     }
 
-    [Fact]
-    public void Without_a_grant_there_is_no_socket()
+    [Theory]
+    [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
+    public void Without_a_grant_there_is_no_socket(string engine)
     {
         using var process = new WasiProcess(new WasiOptions());
-        var missing = Assert.Throws<LinkException>(() =>
-            Guests.Instantiate(Guests.Program("echo"), imports: process.Define(new Imports()))
-        );
+        var missing = Assert.Throws<LinkException>(() => Guests.Start(engine, "echo", process.Define(new Imports())));
         Assert.Contains("ww.sock_", missing.Message, StringComparison.Ordinal);
     }
 

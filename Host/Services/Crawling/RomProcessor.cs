@@ -13,7 +13,7 @@ namespace Wetware.Host.Services.Crawling;
 /// Runs the program of a crawl once for each page. The page is its standard input, and the item its standard output. It has no
 /// capabilities, and limits on time, memory and output. A failure affects only its page. Safe for concurrent use.
 /// </summary>
-internal sealed class RomProcessor(ProcessTable table, Cid cid, CompiledModule module, TimeSpan timeMax) : IItemProcessor, IDisposable
+internal sealed class RomProcessor(ProcessTable table, Cid cid, IModule module, TimeSpan timeMax) : IItemProcessor, IDisposable
 {
     private const int ErrorBytesMax = 4 << 10;
     private static readonly UTF8Encoding s_strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);

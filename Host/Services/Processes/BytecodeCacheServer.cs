@@ -12,6 +12,7 @@ internal sealed class BytecodeCacheServer(BytecodeStore store) : BytecodeCache.I
     {
         var cid = store.Put(call.Params.Bytecode.Span)
             ?? throw new WetwareException(FailureReason.TooLarge, "the bytecode is larger than the node's cache");
+        store.Prepare(cid);
         call.Results.SetCid(cid.Span);
         return ValueTask.CompletedTask;
     }

@@ -1,8 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Loops;
-using Wetware.Rpc;
 using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Processes;
@@ -10,14 +11,16 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>
 /// A cache of bytecode by content id. When it is full, the least recently used entry is removed. Safe for concurrent use.
 /// </summary>
-internal sealed class BytecodeStore(ProcessOptions options)
+internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = null)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<Cid, LinkedListNode<Entry>> _entries = [];
     private readonly LinkedList<Entry> _byUse = [];
-    private readonly ModuleCache _modules = new(Heap.Limit(options.CompiledBytesMax, share: 4));
     private readonly long _bytesMax = Heap.Limit(options.BytecodeBytesMax, share: 8);
     private long _bytes;
+    private Task _preparing = Task.CompletedTask;
+
+    public ProgramCompiler Compiler { get; } = new(options, logger ?? NullLogger.Instance);
 
     /// <summary>Stores a copy. Returns null if it is larger than the whole cache.</summary>
     public Cid? Put(ReadOnlySpan<byte> bytecode)
@@ -59,22 +62,26 @@ internal sealed class BytecodeStore(ProcessOptions options)
         }
     }
 
-    private CompiledModule Compile(Cid cid, byte[] bytecode) => _modules.Get(cid.ToString(), bytecode);
-
-    /// <summary>Returns the compiled module of a program. It is compiled once, on another thread.</summary>
-    /// <exception cref="RpcException">The bytecode is invalid, or is not a program.</exception>
-    public async Task<CompiledModule> LoadProgramAsync(Cid cid, byte[] bytecode)
+    /// <summary>Compiles an ordinary program for the default engine.</summary>
+    /// <exception cref="WetwareException">The bytecode is invalid, or is not a program.</exception>
+    public async Task<IModule> LoadProgramAsync(Cid cid, byte[] bytecode)
     {
-        try
+        var module = await Compiler.CompileAsync(cid, bytecode, "").ConfigureAwait(false);
+        _ = EntryPoint.Of(module, "", []);
+        return module;
+    }
+
+    /// <summary>Compiles stored bytecode in advance, one module at a time. Its start reports a failure.</summary>
+    public void Prepare(Cid cid)
+    {
+        lock (_lock)
         {
-            var module = await Task.Run(() => Compile(cid, bytecode)).ConfigureAwait(false);
-            return module.Exports.Contains(("_start", ExternKind.Function))
-                ? module
-                : throw new WetwareException(FailureReason.Invalid, "the module is not a program: it does not export a function _start");
-        }
-        catch (ModuleException refused)
-        {
-            throw new WetwareException(FailureReason.Invalid, "the module was rejected: " + refused.Message);
+            if (_preparing.IsCompleted && Touch(cid, out var bytecode))
+            {
+                _preparing = Task.Run(async () =>
+                    await ((Task)LoadProgramAsync(cid, bytecode)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing)
+                );
+            }
         }
     }
 

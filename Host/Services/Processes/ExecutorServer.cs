@@ -26,7 +26,8 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
             throw new WetwareException(FailureReason.TooLarge, "the bytecode is larger than the node's cache");
         }
 
-        var process = await StartAsync(cid, bytes, wire.Args, wire.Env, wire.Stdio, wire.Session, wire.Ppid).ConfigureAwait(false);
+        var process = await StartAsync(cid, bytes, wire.Args, wire.Env, wire.Stdio, wire.Session, wire.Launch, wire.Ppid)
+            .ConfigureAwait(false);
         using var client = Process.Client.Serve(new ProcessServer(table, process));
         call.Results.SetProcess(client);
         call.Results.Pid = process.Pid;
@@ -44,7 +45,8 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
             );
         }
 
-        var process = await StartAsync(cid, bytes, wire.Args, wire.Env, wire.Stdio, wire.Session, wire.Ppid).ConfigureAwait(false);
+        var process = await StartAsync(cid, bytes, wire.Args, wire.Env, wire.Stdio, wire.Session, wire.Launch, wire.Ppid)
+            .ConfigureAwait(false);
         using var client = Process.Client.Serve(new ProcessServer(table, process));
         call.Results.SetProcess(client);
         call.Results.Pid = process.Pid;
@@ -108,6 +110,7 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
         PointerListReader<TextReader> env,
         Stdio.Reader stdio,
         Session.Reader session,
+        Launch.Reader launch,
         uint parent
     )
     {
@@ -134,9 +137,14 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
         var capabilities = HeldSession.WithoutExecutor(session);
         try
         {
-            var module = await bytecode.LoadProgramAsync(cid, bytes).ConfigureAwait(false);
+            var function = launch.Function.ToString();
+            var module = await bytecode.Compiler.CompileAsync(cid, bytes, launch.Engine.ToString()).ConfigureAwait(false);
             return table.Start(
-                new ProcessSpec(cid, module, arguments, environment, streams, capabilities, NewExecutor) { HasExecutor = hasExecutor },
+                new ProcessSpec(cid, module, arguments, environment, streams, capabilities, NewExecutor)
+                {
+                    HasExecutor = hasExecutor,
+                    Entry = EntryPoint.Of(module, function, arguments[1..]),
+                },
                 group,
                 parent
             );

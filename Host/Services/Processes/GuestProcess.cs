@@ -8,6 +8,9 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>A program on its own thread. Safe for concurrent use.</summary>
 internal sealed class GuestProcess : IDisposable
 {
+    /// <summary>How long the last output of a killed program waits for its reader.</summary>
+    private static readonly TimeSpan s_endTimeout = TimeSpan.FromSeconds(5);
+
     private readonly ProcessSpec _spec;
     private readonly StoreOptions _limits;
     private readonly Store _store;
@@ -36,6 +39,11 @@ internal sealed class GuestProcess : IDisposable
 
     public DateTimeOffset Began { get; }
 
+    public IReadOnlyList<Preopen> Folders { get; init; } = [];
+
+    /// <summary>Spares most ends a search of all programs. Guarded by the lock of the table.</summary>
+    public bool HasHadChildren { get; set; }
+
     public Cid Cid => _spec.Cid;
 
     public IReadOnlyList<string> Arguments => _spec.Arguments;
@@ -44,7 +52,7 @@ internal sealed class GuestProcess : IDisposable
     public Task<ProcessEnd> Completion => _end.Task;
 
     /// <summary>Starts the thread.</summary>
-    /// <param name="ended">Called once on that thread when the program has ended, before its output has been delivered.</param>
+    /// <param name="ended">Called once on that thread when the program has ended.</param>
     public void Start(Action<GuestProcess> ended) => GuestThread.Create(() => RunAndFinish(ended), _limits).Start();
 
     /// <summary>Releases the memory. The program must not be running. It calls this itself when it ends.</summary>
@@ -82,9 +90,13 @@ internal sealed class GuestProcess : IDisposable
         }
 
         watch.End(end);
+
+        // A slow reader gets all output. Until then, the program counts against the limits and can be killed.
+        var delivered = _spec.Streams.EndAsync();
+        delivered.WaitAsync(_store.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
         Dispose();
         ended(this);
-        _ = FinishAsync(end);
+        _ = FinishAsync(end, delivered);
     }
 
     private ProcessEnd Run()
@@ -104,9 +116,14 @@ internal sealed class GuestProcess : IDisposable
                     Output = _spec.Streams.Output,
                     Error = _spec.Streams.Error,
                     Socket = vat?.Socket,
+                    Preopens = Folders,
                 }
             );
-            return ProcessEnd.Exited(WasiProcess.Run(Instance.Create(_store, _spec.Module, wasi.Define(new Imports()))));
+            return _spec.Entry.Run(_spec.Module.Instantiate(_store, wasi.Define(new Imports())));
+        }
+        catch (WasiExitException exit)
+        {
+            return ProcessEnd.Exited(exit.Code);
         }
         catch (TrapException trap) when (trap.Kind == TrapKind.Interrupted)
         {
@@ -119,9 +136,9 @@ internal sealed class GuestProcess : IDisposable
         }
     }
 
-    private async Task FinishAsync(ProcessEnd end)
+    private async Task FinishAsync(ProcessEnd end, Task delivered)
     {
-        await _spec.Streams.EndAsync().ConfigureAwait(false);
+        await delivered.WaitAsync(s_endTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _spec.Dispose();
         _end.SetResult(end);
     }

@@ -21,4 +21,16 @@ internal static class Limits
 
     /// <summary>Characters of a program's arguments and environment together, about the limit of Linux.</summary>
     public const int ProcessTextMax = 1 << 20;
+
+    /// <summary>Bytes of a program's memory limit for each element that its tables may have, so that they add at most an eighth.</summary>
+    public const int MemoryBytesPerTableElement = 64;
+
+    /// <summary>Bytes of output that gather while the previous ones are sent. Then the program waits.</summary>
+    public const int OutputBytesMax = 128 << 10;
+
+    /// <summary>Compilations at a time. One can use all processors; the second lets small programs pass a large one. Others wait.</summary>
+    public const int CompilationsMax = 2;
+
+    /// <summary>Seconds that a start waits for the compiler. Then it fails, and a compilation in progress still fills the cache.</summary>
+    public const int CompileSecondsMax = 300;
 }

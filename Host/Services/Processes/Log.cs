@@ -10,4 +10,10 @@ internal static partial class Log
 
     [LoggerMessage(61, LogLevel.Information, "process {Pid} {Ending} with code {Code} {Reason}")]
     public static partial void ProcessEnded(ILogger logger, uint pid, string ending, uint code, string reason);
+
+    [LoggerMessage(1601, LogLevel.Warning, "programs do not run on {Engine}: {Reason}")]
+    public static partial void EngineUnavailable(ILogger logger, string engine, string reason);
+
+    [LoggerMessage(1602, LogLevel.Warning, "{Trouble}")]
+    public static partial void CodeNotCached(ILogger logger, string trouble);
 }

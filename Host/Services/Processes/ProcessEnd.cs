@@ -6,7 +6,8 @@ namespace Wetware.Host.Services.Processes;
 /// <param name="Ending">How it ended.</param>
 /// <param name="ExitCode">The exit code of the program; 134 after a trap and 137 after a kill, as in shells.</param>
 /// <param name="Reason">The reason; empty if it exited by itself.</param>
-internal readonly record struct ProcessEnd(Ending Ending, uint ExitCode, string Reason)
+/// <param name="Results">The results of the function that was called.</param>
+internal readonly record struct ProcessEnd(Ending Ending, uint ExitCode, string Reason, string Results = "")
 {
     // 128 plus the numbers of SIGABRT and SIGKILL.
     private const uint TrapCode = 134;

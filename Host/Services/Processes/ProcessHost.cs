@@ -27,9 +27,10 @@ public sealed class ProcessHost : IAsyncDisposable
             throw new WetwareOptionsException(reason);
         }
 
-        _table = new ProcessTable(options, (logs ?? NullLoggerFactory.Instance).CreateLogger("Wetware"));
+        var logger = (logs ?? NullLoggerFactory.Instance).CreateLogger("Wetware");
+        _table = new ProcessTable(options, logger);
         _executor = Executor.Client.Serve(
-            new ExecutorServer(_table, new BytecodeStore(options), new ProcessGroup(ProcessTable.Root, new SessionBudget()))
+            new ExecutorServer(_table, new BytecodeStore(options, logger), new ProcessGroup(ProcessTable.Root, new SessionBudget()))
         );
         Processes = new ProcessClient(_executor);
     }

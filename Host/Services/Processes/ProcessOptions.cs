@@ -1,4 +1,6 @@
 using Wetware.Host.Settings;
+using Wetware.Wasm;
+using Wetware.Wasm.Wasi;
 
 namespace Wetware.Host.Services.Processes;
 
@@ -9,6 +11,24 @@ public sealed record ProcessOptions
 
     /// <summary>The defaults.</summary>
     public static ProcessOptions Default { get; } = new();
+
+    /// <summary>
+    /// Engines besides the managed one, the preferred one first, such as <c>new WasmtimeEngine()</c> of Wetware.Wasmtime.
+    /// </summary>
+    public IReadOnlyList<IEngine> Engines { get; init; } = [];
+
+    /// <summary>
+    /// The engine of programs that name none. By default, the first of <see cref="Engines"/> that loads, or the managed one.
+    /// </summary>
+    [Setting("Engine of programs that name none: wasmtime or managed. By default, the first that loads.", "--engine", Value = "name")]
+    public string Engine { get; init; } = "";
+
+    /// <summary>The newest version of WebAssembly that programs may use. The managed engine has version 2.</summary>
+    [Setting("Newest version of WebAssembly that programs may use. The managed engine has version 2.", Min = "2", Max = "3")]
+    public int WasmVersion { get; init; } = 3;
+
+    /// <summary>The folders of this machine that every program sees.</summary>
+    public IReadOnlyList<Preopen> Folders { get; init; } = [];
 
     /// <summary>The number of concurrent programs on the node. Each takes a thread and its memory.</summary>
     [Setting("Number of concurrent programs on the node.", Min = "0")]
@@ -30,6 +50,10 @@ public sealed record ProcessOptions
     [Setting("How long a program can run. Unlimited by default.", Min = "1ms")]
     public TimeSpan? WallTimeMax { get; init; }
 
+    /// <summary>The number of instructions that a program can execute; 0 for no limit. Counting them slows programs down.</summary>
+    [Setting("Number of instructions that a program can execute; 0 for no limit. Counting them slows programs down.", Min = "0")]
+    public long FuelMax { get; init; }
+
     /// <summary>How long the program of a crawl can take for one page.</summary>
     [Setting("How long the program of a crawl can take for one page.", Min = "1ms")]
     public TimeSpan ItemTimeMax { get; init; } = TimeSpan.FromSeconds(10);
@@ -41,6 +65,27 @@ public sealed record ProcessOptions
     /// <summary>Bytes of compiled modules that the node caches.</summary>
     [Setting("Size of the cache for compiled programs.", Min = "1")]
     public long CompiledBytesMax { get; init; } = 512L << 20;
+
+    /// <summary>
+    /// The folder in which machine code outlives the process. By default, <c>wetware</c> in the user's folder for caches.
+    /// </summary>
+    [Setting("Folder in which machine code outlives the process. By default, wetware in the user's folder for caches.", Value = "folder")]
+    public string CodeFolder { get; init; } = "";
+
+    /// <summary>Bytes of machine code in that folder; 0 keeps none.</summary>
+    [Setting("Size of the machine code in that folder; 0 keeps none.", Min = "0")]
+    public long CodeBytesMax { get; init; } = 1L << 30;
+
+    /// <summary>The limits of one program.</summary>
+    internal StoreOptions StoreLimits(long memoryBytes, TimeSpan? wallTime) =>
+        new()
+        {
+            MemoryPagesMax = (uint)(memoryBytes / Limits.WasmPageBytes),
+            TableElementsMax = (uint)(memoryBytes / Limits.MemoryBytesPerTableElement),
+            StackBytes = StackBytes,
+            Fuel = FuelMax > 0 ? FuelMax : null,
+            WallTimeMax = wallTime,
+        };
 
     /// <summary>Returns why a value is invalid; null if all are valid.</summary>
     internal string? Reject() => s_settings.Select(setting => setting.Check(this)).FirstOrDefault(static refusal => refusal is not null);

@@ -12,6 +12,7 @@ internal sealed class ProcessServer(ProcessTable table, GuestProcess process) : 
         call.Results.ExitCode = end.ExitCode;
         call.Results.Ending = end.Ending;
         call.Results.SetReason(end.Reason);
+        call.Results.SetResults(end.Results);
     }
 
     public ValueTask KillAsync(CallContext<Process.KillParams.Reader, Process.KillResults.Builder> call)

@@ -15,7 +15,7 @@ namespace Wetware.Host.Services.Processes;
 /// <param name="NewExecutor">Creates an executor that belongs to a process.</param>
 internal sealed record ProcessSpec(
     Cid Cid,
-    CompiledModule Module,
+    IModule Module,
     IReadOnlyList<string> Arguments,
     IReadOnlyDictionary<string, string> Environment,
     ProcessStreams Streams,
@@ -25,6 +25,8 @@ internal sealed record ProcessSpec(
 {
     /// <summary>Whether the program's session includes an executor.</summary>
     public bool HasExecutor { get; init; }
+
+    public EntryPoint Entry { get; init; } = EntryPoint.Main;
 
     /// <summary>The time limit for the program, if it is shorter than the general one.</summary>
     public TimeSpan? WallTimeMax { get; init; }

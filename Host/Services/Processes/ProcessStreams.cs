@@ -5,9 +5,6 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>The standard streams of a process. Owns them.</summary>
 internal sealed class ProcessStreams(Stream input, Stream output, Stream error) : IDisposable
 {
-    /// <summary>How long to wait until the other side has received all output. A lost client must not keep a process alive.</summary>
-    private static readonly TimeSpan s_endTimeout = TimeSpan.FromSeconds(5);
-
     public Stream Input { get; } = input;
 
     public Stream Output { get; } = output;
@@ -15,20 +12,16 @@ internal sealed class ProcessStreams(Stream input, Stream output, Stream error) 
     public Stream Error { get; } = error;
 
     /// <summary>Copies the references from a message.</summary>
-    public static ProcessStreams From(Stdio.Reader wire) =>
-        new(
-            wire.Input.Capability.IsNull ? Stream.Null : new SourceStream(wire.Input.AddRef()),
-            wire.Output.Capability.IsNull ? Stream.Null : new SinkStream(wire.Output.AddRef()),
-            wire.Error.Capability.IsNull ? Stream.Null : new SinkStream(wire.Error.AddRef())
-        );
+    public static ProcessStreams From(Stdio.Reader wire)
+    {
+        var pump = new OutputPump();
+        return new(wire.Input.Capability.IsNull ? Stream.Null : new SourceStream(wire.Input.AddRef()), Sink(wire.Output), Sink(wire.Error));
+
+        Stream Sink(ByteSink.Client sink) => sink.Capability.IsNull ? Stream.Null : new SinkStream(sink.AddRef(), pump);
+    }
 
     /// <summary>Reports the end of the output, and waits until all of it has been received or is lost.</summary>
-    public async Task EndAsync()
-    {
-        using var limit = new CancellationTokenSource(s_endTimeout);
-        await EndAsync(Output, limit.Token).ConfigureAwait(false);
-        await EndAsync(Error, limit.Token).ConfigureAwait(false);
-    }
+    public Task EndAsync() => Task.WhenAll(EndAsync(Output), EndAsync(Error));
 
     public void Dispose()
     {
@@ -37,6 +30,5 @@ internal sealed class ProcessStreams(Stream input, Stream output, Stream error) 
         Error.Dispose();
     }
 
-    private static Task EndAsync(Stream stream, CancellationToken cancellationToken) =>
-        stream is SinkStream sink ? sink.EndAsync(cancellationToken) : Task.CompletedTask;
+    private static Task EndAsync(Stream stream) => stream is SinkStream sink ? sink.EndAsync() : Task.CompletedTask;
 }

@@ -20,13 +20,6 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     private readonly Lock _lock = new();
     private readonly Dictionary<uint, GuestProcess> _live = [];
     private readonly HashSet<Task> _ending = [];
-    private readonly StoreOptions _limits = new()
-    {
-        MemoryPagesMax = (uint)(options.MemoryBytesMax / Limits.WasmPageBytes),
-        StackBytes = options.StackBytes,
-        WallTimeMax = options.WallTimeMax,
-    };
-
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private uint _lastPid = Root;
     private bool _isClosed;
@@ -139,7 +132,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         List<GuestProcess> below;
         lock (_lock)
         {
-            below = Select(child => child.Parent == process.Pid);
+            below = Descendants(process);
         }
 
         process.Kill();
@@ -191,7 +184,11 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
             }
 
             CheckAccount(group.Budget);
-            var process = new GuestProcess(NextPid(), parent, spec, group, LimitsOf(spec, group.Budget), DateTimeOffset.UtcNow);
+            var process = new GuestProcess(NextPid(), parent, spec, group, LimitsOf(spec, group.Budget), DateTimeOffset.UtcNow)
+            {
+                Folders = options.Folders,
+            };
+            _live.GetValueOrDefault(parent)?.HasHadChildren = true;
             group.Budget.Processes++;
             Invariant.Check(group.Budget.Processes <= _live.Count + 1);
             _live.Add(process.Pid, process);
@@ -227,7 +224,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         var all = new ProgramLimits(null, options.MemoryBytesMax, options.WallTimeMax)
             .And(new ProgramLimits(WallTimeMax: spec.WallTimeMax))
             .And(budget.Limits);
-        return _limits with { MemoryPagesMax = (uint)(all.MemoryBytesMax!.Value / Limits.WasmPageBytes), WallTimeMax = all.WallTimeMax };
+        return options.StoreLimits(all.MemoryBytesMax!.Value, all.WallTimeMax);
     }
 
     private void Remove(GuestProcess process)
@@ -235,7 +232,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         List<GuestProcess> orphans;
         lock (_lock)
         {
-            orphans = Select(child => child.Parent == process.Pid);
+            orphans = Descendants(process);
             Invariant.Check(_live.Remove(process.Pid));
             process.Group.Budget.Processes--;
             Invariant.Check(process.Group.Budget.Processes >= 0 && process.Group.Budget.Processes <= _live.Count);
@@ -291,6 +288,9 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
 
         return false;
     }
+
+    private List<GuestProcess> Descendants(GuestProcess process) =>
+        process.HasHadChildren ? Select(child => child.Parent == process.Pid) : [];
 
     private List<GuestProcess> Seen(ProcessGroup group) => Select(process => IsSeen(group, process));
 

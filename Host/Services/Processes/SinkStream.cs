@@ -4,8 +4,11 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>Writes to a sink. Flow control makes a fast writer wait. Owns the reference.</summary>
-internal sealed class SinkStream(ByteSink.Client sink) : Stream
+internal sealed class SinkStream(ByteSink.Client sink, OutputPump pump) : Stream, OutputPump.IDestination
 {
+    private readonly CancellationTokenSource _closed = new();
+    private volatile Exception? _lost;
+
     public override bool CanRead => false;
 
     public override bool CanSeek => false;
@@ -22,13 +25,26 @@ internal sealed class SinkStream(ByteSink.Client sink) : Stream
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        if (_lost is { } lost)
+        {
+            throw new IOException(lost.Message, lost);
+        }
+
+        while (!pump.TryWrite(this, buffer.Span, out var room))
+        {
+            await room.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public async ValueTask SendAsync(ReadOnlyMemory<byte> batch)
+    {
         try
         {
-            await sink.WriteAsync(buffer.Span, cancellationToken).ConfigureAwait(false);
+            await sink.WriteAsync(batch.Span, _closed.Token).ConfigureAwait(false);
         }
-        catch (RpcException failure)
+        catch (Exception lost) when (IsLoss(lost))
         {
-            throw new IOException(failure.Message, failure);
+            _lost = lost;
         }
     }
 
@@ -41,14 +57,15 @@ internal sealed class SinkStream(ByteSink.Client sink) : Stream
     }
 
     /// <summary>Returns when all written data has been received or is lost.</summary>
-    public async Task EndAsync(CancellationToken cancellationToken)
+    public async Task EndAsync()
     {
         try
         {
-            using var answer = sink.End(cancellationToken);
+            await pump.Drained.ConfigureAwait(false);
+            using var answer = sink.End(_closed.Token);
             await answer.ConfigureAwait(false);
         }
-        catch (Exception lost) when (lost is RpcException or OperationCanceledException)
+        catch (Exception lost) when (IsLoss(lost))
         {
             // The reader is gone, so the rest of the output is lost.
             Metrics.OutputsLost.Add(1);
@@ -65,9 +82,12 @@ internal sealed class SinkStream(ByteSink.Client sink) : Stream
     {
         if (disposing)
         {
+            _closed.Cancel();
             sink.Dispose();
         }
 
         base.Dispose(disposing);
     }
+
+    private static bool IsLoss(Exception failure) => failure is RpcException or OperationCanceledException or ObjectDisposedException;
 }

@@ -1,20 +1,21 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 
 namespace Wetware.Wasm.Runtime.Simd;
 
 /// <summary>Vector instructions that create, extract and move lanes.</summary>
 internal static class SimdLanes
 {
-    /// <summary>i8x16.shuffle. The two masks select from each operand. An index of 16 or more gives zero.</summary>
+    /// <summary>i8x16.shuffle. The two masks select from each operand. An index of 255 gives zero.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<byte> Shuffle(Vector128<byte> a, Vector128<byte> b, long low, long high, long lowOfSecond, long highOfSecond) =>
-        Vector128.Shuffle(a, Vector128.Create(low, high).AsByte())
-        | Vector128.Shuffle(b, Vector128.Create(lowOfSecond, highOfSecond).AsByte());
+        Pick(a, Vector128.Create(low, high).AsByte()) | Pick(b, Vector128.Create(lowOfSecond, highOfSecond).AsByte());
 
     [Simd(0x0e)]
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector128<byte> Swizzle(Vector128<byte> a, Vector128<byte> indices) => Vector128.Shuffle(a, indices);
+    public static Vector128<byte> Swizzle(Vector128<byte> a, Vector128<byte> indices) =>
+        Pick(a, Ssse3.IsSupported ? Sse2.AddSaturate(indices, Vector128.Create((byte)0x70)) : indices);
 
     [Simd(0x0f)]
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -95,4 +96,9 @@ internal static class SimdLanes
     [Simd(0x22, lanes: 2)]
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<byte> ReplaceDouble(Vector128<byte> a, double b, int lane) => a.AsDouble().WithElement(lane, b).AsByte();
+
+    /// <summary>One instruction. On x64, an index gives zero if its top bit is set; elsewhere, if it is 16 or more.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector128<byte> Pick(Vector128<byte> a, Vector128<byte> indices) =>
+        Ssse3.IsSupported ? Ssse3.Shuffle(a, indices) : Vector128.Shuffle(a, indices);
 }

@@ -13,7 +13,7 @@ using TopicMessage = Wetware.Membership.Gossip.TopicMessage;
 namespace Wetware.Host.Tests.Processes;
 
 /// <summary>The capabilities that programs reach over their socket, and their limits.</summary>
-public sealed class GuestSessionTests : IAsyncDisposable
+public abstract class GuestSessionTests : IAsyncDisposable
 {
     private const int SessionMax = 12;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
@@ -23,9 +23,9 @@ public sealed class GuestSessionTests : IAsyncDisposable
     private readonly ProcessClient _processes;
     private readonly List<HeldSession> _held = [];
 
-    public GuestSessionTests()
+    protected GuestSessionTests(string engine)
     {
-        var options = ProcessOptions.Default with { SessionCountMax = SessionMax, MemoryBytesMax = 16 << 20 };
+        var options = Roms.On(engine) with { SessionCountMax = SessionMax, MemoryBytesMax = 16 << 20 };
         _table = new ProcessTable(options, NullLogger.Instance);
         _executor = Executor.Client.Serve(
             new ExecutorServer(_table, new BytecodeStore(options), new ProcessGroup(ProcessTable.Root, new SessionBudget()))
@@ -37,6 +37,7 @@ public sealed class GuestSessionTests : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        GC.SuppressFinalize(this);
         await _table.DisposeAsync();
         Assert.Equal(0, _table.Count);
         GiveBack();
@@ -357,4 +358,8 @@ public sealed class GuestSessionTests : IAsyncDisposable
     {
         public void Dispose() => dropped.TrySetResult();
     }
+
+    public sealed class OnManaged() : GuestSessionTests("managed");
+
+    public sealed class OnWasmtime() : GuestSessionTests("wasmtime");
 }

@@ -11,7 +11,7 @@ using Wetware.Rpc.Transport;
 namespace Wetware.Host.Tests.Processes;
 
 /// <summary>Programs over a connection in memory, as clients see them.</summary>
-public sealed class ProcessTests : IAsyncDisposable
+public abstract class ProcessTests : IAsyncDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
@@ -21,15 +21,9 @@ public sealed class ProcessTests : IAsyncDisposable
     private readonly RpcConnection _client;
     private readonly ProcessClient _processes;
 
-    public ProcessTests()
+    protected ProcessTests(string engine)
     {
-        var options = ProcessOptions.Default with
-        {
-            CountMax = 6,
-            SessionCountMax = 4,
-            MemoryBytesMax = 16 << 20,
-            BytecodeBytesMax = 1 << 20,
-        };
+        var options = Roms.On(engine) with { CountMax = 6, SessionCountMax = 4, MemoryBytesMax = 16 << 20, BytecodeBytesMax = 1 << 20 };
         _table = new ProcessTable(options, NullLogger.Instance);
         _bytecode = new BytecodeStore(options);
         var (here, there) = Transports.InMemory();
@@ -43,6 +37,7 @@ public sealed class ProcessTests : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        GC.SuppressFinalize(this);
         await _client.DisposeAsync();
         await _server.DisposeAsync();
         await _table.DisposeAsync();
@@ -296,4 +291,8 @@ public sealed class ProcessTests : IAsyncDisposable
 
     private Task<RemoteProcess> SpinAsync(uint parent = 0) =>
         _processes.StartAsync(Roms.Worker, new ProcessRequest("spin") { Parent = parent }, Limit);
+
+    public sealed class OnManaged() : ProcessTests("managed");
+
+    public sealed class OnWasmtime() : ProcessTests("wasmtime");
 }

@@ -1,3 +1,6 @@
+using Wetware.Host.Services.Processes;
+using Wetware.Wasmtime;
+
 namespace Wetware.Host.Tests.Processes;
 
 /// <summary>The programs for tests, built by Guests/build.sh.</summary>
@@ -27,6 +30,14 @@ internal static class Roms
 
     /// <summary>Starts itself on one node after another.</summary>
     public static byte[] Tree { get; } = Load("tree");
+
+    public static ProcessOptions On(string engine) =>
+        new()
+        {
+            Engines = [new WasmtimeEngine()],
+            Engine = engine,
+            CodeBytesMax = 0,
+        };
 
     /// <summary>The same program with an empty section at its end that extends it to the given size.</summary>
     public static byte[] Padded(byte[] rom, int bytes)

@@ -1,6 +1,6 @@
-namespace Wetware.Wasm.Wasi;
+namespace Wetware.Wasm.Platform;
 
-/// <summary>The file types of WASI preview 1.</summary>
+/// <summary>The types of files, with their numbers in WASI preview 1.</summary>
 internal enum FileType : byte
 {
     Unknown = 0,

@@ -1,0 +1,78 @@
+using System.Globalization;
+using Wetware.Core;
+using Wetware.Wasm;
+using Wetware.Wasm.Wasi;
+
+namespace Wetware.Host.Services.Processes;
+
+/// <summary>What runs in a new instance: the start of a program, and then a function with numbers, if one was asked for.</summary>
+internal sealed class EntryPoint(string? start, string? function, Value[] arguments)
+{
+    private const string Command = "_start";
+    private const string Reactor = "_initialize";
+
+    /// <summary>The entry of an ordinary program.</summary>
+    public static EntryPoint Main { get; } = new(Command, null, []);
+
+    /// <exception cref="WetwareException">The module lacks the function, or the function takes other arguments.</exception>
+    public static EntryPoint Of(IModule module, string function, string[] texts)
+    {
+        if (function.Length == 0)
+        {
+            return Starts(Command) ? Main : throw Invalid($"the module is not a program: it does not export a function {Command}");
+        }
+
+        var type = module.TypeOf(function) ?? throw Invalid($"the module does not export a function '{function}' over numbers");
+        if (type.Parameters.Length != texts.Length)
+        {
+            throw Invalid($"'{function}' is {type}, but {texts.Length} arguments are given");
+        }
+
+        var start = function is Command or Reactor ? null : Array.Find([Reactor, Command], Starts);
+        return new EntryPoint(start, function, [.. texts.Select((text, i) => Parse(type.Parameters[i], text))]);
+
+        bool Starts(string name) => module.TypeOf(name) is { Parameters.Length: 0 };
+    }
+
+    public ProcessEnd Run(IInstance instance)
+    {
+        Invariant.Check(start is not null || function is not null);
+        if (start == Reactor)
+        {
+            instance.Call(Reactor);
+        }
+
+        var end = ProcessEnd.Exited(start == Command ? WasiProcess.Run(instance) : 0);
+        return function is null || end.ExitCode != 0
+            ? end
+            : end with
+            {
+                Results = string.Join(' ', instance.Call(function, arguments).Select(Text)),
+            };
+    }
+
+    private static Value Parse(ValType type, string text)
+    {
+        var isWhole = Int128.TryParse(text, CultureInfo.InvariantCulture, out var whole);
+        return type switch
+        {
+            ValType.I32 when isWhole && whole >= int.MinValue && whole <= uint.MaxValue => Value.From((int)whole),
+            ValType.I64 when isWhole && whole >= long.MinValue && whole <= ulong.MaxValue => Value.From((long)whole),
+            ValType.F32 when float.TryParse(text, CultureInfo.InvariantCulture, out var number) => Value.From(number),
+            ValType.F64 when double.TryParse(text, CultureInfo.InvariantCulture, out var number) => Value.From(number),
+            _ => throw Invalid($"the argument '{text}' is not a number of type {type}"),
+        };
+    }
+
+    private static string Text(Value value) =>
+        value.Type switch
+        {
+            ValType.I32 => value.AsI32().ToString(CultureInfo.InvariantCulture),
+            ValType.I64 => value.AsI64().ToString(CultureInfo.InvariantCulture),
+            ValType.F32 => value.AsF32().ToString(CultureInfo.InvariantCulture),
+            ValType.F64 => value.AsF64().ToString(CultureInfo.InvariantCulture),
+            _ => value.ToString(),
+        };
+
+    private static WetwareException Invalid(string message) => new(FailureReason.Invalid, message);
+}

@@ -1,0 +1,74 @@
+using System.Buffers;
+using Wetware.Core;
+
+namespace Wetware.Host.Services.Processes;
+
+/// <summary>
+/// Sends the output of a program behind its back. What the program writes while one batch is under way becomes the next batch, so small
+/// writes cost no call each, and none is delayed. Both output streams share a pump, which keeps their order. One thread writes.
+/// </summary>
+internal sealed class OutputPump
+{
+    private readonly Lock _lock = new();
+    private ArrayBufferWriter<byte> _filling = new();
+    private ArrayBufferWriter<byte> _sending = new();
+
+    // Where the bytes of the filling batch go. Invariant: null exactly if there are none.
+    private IDestination? _destination;
+    private TaskCompletionSource? _room;
+    private bool _isRunning;
+
+    public interface IDestination
+    {
+        /// <summary>Sends a batch. Never fails.</summary>
+        ValueTask SendAsync(ReadOnlyMemory<byte> batch);
+    }
+
+    /// <summary>Completes when everything written so far has been sent.</summary>
+    public Task Drained { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Takes the bytes, or says what to wait for before the next attempt.</summary>
+    public bool TryWrite(IDestination destination, ReadOnlySpan<byte> bytes, out Task room)
+    {
+        lock (_lock)
+        {
+            if (_destination is not null && (_destination != destination || _filling.WrittenCount >= Limits.OutputBytesMax))
+            {
+                Invariant.Check(_isRunning);
+                room = (_room ??= new TaskCompletionSource()).Task;
+                return false;
+            }
+
+            _destination = destination;
+            _filling.Write(bytes);
+            if (!_isRunning)
+            {
+                (_isRunning, Drained) = (true, Task.Run(RunAsync));
+            }
+
+            room = Task.CompletedTask;
+            return true;
+        }
+    }
+
+    private async Task RunAsync()
+    {
+        while (Take() is ({ } destination, var room))
+        {
+            room?.SetResult();
+            await destination.SendAsync(_sending.WrittenMemory).ConfigureAwait(false);
+            _sending.ResetWrittenCount();
+        }
+    }
+
+    private (IDestination?, TaskCompletionSource?) Take()
+    {
+        lock (_lock)
+        {
+            Invariant.Check(_sending.WrittenCount == 0 && (_room is null || _destination is not null));
+            var taken = (_destination, _room);
+            (_filling, _sending, _isRunning, _destination, _room) = (_sending, _filling, _destination is not null, null, null);
+            return taken;
+        }
+    }
+}

@@ -1,0 +1,20 @@
+namespace Wetware.Wasm;
+
+/// <summary>
+/// Compiles WebAssembly. All engines share <see cref="Store"/>, <see cref="Imports"/>, the exceptions and WASI. Safe for concurrent use.
+/// </summary>
+public interface IEngine
+{
+    /// <summary>The name by which users choose it, in lower case.</summary>
+    string Name { get; }
+
+    /// <summary>Loads the libraries that the engine needs. An engine loads nothing before its first use.</summary>
+    /// <returns>Why it cannot run on this machine; null if it can.</returns>
+    string? Load();
+
+    /// <summary>Validates and compiles a module.</summary>
+    /// <param name="bytes">The module. The bytes must not change as long as the result exists.</param>
+    /// <param name="options">How to compile.</param>
+    /// <exception cref="ModuleException">The module is refused.</exception>
+    IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null);
+}

@@ -1,0 +1,20 @@
+namespace Wetware.Wasm;
+
+/// <summary>An instance of an <see cref="IModule"/>. One thread at a time can use it.</summary>
+public interface IInstance
+{
+    /// <summary>The store that contains it.</summary>
+    Store Store { get; }
+
+    /// <summary>Bytes of the memory that the instance exports; 0 without a memory.</summary>
+    long MemoryBytes { get; }
+
+    /// <summary>Finds bytes of that memory. They are valid until the guest runs again or the store is disposed.</summary>
+    /// <returns>False if the range is not completely inside the memory.</returns>
+    bool TrySpan(uint address, uint count, out Span<byte> span);
+
+    /// <summary>Calls an exported function. Exceptions of host functions pass through the guest to the caller.</summary>
+    /// <exception cref="ArgumentException">There is no such function, or it takes other arguments.</exception>
+    /// <exception cref="TrapException">The guest trapped.</exception>
+    Value[] Call(string name, params Value[] arguments);
+}

@@ -1,0 +1,15 @@
+namespace Wetware.Wasm;
+
+/// <summary>Compiles WebAssembly 2.0 with tail calls to IL. It needs no native library.</summary>
+public sealed class ManagedEngine : IEngine
+{
+    /// <inheritdoc/>
+    public string Name => "managed";
+
+    /// <inheritdoc/>
+    public string? Load() =>
+        System.Runtime.CompilerServices.RuntimeFeature.IsDynamicCodeSupported ? null : "this process cannot generate code";
+
+    /// <inheritdoc/>
+    public IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null) => CompiledModule.Compile(bytes, options);
+}

@@ -1,0 +1,27 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace Wetware.Wasm.Platform;
+
+/// <summary>Facts about the current thread that the base library does not offer.</summary>
+internal static unsafe partial class HostThread
+{
+    private const int ThreadClockLinux = 3;
+    private const int ThreadClockMac = 16;
+
+    /// <summary>How long the thread has used a processor. On Windows, this is the wall clock.</summary>
+    public static TimeSpan ProcessorTime
+    {
+        get
+        {
+            var time = stackalloc nint[2];
+            return !OperatingSystem.IsWindows() && ClockTime(OperatingSystem.IsMacOS() ? ThreadClockMac : ThreadClockLinux, time) == 0
+                ? new TimeSpan((time[0] * TimeSpan.TicksPerSecond) + (time[1] / TimeSpan.NanosecondsPerTick))
+                : Stopwatch.GetElapsedTime(0);
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "clock_gettime")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int ClockTime(int clock, nint* time);
+}

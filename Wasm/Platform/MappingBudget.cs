@@ -1,0 +1,42 @@
+using System.Globalization;
+using Wetware.Core;
+
+namespace Wetware.Wasm.Platform;
+
+/// <summary>
+/// Counts the memory mappings of guests. Linux limits them for each process, and the runtime ends the process if it cannot get one for
+/// itself. So guests get three quarters. Safe for concurrent use.
+/// </summary>
+internal sealed class MappingBudget(long countMax)
+{
+    /// <summary>Mappings of a linear memory: its image, the pages before and behind it, and the reserved rest.</summary>
+    public const int PerMemory = 4;
+
+    /// <summary>Mappings of a thread: its stack, and the signal stacks of the runtime and of an engine, each with a guard page.</summary>
+    public const int PerThread = 6;
+
+    private const string Setting = "/proc/sys/vm/max_map_count";
+
+    private long _count;
+
+    public static MappingBudget Process { get; } =
+        new(File.Exists(Setting) ? long.Parse(File.ReadAllText(Setting), CultureInfo.InvariantCulture) / 4 * 3 : long.MaxValue);
+
+    /// <exception cref="LinkException">The budget is used up.</exception>
+    public void Take(int count)
+    {
+        if (Add(count) > countMax)
+        {
+            Add(-count);
+            throw new LinkException($"the guests of this process use all {countMax} memory mappings for them; raise vm.max_map_count");
+        }
+    }
+
+    /// <summary>Counts mappings that already exist, or with a negative count, those that are gone.</summary>
+    public long Add(int count)
+    {
+        var now = Interlocked.Add(ref _count, count);
+        Invariant.Check(now >= 0);
+        return now;
+    }
+}

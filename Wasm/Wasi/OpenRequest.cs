@@ -1,0 +1,71 @@
+using Wetware.Wasm.Platform;
+
+namespace Wetware.Wasm.Wasi;
+
+/// <summary>
+/// The arguments of path_open. Of the requested rights, only reading and writing count, because programs that were tested with other
+/// runtimes request too few of the others.
+/// </summary>
+internal readonly struct OpenRequest(int how, Rights rights, int flags)
+{
+    private const int Create = 1;
+    private const int MustBeFolder = 2;
+    private const int Exclusive = 4;
+    private const int Truncate = 8;
+
+    private bool Writes => rights.HasFlag(Rights.Write);
+
+    private bool Reads => rights.HasFlag(Rights.Read) || !Writes;
+
+    /// <summary>Why the place cannot be opened so; null if it can.</summary>
+    public Errno? Refusal(ResolvedPath place, FileType? type) =>
+        type switch
+        {
+            _ when Has(MustBeFolder) && how != MustBeFolder => Errno.Inval,
+            not null when Has(Create | Exclusive) => Errno.Exist,
+            FileType.SymbolicLink => Errno.Loop,
+            FileType.Directory => Writes || Has(Create) || Has(Truncate) ? Errno.IsDir : null,
+            null when !Has(Create) => Errno.NoEnt,
+            null when place.NeedsFolder => Errno.IsDir,
+            null when !place.Folder.Rights.HasFlag(Rights.CreateFile) => Errno.NotCapable,
+            _ when Has(MustBeFolder) => Errno.NotDir,
+            _ when Has(Truncate) && !place.Folder.Rights.HasFlag(Rights.PathResize) => Errno.NotCapable,
+            _ when Writes && !place.Folder.Writable => Errno.NotCapable,
+            // A named pipe would make the guest wait where it cannot be stopped.
+            FileType.Unknown => Errno.NotSup,
+            _ => null,
+        };
+
+    public Descriptor Open(ResolvedPath place, FileType? type)
+    {
+        var parent = place.Folder;
+        if (type == FileType.Directory)
+        {
+            return new DirectoryDescriptor(parent.Root, place.Inside, parent.Writable, null)
+            {
+                Flags = flags,
+                Rights = parent.Rights & parent.Inheriting,
+                Inheriting = parent.Inheriting,
+            };
+        }
+
+        var mode =
+            Has(Create | Exclusive) ? FileMode.CreateNew
+            : Has(Truncate) ? FileMode.Create
+            : type is null ? FileMode.OpenOrCreate
+            : FileMode.Open;
+        var access = (Reads ? FileAccess.Read : 0) | (Writes || mode != FileMode.Open ? FileAccess.Write : 0);
+        Core.Invariant.Check(parent.Writable || access == FileAccess.Read);
+        var denied =
+            (Reads ? 0 : Rights.Read)
+            | (Writes ? 0 : Rights.Write | Rights.Allocate | Rights.Resize)
+            | (parent.Writable ? 0 : Rights.SetTimes);
+        return new FileDescriptor(File.OpenHandle(place.Host, mode, access, FileShare.ReadWrite | FileShare.Delete), place.Host)
+        {
+            Flags = flags,
+            Rights = Rights.File & parent.Inheriting & ~denied,
+        };
+    }
+
+    private bool Has(int wanted) => (how & wanted) == wanted;
+}

@@ -1,0 +1,24 @@
+using Wetware.Wasm.Platform;
+
+namespace Wetware.Wasm.Wasi;
+
+/// <summary>The place that a guest's path names. Invariant: all components before the last are folders, and not links.</summary>
+/// <param name="Folder">Where the path started.</param>
+/// <param name="Inside">The components below the root of that folder.</param>
+/// <param name="NeedsFolder">Whether the path ended in a slash, so that only a folder fits it.</param>
+internal sealed record ResolvedPath(DirectoryDescriptor Folder, string[] Inside, bool NeedsFolder)
+{
+    public string Host => Path.Combine([Folder.Root, .. Inside]);
+
+    /// <summary>What is there; null for nothing.</summary>
+    public FileStatus? Status => HostFiles.Status(Host);
+
+    /// <summary>Whether it is the folder where the path started, which the guest cannot remove or rename through itself.</summary>
+    public bool IsStart => Inside.Length == Folder.Inside.Length;
+
+    /// <summary>Success if a file or link can be created there.</summary>
+    public Errno Vacancy =>
+        Status is not null ? Errno.Exist
+        : NeedsFolder ? Errno.NoEnt
+        : Errno.Success;
+}

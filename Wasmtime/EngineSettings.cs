@@ -1,0 +1,38 @@
+using System.Collections.Concurrent;
+using Wetware.Core;
+using Wetware.Wasmtime.Interop;
+
+namespace Wetware.Wasmtime;
+
+/// <summary>What Wasmtime fixes for a whole native engine. A process uses few settings, and keeps one engine for each.</summary>
+internal sealed record EngineSettings(bool Fuel, bool Version3, int StackBytes)
+{
+    private static readonly ConcurrentDictionary<EngineSettings, Lazy<nint>> s_engines = new();
+
+    public nint Engine => s_engines.GetOrAdd(this, static settings => new Lazy<nint>(settings.Create)).Value;
+
+    private nint Create()
+    {
+        var config = EngineApi.NewConfig();
+        EngineApi.SetEpochs(config, true);
+        EngineApi.SetFuel(config, Fuel);
+        EngineApi.SetStack(config, StackBytes);
+
+        // No such stack is ever made, but the library ends the process if it would be too small.
+        EngineApi.SetAsyncStack(config, 2 * StackBytes);
+
+        // The runtime of .NET uses the Mach ports. A guest that waits on shared memory could not be stopped.
+        EngineApi.SetMachPorts(config, false);
+        EngineApi.SetThreads(config, false);
+        EngineApi.SetTypedReferences(config, Version3);
+        EngineApi.SetGc(config, Version3);
+        EngineApi.SetExceptions(config, Version3);
+        EngineApi.SetMemory64(config, Version3);
+        EngineApi.SetMultiMemory(config, Version3);
+        EngineApi.SetRelaxedSimd(config, Version3);
+        EngineApi.SetDeterministicSimd(config, true);
+        var engine = EngineApi.New(config);
+        Invariant.Check(engine != 0);
+        return engine;
+    }
+}

@@ -1,0 +1,55 @@
+using System.Runtime.InteropServices;
+
+namespace Wetware.Wasmtime.Interop;
+
+/// <summary>Engines and their configuration.</summary>
+internal static partial class EngineApi
+{
+    [LibraryImport(Library.Name, EntryPoint = "wasm_config_new")]
+    public static partial nint NewConfig();
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_epoch_interruption_set")]
+    public static partial void SetEpochs(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_consume_fuel_set")]
+    public static partial void SetFuel(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_macos_use_mach_ports_set")]
+    public static partial void SetMachPorts(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_wasm_threads_set")]
+    public static partial void SetThreads(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_wasm_gc_set")]
+    public static partial void SetGc(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_wasm_function_references_set")]
+    public static partial void SetTypedReferences(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_wasm_exceptions_set")]
+    public static partial void SetExceptions(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_wasm_memory64_set")]
+    public static partial void SetMemory64(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_wasm_multi_memory_set")]
+    public static partial void SetMultiMemory(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_wasm_relaxed_simd_set")]
+    public static partial void SetRelaxedSimd(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_wasm_relaxed_simd_deterministic_set")]
+    public static partial void SetDeterministicSimd(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_max_wasm_stack_set")]
+    public static partial void SetStack(nint config, nint bytes);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_async_stack_size_set")]
+    public static partial void SetAsyncStack(nint config, nint bytes);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasm_engine_new_with_config")]
+    public static partial nint New(nint config);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_engine_increment_epoch")]
+    public static partial void IncrementEpoch(nint engine);
+}

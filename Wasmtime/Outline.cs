@@ -1,0 +1,51 @@
+using Wetware.Wasm;
+using Wetware.Wasm.Binary;
+
+namespace Wetware.Wasmtime;
+
+/// <summary>How many memories and tables a module defines. Wasmtime limits each alone, so a store's limit is divided among them.</summary>
+internal readonly record struct Outline(int Memories, int Tables)
+{
+    /// <summary>Memories of a module. Each reserves more than 4 GiB of addresses.</summary>
+    private const int MemoriesMax = 8;
+
+    /// <summary>Reads the head of each section, and checks the limits that bound the work of the compiler.</summary>
+    public static Outline Of(ReadOnlySpan<byte> bytes, ModuleLimits limits)
+    {
+        var reader = new ByteReader(bytes, 0);
+        if (bytes.Length > limits.ModuleBytesMax)
+        {
+            throw reader.Limit(nameof(limits.ModuleBytesMax), limits.ModuleBytesMax);
+        }
+
+        ModuleDecoder.Preamble(ref reader);
+        var outline = default(Outline);
+        while (!reader.AtEnd)
+        {
+            var id = reader.U8();
+            var section = reader.Sub(reader.U32());
+            var count = id switch
+            {
+                1 => Count(ref section, nameof(limits.TypesMax), limits.TypesMax),
+                2 => Count(ref section, nameof(limits.ImportsMax), limits.ImportsMax),
+                3 or 10 => Count(ref section, nameof(limits.FunctionsMax), limits.FunctionsMax),
+                4 => Count(ref section, nameof(limits.TablesMax), limits.TablesMax),
+                5 => Count(ref section, nameof(MemoriesMax), MemoriesMax),
+                6 => Count(ref section, nameof(limits.GlobalsMax), limits.GlobalsMax),
+                7 => Count(ref section, nameof(limits.ExportsMax), limits.ExportsMax),
+                9 or 11 => Count(ref section, nameof(limits.SegmentsMax), limits.SegmentsMax),
+                _ => 0,
+            };
+            outline = new Outline(id == 5 ? count : outline.Memories, id == 4 ? count : outline.Tables);
+            for (var body = 0; id == 10 && body < count; body++)
+            {
+                section.Sub((uint)Count(ref section, nameof(limits.BodyBytesMax), limits.BodyBytesMax));
+            }
+        }
+
+        return outline;
+    }
+
+    private static int Count(ref ByteReader section, string name, int most) =>
+        section.U32() is var count && count <= most ? (int)count : throw section.Limit(name, most);
+}

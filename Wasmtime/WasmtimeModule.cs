@@ -1,0 +1,120 @@
+using Wetware.Core;
+using Wetware.Wasm;
+using Wetware.Wasm.Runtime;
+using Wetware.Wasmtime.Interop;
+
+namespace Wetware.Wasmtime;
+
+/// <summary>A module that Wasmtime has compiled. Its code is released some time after the last reference and instance are gone.</summary>
+internal sealed unsafe class WasmtimeModule : IModule
+{
+    // Even the smallest module takes mappings and a descriptor. With this charge, a cache of modules bounds them too.
+    private const int OverheadBytes = 512 << 10;
+
+    private readonly Outline _outline;
+    private readonly Signatures _signatures;
+    private readonly EngineSettings _settings;
+
+    // By the size of the stack, which belongs to a native engine.
+    private readonly Dictionary<int, Linked> _linked = [];
+
+    public WasmtimeModule(ReadOnlySpan<byte> bytes, CompileOptions options)
+    {
+        _outline = Outline.Of(bytes, options.Limits);
+        _settings = new EngineSettings(options.Fuel, options.Version3, StoreOptions.Default.StackBytes);
+        var module = Compiler.Modules.Compile(bytes, _settings, options.Cache);
+        ModuleApi.ImageRange(module, out var start, out var end);
+        Invariant.Check(start <= end);
+        SizeBytes = end - start + OverheadBytes;
+        _signatures = new Signatures(module);
+        _linked[_settings.StackBytes] = Link(module, _settings, SizeBytes);
+    }
+
+    public IEnumerable<(string Module, string Name, ExternKind Kind)> Imports =>
+        _signatures.Imports.Select(static import => (import.Module, import.Name, import.Kind));
+
+    public long SizeBytes { get; }
+
+    public FunctionType? TypeOf(string export) => _signatures.Functions.GetValueOrDefault(export);
+
+    public IInstance Instantiate(Store store, Imports imports)
+    {
+        var functions = _signatures.Imports.ConvertAll(import => Resolve(import, imports));
+        var wanted = store.Options.StackBytes;
+        var linked = WithStack(GuestThread.Room() >= wanted ? wanted : Math.Min(wanted, StoreOptions.ForeignStackBytesMax));
+        store.Admit();
+        var instance = new WasmtimeInstance(store, linked.Settings, _outline, _signatures, functions);
+        store.Own(instance);
+        instance.Start(linked.Linker.Pointer, linked.Module.Pointer);
+        GC.KeepAlive(linked);
+        return instance;
+    }
+
+    private static HostFunction Resolve(Signatures.Import import, Imports imports) =>
+        imports.Find(import.Module, import.Name) switch
+        {
+            null => throw new LinkException($"unknown import: {import.Kind} {import.Module}.{import.Name}"),
+            Delegate function
+                when DelegateShape.Of(function.GetType()) is { NeedsManagedEngine: false } shape && shape.Type.Equals(import.Type) =>
+                new HostFunction(function),
+            _ => throw new LinkException($"incompatible import type: {import.Kind} {import.Module}.{import.Name}"),
+        };
+
+    /// <summary>Defines each imported function once for all instances. Its number selects the delegate of the running instance.</summary>
+    private static Linked Link(nint module, EngineSettings settings, long bytes)
+    {
+        GC.AddMemoryPressure(bytes);
+        var linker = ModuleApi.NewLinker(settings.Engine);
+        ModuleApi.AllowShadowing(linker, true);
+        ModuleApi.Imports(module, out var imports);
+        for (var i = 0; i < imports.Count; i++)
+        {
+            var import = imports.Items[i];
+            if (ModuleApi.AsFunction(ModuleApi.ImportType(import)) is var type and not 0)
+            {
+                var (space, name) = (*ModuleApi.ImportModule(import), *ModuleApi.ImportName(import));
+                var error = ModuleApi.Define(
+                    linker,
+                    space.Data,
+                    space.Count,
+                    name.Data,
+                    name.Count,
+                    type,
+                    &WasmtimeInstance.OnImport,
+                    i,
+                    0
+                );
+                Invariant.Check(error == 0);
+            }
+        }
+
+        ModuleApi.DeleteImports(ref imports);
+        return new Linked(settings, new Owned(module, Delete), new Owned(linker, ModuleApi.DeleteLinker));
+
+        void Delete(nint unused)
+        {
+            ModuleApi.Delete(unused);
+            GC.RemoveMemoryPressure(bytes);
+        }
+    }
+
+    private Linked WithStack(int bytes)
+    {
+        lock (_linked)
+        {
+            if (!_linked.TryGetValue(bytes, out var linked))
+            {
+                var settings = _settings with { StackBytes = bytes };
+                _linked[bytes] = linked = Link(
+                    Compiler.Modules.Copy(_linked[_settings.StackBytes].Module.Pointer, settings),
+                    settings,
+                    SizeBytes
+                );
+            }
+
+            return linked;
+        }
+    }
+
+    private sealed record Linked(EngineSettings Settings, Owned Module, Owned Linker);
+}

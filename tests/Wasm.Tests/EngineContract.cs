@@ -1,0 +1,112 @@
+namespace Wetware.Wasm.Tests;
+
+/// <summary>What every engine does.</summary>
+public abstract class EngineContract(IEngine engine)
+{
+    [Fact]
+    public void Numbers_and_memory_cross_the_border_both_ways_also_after_growth()
+    {
+        var imports = new Imports().Function("h", "f", (IInstance guest, int at, double real) =>
+            (real * 2, guest.TrySpan((uint)at, 1, out var span) ? span[0] : -1L)
+        );
+        var instance = Start(
+            """
+            (import "h" "f" (func $f (param i32 f64) (result f64 i64))) (memory (export "memory") 1)
+            (func (export "go") (param f64) (result f64 i64 f64 i64)
+              (call $f (i32.const 70000) (local.get 0))
+              (drop (memory.grow (i32.const 1))) (i32.store8 (i32.const 70000) (i32.const 7))
+              (call $f (i32.const 70000) (local.get 0)))
+            """,
+            imports
+        );
+        var results = instance.Call("go", Value.From(1.5));
+        Assert.Equal((3.0, -1L, 7L), (results[0].AsF64(), results[1].AsI64(), results[3].AsI64()));
+        Assert.Throws<ArgumentException>(() => instance.Call("go", Value.From(1)));
+        Assert.Throws<ArgumentException>(() => instance.Call("missing"));
+        instance.Store.Dispose();
+        Assert.False(instance.TrySpan(0, 1, out _));
+    }
+
+    [Fact]
+    public void A_host_function_can_be_the_start_or_an_export_and_its_exception_reaches_the_caller()
+    {
+        const string Text = """(import "h" "f" (func $f)) (start $f) (export "f" (func $f))""";
+        var calls = 0;
+        var instance = Start(Text, new Imports().Function("h", "f", void () => _ = ++calls == 2 ? throw new TimeoutException() : 0));
+        Assert.Throws<TimeoutException>(() => instance.Call("f"));
+        Assert.Empty(instance.Call("f"));
+        Assert.Throws<LinkException>(() => Start(Text));
+        Assert.Throws<LinkException>(() => Start(Text, new Imports().Function("h", "f", () => 1)));
+    }
+
+    [Theory]
+    [InlineData("unreachable", TrapKind.Unreachable)]
+    [InlineData("(drop (i32.load (i32.const -4)))", TrapKind.MemoryOutOfBounds)]
+    [InlineData("(drop (i32.div_s (i32.const 1) (i32.const 0)))", TrapKind.IntegerDivideByZero)]
+    [InlineData("(call $go) (call $go)", TrapKind.CallStackExhausted)]
+    [InlineData("(loop (br 0))", TrapKind.FuelExhausted)]
+    [InlineData("(memory.fill (i32.const 0) (i32.const 1) (i32.const 2000000)) (loop)", TrapKind.FuelExhausted)]
+    [InlineData("(memory.copy (i32.const 0) (i32.const 1) (i32.const 2000000)) (loop)", TrapKind.FuelExhausted)]
+    public void A_trap_has_its_kind_and_names_its_function(string code, TrapKind kind)
+    {
+        var instance = Start($"""(memory 40) (func $go (export "go") {code})""", limits: new StoreOptions { Fuel = 1_000_000 });
+        var trap = Assert.Throws<TrapException>(() => instance.Call("go"));
+        Assert.Equal((kind, "go"), (trap.Kind, trap.FunctionName));
+    }
+
+    [Fact]
+    public async Task A_stop_ends_its_own_guest_and_no_other()
+    {
+        const string Text = """(import "h" "f" (func $f)) (func (export "spin") (call $f) (loop (br 0)))""";
+        using var running = new SemaphoreSlim(0);
+        var imports = new Imports().Function("h", "f", void () => running.Release());
+        var other = Start(Text, imports);
+        var spinning = Task.Run(() => Guests.TrapOf(() => other.Call("spin")));
+        await await Task.WhenAny(running.WaitAsync(), spinning);
+        Assert.Equal(
+            TrapKind.TimeExhausted,
+            Guests.TrapOf(() => Start(Text, imports, new StoreOptions { WallTimeMax = TimeSpan.FromMilliseconds(20) }).Call("spin"))
+        );
+        Assert.False(spinning.IsCompleted);
+        other.Store.Interrupt();
+        Assert.Equal(TrapKind.Interrupted, await spinning);
+        Assert.Equal(TrapKind.Interrupted, Guests.TrapOf(() => other.Call("spin")));
+    }
+
+    [Fact]
+    public void Memory_and_the_sum_of_tables_are_limited()
+    {
+        var limits = new StoreOptions { MemoryPagesMax = 3, TableElementsMax = 100 };
+        var instance = Start("""(memory 1) (func (export "grow") (result i32) (memory.grow (i32.const 2)))""", limits: limits);
+        Assert.Equal((1, -1), (instance.Call("grow")[0].AsI32(), instance.Call("grow")[0].AsI32()));
+        Assert.Throws<LinkException>(() => Start("(memory 4)", limits: limits));
+        Assert.Throws<LinkException>(() => Start("(table 60 funcref) (table 60 funcref)", limits: limits));
+    }
+
+    [Fact]
+    public async Task A_guest_thread_gives_the_whole_stack()
+    {
+        var limits = new StoreOptions { StackBytes = 32 << 20 };
+        using var store = new Store(limits);
+        var module = engine.Compile(Guests.Misbehaving());
+        var deep = new Task<int>(
+            () => module.Instantiate(store, new Imports()).Call("recurse", Value.From(200_000))[0].AsI32(),
+            TaskCreationOptions.RunContinuationsAsynchronously
+        );
+        GuestThread.Create(deep.RunSynchronously, limits).Start();
+        Assert.Equal(200_000, await deep);
+    }
+
+    [Fact]
+    public void A_long_function_with_a_small_frame_runs_on_a_small_stack()
+    {
+        var steps = string.Concat(Enumerable.Repeat("local.get 0 f64.const 2 f64.add local.set 0 ", 20_000));
+        var instance = Start($"""(func (export "go") (param f64) (result f64) {steps} local.get 0)""");
+        Assert.Equal(40_001.0, instance.Call("go", Value.From(1.0))[0].AsF64());
+    }
+
+    protected IInstance Start(string text, Imports? imports = null, StoreOptions? limits = null) =>
+        engine
+            .Compile(Wat.Bytes($"(module {text})"), new CompileOptions { Fuel = limits?.Fuel is not null })
+            .Instantiate(new Store(limits), imports ?? new Imports());
+}

@@ -1,0 +1,3 @@
+namespace Wetware.Wasm.Tests;
+
+public sealed class ManagedEngineTests() : EngineContract(new ManagedEngine());

@@ -1,0 +1,68 @@
+using Wetware.Testing;
+using Wetware.Wasm.Wasi;
+using Wetware.Wasmtime;
+using Wetware.Wasmtime.Interop;
+
+namespace Wetware.Wasm.Tests;
+
+public sealed class WasmtimeEngineTests() : EngineContract(new WasmtimeEngine())
+{
+    [Theory]
+    [InlineData("(memory 1) (memory $b 7)", "(memory.size $b)")]
+    [InlineData("""(memory (export "memory") i64 7)""", "(i32.wrap_i64 (memory.size))")]
+    [InlineData("""(tag $t (export "t") (param i32))""", "(try_table (catch $t 0) (throw $t (i32.const 7))) unreachable")]
+    [InlineData(
+        """(type $s (struct (field i32))) (func (export "f") (param (ref $s) v128))""",
+        "(struct.get $s 0 (struct.new $s (i32.const 7)))"
+    )]
+    public void Version_3_runs_unless_it_is_turned_off(string declarations, string code)
+    {
+        var text = $"""{declarations} (func (export "go") (result i32) {code})""";
+        Assert.Equal(7, Start(text).Call("go")[0].AsI32());
+        Assert.Throws<ModuleException>(() =>
+            new WasmtimeEngine().Compile(Wat.Bytes($"(module {text})"), new CompileOptions { Version3 = false })
+        );
+    }
+
+    [Fact]
+    public void Version_3_is_no_way_around_the_limits_or_into_the_host()
+    {
+        var limits = new StoreOptions { MemoryPagesMax = 16 };
+        Assert.Throws<LinkException>(() => Start("(memory 9) (memory 9)", limits: limits));
+        Assert.Throws<LinkException>(() => Start("""(type $s (struct)) (import "h" "f" (func (param (ref $s))))"""));
+        Assert.Throws<ModuleException>(() => Start("(memory 1 1 shared)"));
+        var hungry = Start(
+            """(type $a (array i8)) (func (export "go") (drop (array.new_default $a (i32.const 9000000))))""",
+            limits: limits
+        );
+        Assert.Equal(TrapKind.Other, Guests.TrapOf(() => hungry.Call("go")));
+        Assert.Equal(TrapKind.Other, Guests.TrapOf(() => Start("""(tag $t) (func (export "go") (throw $t))""").Call("go")));
+    }
+
+    [Theory]
+    [InlineData(0u)]
+    [InlineData(1u)]
+    public async Task A_component_ends_with_its_result(uint code)
+    {
+        var component = Wat.Bytes(
+            $"""
+            (component
+              (core module $m (func (export "run") (result i32) i32.const {code}))
+              (core instance $i (instantiate $m))
+              (func $run (result (result)) (canon lift (core func $i "run")))
+              (instance $cli (export "run" (func $run)))
+              (export "wasi:cli/run@0.2.3" (instance $cli)))
+            """
+        );
+        Assert.True(WasmtimeComponent.IsComponent(component));
+        Assert.Equal(code, await WasmtimeComponent.RunAsync(component, new WasiOptions(), StoreOptions.Default, CompileOptions.Default));
+    }
+
+    [Fact]
+    public void The_layouts_are_those_of_the_package() =>
+        Assert.Contains(
+            $"\"Wasmtime\" Version=\"{Library.Version}\"",
+            File.ReadAllText(Path.Combine(Conformance.Root, "Directory.Packages.props")),
+            StringComparison.Ordinal
+        );
+}
