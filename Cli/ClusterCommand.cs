@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using Wetware.Client;
 using Wetware.Host.Membership.Boot;
 using Wetware.Membership.Boot;
 
@@ -18,16 +19,35 @@ internal static class ClusterCommand
             DefaultValueFactory = _ => BootTarget.Default,
         };
         SharedOptions.RefuseBad(discover, static text => BootWatch.Parse(text));
-        var json = SharedOptions.Json();
-        var list = new Command("ls", "Print the packets of peers that search for each other, as they arrive.") { discover, json };
-        list.SetAction((parsed, cancellationToken) => WatchAsync(parsed.GetValue(discover)!, parsed.GetValue(json), cancellationToken));
+        var (ns, identity, json) = (SharedOptions.Namespace(), SharedOptions.Identity(), SharedOptions.Json());
+        var list = new Command("ls", "Print the answers of running nodes, then the packets of peers that search for each other.")
+        {
+            discover,
+            ns,
+            identity,
+            json,
+        };
+        list.SetAction(
+            (parsed, cancellationToken) =>
+                WatchAsync(
+                    parsed.GetValue(discover)!,
+                    WetwareClientOptions.Default with
+                    {
+                        Namespace = parsed.GetValue(ns)!,
+                        IdentityFile = parsed.GetValue(identity),
+                    },
+                    parsed.GetValue(json),
+                    cancellationToken
+                )
+        );
         return new Command("cluster", "Observe the cluster from outside.") { list };
     }
 
-    private static async Task<int> WatchAsync(string target, bool json, CancellationToken cancellationToken)
+    private static async Task<int> WatchAsync(string target, WetwareClientOptions asker, bool json, CancellationToken cancellationToken)
     {
+        await Console.Error.WriteLineAsync($"ww: watching {target}; nodes appear here if they were started with --discover");
         var started = TimeProvider.System.GetTimestamp();
-        await foreach (var sighting in BootWatch.WatchAsync(target, cancellationToken).ConfigureAwait(false))
+        await foreach (var sighting in BootWatch.WatchAsync(target, asker, cancellationToken).ConfigureAwait(false))
         {
             var seconds = TimeProvider.System.GetElapsedTime(started).TotalSeconds;
             Console.WriteLine(json ? Json(sighting, seconds) : Text(sighting, seconds));

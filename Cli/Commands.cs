@@ -80,6 +80,8 @@ internal static class Commands
             ExecCommand.Create(),
             ProcessesCommand.Create(),
             KillCommand.Create(),
+            RegistryCommand.Create(),
+            BlobCommand.Create(),
             QueuesCommand.Create(),
             KeyCommand.Create(),
             PublishCommand.Create(),

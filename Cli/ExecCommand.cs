@@ -64,12 +64,12 @@ internal static class ExecCommand
             return ExitCode.Usage;
         }
 
-        var bytecode = await rom.LoadAsync(parsed, cancellationToken).ConfigureAwait(false);
+        var program = await rom.LoadAsync(parsed, cancellationToken).ConfigureAwait(false);
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         if (on is null)
         {
             var granting = await rom.SessionAsync(parsed, client, client.Session, cancellationToken).ConfigureAwait(false);
-            using var process = await StartAsync(client.Session, bytecode, rom.Request(parsed, granting), cancellationToken)
+            using var process = await StartAsync(client.Session, program, rom.Request(parsed, granting), cancellationToken)
                 .ConfigureAwait(false);
             return await ProgramRun.FollowAsync(process, "the program", cancellationToken).ConfigureAwait(false);
         }
@@ -85,7 +85,7 @@ internal static class ExecCommand
             throw new CommandException("the query selects no peer");
         }
 
-        var codes = await Task.WhenAll(records.Select(record => OnAsync(connector, record, bytecode, RequestAsync, cancellationToken)))
+        var codes = await Task.WhenAll(records.Select(record => OnAsync(connector, record, program, RequestAsync, cancellationToken)))
             .ConfigureAwait(false);
         return codes.FirstOrDefault(static code => code != ExitCode.Success);
 
@@ -101,7 +101,7 @@ internal static class ExecCommand
         CancellationToken cancellationToken
     )
     {
-        var bytecode = await rom.LoadAsync(parsed, cancellationToken).ConfigureAwait(false);
+        var program = await rom.LoadAsync(parsed, cancellationToken).ConfigureAwait(false);
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         var node = "/" + path.TrimStart('/').Split('/')[0];
         using var host = await Answers
@@ -109,7 +109,7 @@ internal static class ExecCommand
             .ConfigureAwait(false);
         var session = host.Session ?? throw new CommandException($"'{path}' does not start with a node; 'ww anchor ls' lists the nodes");
         var granting = await rom.SessionAsync(parsed, client, session, cancellationToken).ConfigureAwait(false);
-        using var process = await StartAsync(session, bytecode, rom.Request(parsed, granting), cancellationToken).ConfigureAwait(false);
+        using var process = await StartAsync(session, program, rom.Request(parsed, granting), cancellationToken).ConfigureAwait(false);
         if (!await client.Session.Anchors.StoreAsync(path, process, cancellationToken: cancellationToken).ConfigureAwait(false))
         {
             await process.KillAsync(cancellationToken).ConfigureAwait(false);
@@ -121,12 +121,12 @@ internal static class ExecCommand
 
     private static Task<RemoteProcess> StartAsync(
         WetwareSession session,
-        byte[] bytecode,
+        Rom program,
         ProcessRequest request,
         CancellationToken cancellationToken
     ) =>
-        session.Processes.StartAsync(
-            bytecode,
+        program.StartAsync(
+            session,
             request with
             {
                 Input = Console.OpenStandardInput(),
@@ -142,7 +142,7 @@ internal static class ExecCommand
     private static async Task<int> OnAsync(
         Connector connector,
         ClusterRecord record,
-        byte[] bytecode,
+        Rom program,
         Func<WetwareClient, Task<ProcessRequest>> request,
         CancellationToken cancellationToken
     )
@@ -154,8 +154,8 @@ internal static class ExecCommand
             await using var output = new LabelledLines(Console.Out, name);
             await using var error = new LabelledLines(Console.Error, name);
             var asked = await request(client).ConfigureAwait(false);
-            using var process = await client
-                .Session.Processes.StartAsync(bytecode, asked with { Output = output, Error = error }, cancellationToken)
+            using var process = await program
+                .StartAsync(client.Session, asked with { Output = output, Error = error }, cancellationToken)
                 .ConfigureAwait(false);
             return await ProgramRun.FollowAsync(process, name, cancellationToken).ConfigureAwait(false);
         }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Multiformats;
 using Wetware.Host.Sessions;
 
 namespace Wetware.Cli;
@@ -11,7 +12,7 @@ internal sealed class RomOptions
 {
     private readonly Argument<FileInfo> _rom = new("rom")
     {
-        Description = "A WebAssembly module for WASI preview 1.",
+        Description = "A WebAssembly module for WASI preview 1: a file, or the id of a blob.",
         HelpName = "rom.wasm",
     };
 
@@ -63,9 +64,11 @@ internal sealed class RomOptions
         return options;
     }
 
-    /// <summary>The module's bytes.</summary>
-    public Task<byte[]> LoadAsync(ParseResult parsed, CancellationToken cancellationToken) =>
-        LoadAsync(parsed.GetValue(_rom)!, cancellationToken);
+    /// <summary>The program.</summary>
+    public async Task<Rom> LoadAsync(ParseResult parsed, CancellationToken cancellationToken) =>
+        parsed.GetValue(_rom) is { Exists: false } missing && Cid.TryParse(missing.ToString(), out var blob)
+            ? new Rom(null, blob)
+            : new Rom(await LoadAsync(parsed.GetValue(_rom)!, cancellationToken), default);
 
     /// <summary>Reads the file of a module.</summary>
     public static async Task<byte[]> LoadAsync(FileInfo file, CancellationToken cancellationToken) =>

@@ -51,8 +51,10 @@ internal static class RunCommand
                         .. Folders(parsed.GetValue(readable), isWritable: false),
                     ],
                 };
-                var bytecode = await rom.LoadAsync(parsed, cancellationToken);
-                await using var client = rom.IsGranted(parsed) ? await connect.Read(parsed).ConnectAsync(cancellationToken) : null;
+                var program = await rom.LoadAsync(parsed, cancellationToken);
+                await using var client =
+                    rom.IsGranted(parsed) || program.Bytecode is null ? await connect.Read(parsed).ConnectAsync(cancellationToken) : null;
+                var bytecode = program.Bytecode ?? await program.FetchAsync(client!.Session, cancellationToken);
                 var request = rom.Request(
                     parsed,
                     client is null ? null : await rom.SessionAsync(parsed, client, client.Session, cancellationToken)
@@ -107,7 +109,7 @@ internal static class RunCommand
             throw new CommandException($"a component needs the engine {engine.Name}, but {reason}");
         }
 
-        if (request.Session is not null || request.Function.Length > 0)
+        if (request.Grant.Count > 0 || request.Function.Length > 0)
         {
             throw new CommandException("--grant and --invoke need a module, but this is a component");
         }

@@ -17,6 +17,8 @@ internal sealed class HeldServices(HeldSession held)
     private readonly Anchor.Client _anchor = held.Wire.Anchor;
     private readonly Protocol.Wire.Channels.Client _channels = held.Wire.Channels;
     private readonly Registry.Client _registry = held.Wire.Registry;
+    private readonly ProcessNames.Client _names = held.Wire.Names;
+    private readonly BlobStore.Client _blobs = held.Wire.Blobs;
     private readonly MemberAdmin.Client _members = held.Wire.Members;
 
     public HeldSession Session { get; } = held;
@@ -42,6 +44,10 @@ internal sealed class HeldServices(HeldSession held)
     public Protocol.Wire.Channels.Client Channels => Require(_channels, ServiceNames.Channels);
 
     public Registry.Client Registry => Require(_registry, ServiceNames.Registry);
+
+    public ProcessNames.Client Names => Require(_names, ServiceNames.Names);
+
+    public BlobStore.Client Blobs => Require(_blobs, ServiceNames.Blobs);
 
     public MemberAdmin.Client Members => Require(_members, ServiceNames.MemberAdmin);
 

@@ -61,7 +61,7 @@ public sealed class ProcessClient
             cancellationToken
         );
 
-    /// <summary>Starts a program whose bytecode is in the node's cache.</summary>
+    /// <summary>Starts a program whose bytecode is in the node's cache, or is a blob.</summary>
     public Task<RemoteProcess> StartAsync(Cid cid, ProcessRequest request, CancellationToken cancellationToken = default) =>
         RpcFailures.TranslateAsync(
             async () =>

@@ -35,10 +35,16 @@ public static class ServiceNames
     /// <summary>Lists services on the node, and finds their providers.</summary>
     public const string Registry = "registry";
 
+    /// <summary>The global registry of processes.</summary>
+    public const string Names = "names";
+
+    /// <summary>Content by its id.</summary>
+    public const string Blobs = "blobs";
+
     /// <summary>Connects to peers of the cluster through this node.</summary>
     public const string Relay = Net.Circuit.ServiceName;
 
     /// <summary>All services that a session can contain.</summary>
     public static IReadOnlyList<string> All { get; } =
-    [View, Queues, Crawls, MemberAdmin, Processes, PubSub, Anchors, Channels, Registry, Relay];
+    [View, Queues, Crawls, MemberAdmin, Processes, PubSub, Anchors, Channels, Registry, Names, Blobs, Relay];
 }

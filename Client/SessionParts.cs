@@ -18,6 +18,8 @@ internal static class SessionParts
         new(ServiceNames.Anchors, static held => held.Anchor.Capability, static wire => wire.SetAnchor(default)),
         new(ServiceNames.Channels, static held => held.Channels.Capability, static wire => wire.SetChannels(default)),
         new(ServiceNames.Registry, static held => held.Registry.Capability, static wire => wire.SetRegistry(default)),
+        new(ServiceNames.Names, static held => held.Names.Capability, static wire => wire.SetNames(default)),
+        new(ServiceNames.Blobs, static held => held.Blobs.Capability, static wire => wire.SetBlobs(default)),
     ];
 
     /// <summary>The names of the services in a session. Those of the application come last.</summary>

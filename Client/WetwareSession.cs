@@ -39,6 +39,8 @@ public sealed class WetwareSession
         Channels = new ChannelClient(() => source.Current.Channels, Anchors);
         Services = new RegistryClient(() => source.Current.Registry);
         Members = new MemberClient(source);
+        Names = new NameClient(source);
+        Blobs = new BlobClient(source);
     }
 
     /// <summary>The node that serves the session. It changes when a client's node is lost.</summary>
@@ -79,6 +81,12 @@ public sealed class WetwareSession
 
     /// <summary>The members of the consensus.</summary>
     public MemberClient Members { get; }
+
+    /// <summary>The global registry of processes.</summary>
+    public NameClient Names { get; }
+
+    /// <summary>Content by its id.</summary>
+    public BlobClient Blobs { get; }
 
     /// <summary>
     /// Runs a query on the node, and yields its records as they arrive. A slow reader slows the node and does not fill memory. Leaving the

@@ -9,10 +9,12 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Membership;
 using Wetware.Host.Net;
 using Wetware.Host.Services.Anchors;
+using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Channels;
 using Wetware.Host.Services.Crawling;
 using Wetware.Host.Services.Extra;
 using Wetware.Host.Services.Members;
+using Wetware.Host.Services.Names;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Services.PubSub;
 using Wetware.Host.Services.Queues;
@@ -129,6 +131,7 @@ internal sealed class ServiceStack : IAsyncDisposable
                 new PubSubService(_topics, _options.PublishesPerSecondMax),
                 new ChannelsService(),
                 new RegistryService(hosts),
+                .. NamesAndBlobs(server, hosts, service => new ReservedKeys(service, queues, query => ReadAsync(query, isLinear: true))),
                 new ExtraServices([new RelayService(membership.AddressesOf, _options.DialTimeout), .. _options.Services]),
                 // Anchors contain sessions, so they follow all other services of a session.
                 new AnchorsService(hosts),
@@ -140,6 +143,19 @@ internal sealed class ServiceStack : IAsyncDisposable
 
         Task<byte[]> ReadAsync(ReadOnlyMemory<byte> query, bool isLinear) =>
             isLinear ? proposer.QueryAsync(query, consensus.Machine) : proposer.QueryLocalAsync(query, consensus.Machine);
+    }
+
+    private IService[] NamesAndBlobs(ServerId server, ClusterHosts hosts, Func<string, ReservedKeys> keys)
+    {
+        var names = new NameBook(keys(ServiceNames.Names));
+        var folder = new BlockFolder(Path.GetFullPath(Path.Combine(_options.DataFolder, ServiceNames.Blobs)), _options.BlobBytesMax);
+        var exchange = new BlockExchange(folder, hosts);
+        (_processes.Server, _bytecode.ReadBlob) = (server, exchange.ReadAllAsync);
+        return
+        [
+            new NamesService(names, new NameKeeper(names, _processes, hosts, _logger)),
+            new BlobsService(folder, exchange, new PinKeeper(keys(ServiceNames.Blobs), folder, exchange, hosts, _logger)),
+        ];
     }
 
     private MemberDesk NewDesk(ConsensusStack consensus, MembershipStack membership, PeerPool pool) =>

@@ -243,6 +243,10 @@ public sealed record WetwareOptions
     [Setting("Messages per second that one account can publish to topics. Further ones wait.", Min = "1")]
     public int PublishesPerSecondMax { get; init; } = 1_000;
 
+    /// <summary>Bytes of blobs on the disk of the node. What pinned blobs leave of it is a cache.</summary>
+    [Setting("Size of the blobs on the disk of the node. What pinned blobs leave of it is a cache.", Min = "0")]
+    public long BlobBytesMax { get; init; } = 4L << 30;
+
     /// <summary>The services that the application adds to those of every node.</summary>
     public IReadOnlyList<IWetwareService> Services { get; init; } = [];
 

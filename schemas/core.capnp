@@ -14,7 +14,7 @@ interface Executor {
   # be a descendant of the owner. A child ends with its parent. Entries of `env` are "NAME=value".
 
   execCached @1 (session :Session, cid :Data, ppid :UInt32, args :List(Text), stdio :Process.Stdio, env :List(Text), launch :Process.Launch) -> (process :Process.Process, pid :UInt32, cid :Data);
-  # Like exec, for bytecode in the node's cache.
+  # Like exec, for bytecode in the node's cache, or in a blob if the session can read blobs.
 
   cache @2 () -> (cache :Process.BytecodeCache);
 

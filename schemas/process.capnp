@@ -79,7 +79,9 @@ interface ByteSink {
 interface BootContext {
   # The environment of a program: the bootstrap capability of the socket in module "ww".
 
-  pid @0 () -> (pid :Pid);
+  pid @0 () -> (pid :Pid, node :UInt64);
+  # `node` is the server id of the node that runs the program; 0 outside a node.
+
   cid @1 () -> (cid :Cid);
   args @2 () -> (args :List(Text));
   session @3 () -> (session :Session);

@@ -12,6 +12,8 @@ using Anchor = import "anchor.capnp".Anchor;
 using Channels = import "channel.capnp".Channels;
 using Registry = import "registry.capnp".Registry;
 using MemberAdmin = import "member.capnp".MemberAdmin;
+using ProcessNames = import "names.capnp".ProcessNames;
+using BlobStore = import "blob.capnp".BlobStore;
 
 interface Terminal {
   # The bootstrap capability of every connection.
@@ -84,6 +86,9 @@ struct Session {
 
   account @11 :Account;
   # For people: the account that logged in, and its rights.
+
+  names @12 :ProcessNames;
+  blobs @13 :BlobStore;
 
   struct Account {
     peer @0 :Data;

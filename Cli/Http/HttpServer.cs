@@ -39,6 +39,7 @@ internal sealed class HttpServer : IAsyncDisposable
         QueueRoutes.Map(api);
         CrawlRoutes.Map(api);
         ProgramRoutes.Map(api);
+        RegistryRoutes.Map(api);
         try
         {
             await app.StartAsync(cancellationToken);

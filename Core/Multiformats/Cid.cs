@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
+using Org.BouncyCastle.Crypto.Digests;
 
 namespace Wetware.Core.Multiformats;
 
 /// <summary>
-/// Identifies content: a CIDv1 (multiformats.io) of raw bytes by their SHA-256, as IPFS assigns it to a raw leaf. The text form is
+/// Identifies content: a CIDv1 (multiformats.io) of raw bytes or of a dag-pb block, as IPFS assigns it. The text form is
 /// lower-case base32. The default value identifies no content.
 /// </summary>
 public readonly struct Cid : IEquatable<Cid>
@@ -13,6 +14,7 @@ public readonly struct Cid : IEquatable<Cid>
 
     private const byte Version = 1;
     private const byte RawCodec = 0x55;
+    private const byte TreeCodec = 0x70;
     private const char Base32Prefix = 'b';
     private const string Digits = "abcdefghijklmnopqrstuvwxyz234567";
     private const int BitsPerDigit = 5;
@@ -31,21 +33,36 @@ public readonly struct Cid : IEquatable<Cid>
     /// <summary>The binary form; empty for the default value.</summary>
     public ReadOnlySpan<byte> Span => _bytes;
 
-    private static ReadOnlySpan<byte> Header => [Version, RawCodec, Multihash.Sha256, Multihash.Sha256Bytes];
+    /// <summary>Whether the content is a dag-pb block, which links to others, and not raw bytes.</summary>
+    public bool IsTree => Span is [_, TreeCodec, ..];
 
     /// <summary>The id of some content.</summary>
-    public static Cid Of(ReadOnlySpan<byte> content)
-    {
-        var bytes = new byte[Bytes];
-        Header.CopyTo(bytes);
-        SHA256.HashData(content, bytes.AsSpan(Header.Length));
-        return new Cid(bytes);
-    }
+    /// <param name="content">The content.</param>
+    /// <param name="hash">The hash function.</param>
+    /// <param name="isTree">Whether the content is a dag-pb block.</param>
+    public static Cid Of(ReadOnlySpan<byte> content, ContentHash hash = ContentHash.Sha256, bool isTree = false) =>
+        new([
+            Version,
+            isTree ? TreeCodec : RawCodec,
+            (byte)hash,
+            Multihash.Sha256Bytes,
+            .. hash switch
+            {
+                ContentHash.Sha256 => SHA256.HashData(content),
+                ContentHash.Blake3 => Blake3(content),
+                _ => throw new ArgumentOutOfRangeException(nameof(hash)),
+            },
+        ]);
 
-    /// <summary>Parses the binary form. Returns false unless it is a CIDv1 of raw bytes with a SHA-256.</summary>
+    /// <summary>Whether this is the id of some content.</summary>
+    public bool Identifies(ReadOnlySpan<byte> content) => Span is [_, _, var hash, ..] && this == Of(content, (ContentHash)hash, IsTree);
+
+    /// <summary>Parses the binary form. Returns false for another version, codec or hash function.</summary>
     public static bool TryFromBytes(ReadOnlySpan<byte> bytes, out Cid cid)
     {
-        var isValid = bytes.Length == Bytes && bytes.StartsWith(Header);
+        var isValid =
+            bytes.Length == Bytes
+            && bytes is [Version, RawCodec or TreeCodec, Multihash.Sha256 or (byte)ContentHash.Blake3, Multihash.Sha256Bytes, ..];
         cid = isValid ? new Cid(bytes.ToArray()) : default;
         return isValid;
     }
@@ -120,4 +137,12 @@ public readonly struct Cid : IEquatable<Cid>
     public static bool operator !=(Cid left, Cid right) => !left.Equals(right);
 
     private static int DigitCount => ((Bytes * 8) + BitsPerDigit - 1) / BitsPerDigit;
+
+    private static byte[] Blake3(ReadOnlySpan<byte> content)
+    {
+        var (hash, digest) = (new Blake3Digest(), new byte[Multihash.Sha256Bytes]);
+        hash.BlockUpdate(content);
+        hash.DoFinal(digest);
+        return digest;
+    }
 }

@@ -50,6 +50,8 @@ internal static class GrantText
         [ServiceNames.PubSub] = [Publish, Subscribe],
         [ServiceNames.Anchors] = [Read, Write],
         [ServiceNames.Registry] = [Provide, Find],
+        [ServiceNames.Names] = [Read, Write],
+        [ServiceNames.Blobs] = [Read, Write],
         [ServiceNames.MemberAdmin] = [Read, Change],
         [ServiceNames.Processes] = [ProgramLimits.Count, ProgramLimits.Memory, ProgramLimits.Time],
     };
@@ -85,7 +87,7 @@ internal static class GrantText
             return (service, null, limits);
         }
 
-        Require(service != ServiceNames.MemberAdmin || name is null, $"'{text}': '{service}' has no names");
+        Require(service is not (ServiceNames.MemberAdmin or ServiceNames.Blobs) || name is null, $"'{text}': '{service}' has no names");
         name ??= "*";
         Require(!name[..^1].Contains('*', StringComparison.Ordinal), $"'{text}': a star can only be the last character");
         return (service, new NameScope(action is null ? actions! : [action], Canonical(service, name, text)), null);

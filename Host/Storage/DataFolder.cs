@@ -111,7 +111,7 @@ internal sealed class DataFolder : IDisposable
     /// </returns>
     public (int Count, string? Failure) Close()
     {
-        string[] own = [LockName, "peers", "sequence", "revocations", "policy", "alone", "log", "payloads"];
+        string[] own = [LockName, "peers", "sequence", "revocations", "policy", "alone", "log", "payloads", "blobs"];
         var entries = own.Select(name => Path.Combine(FullPath, name)).Where(Path.Exists).ToList();
         entries.AddRange(entries.ToArray().SelectMany(FolderModes.Within));
         var isShared =

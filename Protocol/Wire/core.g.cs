@@ -39,7 +39,7 @@ public static class Executor
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Executor.ExecParams.Builder, global::Wetware.Protocol.Wire.Executor.ExecResults.Reader, global::Wetware.Protocol.Wire.Executor.ExecResults.Pipeline> ExecRequest() => new(Capability.NewRequest(TypeId, 0));
 
-        /// <summary>Like exec, for bytecode in the node's cache.</summary>
+        /// <summary>Like exec, for bytecode in the node's cache, or in a blob if the session can read blobs.</summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Executor.ExecCachedParams.Builder, global::Wetware.Protocol.Wire.Executor.ExecCachedResults.Reader, global::Wetware.Protocol.Wire.Executor.ExecCachedResults.Pipeline> ExecCachedRequest() => new(Capability.NewRequest(TypeId, 1));
 
         /// <summary>Starts a request of cache. Fill it in and send it.</summary>
@@ -97,7 +97,7 @@ public static class Executor
         /// </summary>
         global::System.Threading.Tasks.ValueTask ExecAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Executor.ExecParams.Reader, global::Wetware.Protocol.Wire.Executor.ExecResults.Builder> call) => call.UnimplementedAsync();
 
-        /// <summary>Like exec, for bytecode in the node's cache.</summary>
+        /// <summary>Like exec, for bytecode in the node's cache, or in a blob if the session can read blobs.</summary>
         global::System.Threading.Tasks.ValueTask ExecCachedAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Executor.ExecCachedParams.Reader, global::Wetware.Protocol.Wire.Executor.ExecCachedResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers cache.</summary>

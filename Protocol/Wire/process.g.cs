@@ -1612,10 +1612,10 @@ public static class BootContext
         /// <summary>Creates a client of a local object. The object is disposed with its last reference.</summary>
         public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
-        /// <summary>Starts a request of pid. Fill it in and send it.</summary>
+        /// <summary>`node` is the server id of the node that runs the program; 0 outside a node.</summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.BootContext.PidParams.Builder, global::Wetware.Protocol.Wire.BootContext.PidResults.Reader, global::Wetware.Rpc.NoPipeline> PidRequest() => new(Capability.NewRequest(TypeId, 0));
 
-        /// <summary>Calls pid.</summary>
+        /// <summary>`node` is the server id of the node that runs the program; 0 outside a node.</summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.BootContext.PidResults.Reader, global::Wetware.Rpc.NoPipeline> Pid(global::System.Threading.CancellationToken cancellationToken = default) => PidRequest().Send(cancellationToken);
 
         /// <summary>Starts a request of cid. Fill it in and send it.</summary>
@@ -1650,7 +1650,7 @@ public static class BootContext
     /// <summary>Implement this to serve BootContext. Calls of methods that are not implemented fail as unimplemented.</summary>
     public interface IServer : global::Wetware.Rpc.ICapabilityServer
     {
-        /// <summary>Answers pid.</summary>
+        /// <summary>`node` is the server id of the node that runs the program; 0 outside a node.</summary>
         global::System.Threading.Tasks.ValueTask PidAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.BootContext.PidParams.Reader, global::Wetware.Protocol.Wire.BootContext.PidResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers cid.</summary>
@@ -1743,6 +1743,9 @@ public static class BootContext
             /// <summary>The field pid.</summary>
             public uint Pid => _raw.GetUInt32(0);
 
+            /// <summary>The field node.</summary>
+            public ulong Node => _raw.GetUInt64(1);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1766,14 +1769,21 @@ public static class BootContext
                 set => _raw.SetUInt32(0, value);
             }
 
+            /// <summary>The field node.</summary>
+            public ulong Node
+            {
+                get => _raw.GetUInt64(1);
+                set => _raw.SetUInt64(1, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.BootContext.PidResults.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 0)));
         }
     }
 

@@ -1182,6 +1182,18 @@ public static class Session
         /// <summary>For people: the account that logged in, and its rights.</summary>
         public global::Wetware.Protocol.Wire.Session.Account.Reader Account => _raw.GetPointer(11).Get<global::Wetware.Protocol.Wire.Session.Account.Reader>();
 
+        /// <summary>Whether names is set.</summary>
+        public bool HasNames => _raw.HasPointer(12);
+
+        /// <summary>The field names.</summary>
+        public global::Wetware.Protocol.Wire.ProcessNames.Client Names => _raw.GetPointer(12).Get<global::Wetware.Protocol.Wire.ProcessNames.Client>();
+
+        /// <summary>Whether blobs is set.</summary>
+        public bool HasBlobs => _raw.HasPointer(13);
+
+        /// <summary>The field blobs.</summary>
+        public global::Wetware.Protocol.Wire.BlobStore.Client Blobs => _raw.GetPointer(13).Get<global::Wetware.Protocol.Wire.BlobStore.Client>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1333,14 +1345,32 @@ public static class Session
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownAccount() => _raw.GetPointer(11).Disown();
 
+        /// <summary>Whether names is set.</summary>
+        public bool HasNames => _raw.HasPointer(12);
+
+        /// <summary>The field names.</summary>
+        public global::Wetware.Protocol.Wire.ProcessNames.Client Names => _raw.GetPointer(12).Get<global::Wetware.Protocol.Wire.ProcessNames.Client>();
+
+        /// <summary>Sets the capability. The message adds a reference.</summary>
+        public void SetNames(global::Wetware.Protocol.Wire.ProcessNames.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(12), value.Capability);
+
+        /// <summary>Whether blobs is set.</summary>
+        public bool HasBlobs => _raw.HasPointer(13);
+
+        /// <summary>The field blobs.</summary>
+        public global::Wetware.Protocol.Wire.BlobStore.Client Blobs => _raw.GetPointer(13).Get<global::Wetware.Protocol.Wire.BlobStore.Client>();
+
+        /// <summary>Sets the capability. The message adds a reference.</summary>
+        public void SetBlobs(global::Wetware.Protocol.Wire.BlobStore.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(13), value.Capability);
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Session.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 12);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 14);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 12)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 14)));
     }
 
     /// <summary>The capabilities in a Session that has not arrived yet.</summary>
@@ -1382,6 +1412,12 @@ public static class Session
 
         /// <summary>The field registry.</summary>
         public global::Wetware.Protocol.Wire.Registry.Client Registry => new(_answer.GetCapability(_path.Field(10)));
+
+        /// <summary>The field names.</summary>
+        public global::Wetware.Protocol.Wire.ProcessNames.Client Names => new(_answer.GetCapability(_path.Field(12)));
+
+        /// <summary>The field blobs.</summary>
+        public global::Wetware.Protocol.Wire.BlobStore.Client Blobs => new(_answer.GetCapability(_path.Field(13)));
 
         static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
     }

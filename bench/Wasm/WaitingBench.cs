@@ -5,6 +5,7 @@ using Wetware.Host.Services.Processes;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 using Wetware.Rpc.Transport;
+using Wetware.Wasmtime;
 
 namespace Wetware.Bench.Wasm;
 
@@ -19,11 +20,19 @@ internal static class WaitingBench
             + "wEAAQcTAgZtZW1vcnkCAAZfc3RhcnQAAgoRAQ8AQQBBwABBAUGAARABGgsLEAEAQQgLCgEAAAAAAAAA6AM="
     );
 
-    public static int Run(bool smoke) => RunAsync(smoke ? 20 : 1000).GetAwaiter().GetResult();
+    public static int Run(bool smoke) =>
+        new[] { "wasmtime", "managed" }.Sum(engine => RunAsync(engine, smoke ? 20 : 1000).GetAwaiter().GetResult());
 
-    private static async Task<int> RunAsync(int count)
+    private static async Task<int> RunAsync(string engine, int count)
     {
-        var options = ProcessOptions.Default with { CountMax = count + 10, SessionCountMax = count + 10 };
+        var options = ProcessOptions.Default with
+        {
+            Engines = [new WasmtimeEngine()],
+            Engine = engine,
+            CodeBytesMax = 0,
+            CountMax = count + 10,
+            SessionCountMax = count + 10,
+        };
         await using var table = new ProcessTable(options, NullLogger.Instance);
         var executor = Executor.Client.Serve(
             new ExecutorServer(table, new BytecodeStore(options), new ProcessGroup(ProcessTable.Root, new SessionBudget()))
@@ -49,7 +58,7 @@ internal static class WaitingBench
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{count} waiting processes: {(residentAfter - resident) / count / 1024.0:0.0} KB resident each, of that "
+                $"{engine}, {count} waiting processes: {(residentAfter - resident) / count / 1024.0:0.0} KB resident each, of that "
                     + $"{(managedAfter - managed) / count / 1024.0:0.0} KB on the heap, 4 KB the guest's memory; goal 40 beyond that"
             )
         );

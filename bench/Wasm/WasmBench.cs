@@ -12,6 +12,7 @@ internal static class WasmBench
         ("start", StartBench.Run),
         ("border", BorderBench.Run),
         ("waiting", WaitingBench.Run),
+        ("fairness", FairnessBench.Run),
     ];
 
     public static Command Command()

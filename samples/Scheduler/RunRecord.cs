@@ -11,6 +11,7 @@ namespace Wetware.Samples.Scheduler;
 /// <param name="Worker">The node that ran it.</param>
 /// <param name="Began">The start time, from the clock of that node.</param>
 /// <param name="Ended">The end time, from the clock of that node.</param>
+/// <param name="Result">The value that the function of the task returned.</param>
 internal sealed record RunRecord(
     int Number,
     uint Attempt,
@@ -21,5 +22,6 @@ internal sealed record RunRecord(
     byte[] Error,
     string Worker,
     DateTimeOffset Began,
-    DateTimeOffset Ended
+    DateTimeOffset Ended,
+    string Result = ""
 );

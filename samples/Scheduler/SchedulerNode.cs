@@ -2,8 +2,11 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host;
+using Wetware.Host.Membership.Boot;
+using Wetware.Wasmtime;
 
 namespace Wetware.Samples.Scheduler;
 
@@ -48,7 +51,11 @@ internal sealed class SchedulerNode : IAsyncDisposable
                 {
                     DataFolder = options.DataFolder,
                     Listen = [options.Listen],
-                    Join = options.Join,
+                    Join = options.Dial.IsNone ? options.Join : await FindGatewayAsync(options, cancellationToken).ConfigureAwait(false),
+                    Discover = options is { Dial.IsNone: true, Discover: { } place } ? [place] : [],
+                    // Workers come and go, so the majority must not depend on them.
+                    Votes = options.Dial.IsNone,
+                    Processes = new() { Engines = [new WasmtimeEngine()] },
                 },
                 cancellationToken: cancellationToken
             )
@@ -82,6 +89,26 @@ internal sealed class SchedulerNode : IAsyncDisposable
         await _app.DisposeAsync().ConfigureAwait(false);
         await Node.DisposeAsync().ConfigureAwait(false);
         _stop.Dispose();
+    }
+
+    /// <summary>Other nodes may answer first, so the search is repeated.</summary>
+    private static async Task<IReadOnlyList<string>> FindGatewayAsync(SchedulerOptions options, CancellationToken cancellationToken)
+    {
+        const int SearchesMax = 20;
+        for (var search = 0; search < SearchesMax; search++)
+        {
+            var found = await BootFinder
+                .FindAsync([options.Discover!], WetwareClientOptions.Default with { Timeout = TimeSpan.FromSeconds(30) }, cancellationToken)
+                .ConfigureAwait(false);
+            if (found.Where(address => address.EndsWith($"/{options.Dial}", StringComparison.Ordinal)).ToArray() is [_, ..] gateway)
+            {
+                return gateway;
+            }
+        }
+
+        throw new WetwareException(
+            $"nodes answer at {options.Discover}, but {options.Dial} does not; use the peer that the gateway printed"
+        );
     }
 
     private async Task EndAsync(Task[] workers)

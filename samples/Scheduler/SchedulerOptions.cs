@@ -1,4 +1,6 @@
 using System.Globalization;
+using Wetware.Core;
+using Wetware.Membership.Boot;
 
 namespace Wetware.Samples.Scheduler;
 
@@ -6,7 +8,9 @@ namespace Wetware.Samples.Scheduler;
 internal sealed record SchedulerOptions
 {
     /// <summary>The command line.</summary>
-    public const string Usage = "usage: scheduler [--data FOLDER] [--listen MULTIADDR] [--join MULTIADDR]... [--urls URL] [--workers N]";
+    public const string Usage =
+        "usage: scheduler [--gateway | --dial PEER] [--discover MULTIADDR] [--data FOLDER]"
+        + " [--listen MULTIADDR] [--join MULTIADDR]... [--urls URL] [--workers N]";
 
     /// <summary>The folder for the node's persistent data.</summary>
     public string DataFolder { get; init; } = "scheduler-data";
@@ -16,6 +20,12 @@ internal sealed record SchedulerOptions
 
     /// <summary>Nodes of the cluster to join. If there are none, the node founds a cluster.</summary>
     public IReadOnlyList<string> Join { get; init; } = [];
+
+    /// <summary>Where a gateway answers, and where a worker searches for it; null for nowhere.</summary>
+    public string? Discover { get; init; }
+
+    /// <summary>The gateway to find and join; none by default.</summary>
+    public PeerId Dial { get; init; }
 
     /// <summary>Where REST is served.</summary>
     public string Urls { get; init; } = "http://127.0.0.1:8080";
@@ -30,7 +40,8 @@ internal sealed record SchedulerOptions
     /// <exception cref="FormatException">The command line is invalid. The message is one line.</exception>
     public static SchedulerOptions Parse(IReadOnlyList<string> arguments)
     {
-        var options = new SchedulerOptions();
+        var options = DefaultsOfRole(arguments.Contains("--gateway"), arguments.Contains("--dial"));
+        arguments = [.. arguments.Where((text, i) => text != "--gateway" && (text != "true" || i == 0 || arguments[i - 1] != "--gateway"))];
         for (var i = 0; i < arguments.Count; i += 2)
         {
             var value = i + 1 < arguments.Count ? arguments[i + 1] : throw new FormatException($"{arguments[i]} needs a value; {Usage}");
@@ -39,6 +50,13 @@ internal sealed record SchedulerOptions
                 "--data" => options with { DataFolder = value },
                 "--listen" => options with { Listen = value },
                 "--join" => options with { Join = [.. options.Join, value] },
+                "--discover" => options with { Discover = value },
+                "--dial" => options with
+                {
+                    Dial = PeerId.TryParse(value, out var peer)
+                        ? peer
+                        : throw new FormatException($"--dial must be the peer id that the gateway printed, not '{value}'"),
+                },
                 "--urls" => options with { Urls = Http(value) },
                 "--workers" => options with { Workers = Count(value) },
                 var other => throw new FormatException($"there is no {other}; {Usage}"),
@@ -47,6 +65,21 @@ internal sealed record SchedulerOptions
 
         return options;
     }
+
+    /// <summary>Several workers can start in one folder, so each has a port and a data folder of its own.</summary>
+    private static SchedulerOptions DefaultsOfRole(bool isGateway, bool isWorker) =>
+        (isGateway, isWorker) switch
+        {
+            (true, true) => throw new FormatException("--gateway and --dial exclude each other"),
+            (true, _) => new() { Discover = BootTarget.Default, Workers = 0 },
+            (_, true) => new()
+            {
+                Discover = BootTarget.Default,
+                Urls = "http://127.0.0.1:0",
+                DataFolder = $"scheduler-worker-{Environment.ProcessId}",
+            },
+            _ => new(),
+        };
 
     private static string Http(string value) =>
         Uri.TryCreate(value, UriKind.Absolute, out var url) && url.Scheme == Uri.UriSchemeHttp

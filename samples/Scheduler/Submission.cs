@@ -9,7 +9,20 @@ namespace Wetware.Samples.Scheduler;
 /// <summary>Reads a submission, and rejects invalid ones.</summary>
 internal static class Submission
 {
-    private static readonly string[] s_fields = ["id", "description", "start", "delay", "repeats", "timeout", "input", "arg"];
+    private static readonly string[] s_fields =
+    [
+        "id",
+        "description",
+        "start",
+        "delay",
+        "repeats",
+        "timeout",
+        "input",
+        "arg",
+        "difficulty",
+        "duration",
+        "complete",
+    ];
 
     /// <summary>Reads the task and the program of a request.</summary>
     /// <exception cref="BadSubmissionException">They are refused.</exception>
@@ -37,6 +50,10 @@ internal static class Submission
             Timeout = Number(form, "timeout", 10, 1, Limits.TimeoutSecondsMax),
             Input = Encoding.UTF8.GetBytes(form["input"].ToString()),
             Arguments = [.. form["arg"].Select(static argument => argument ?? "")],
+            Call = form.ContainsKey("difficulty")
+                ? new TaskCall(Number(form, "input", 0, 0, int.MaxValue), Number(form, "difficulty", 0, 0, int.MaxValue))
+                : null,
+            Duration = Number(form, "duration", 0, 0, Limits.ScheduleSecondsMax),
             Program = Cid.Of(program).ToString(),
             Submitted = now,
         };
@@ -56,6 +73,8 @@ internal static class Submission
             $"there are at most {Limits.ArgumentsMax} arguments of {Limits.ArgumentCharsMax} characters together"
         );
         Require(!task.Arguments.Any(static argument => argument.Contains('\0', StringComparison.Ordinal)), "an argument holds no NUL");
+        Require(Number(form, "complete", 0, 0, int.MaxValue) == 0, "complete is 0, because a new task has no runs");
+        Require(task.Call is null || task.Arguments.Count == 0, "a task has either arg or difficulty");
         RequireRoom(task.Input.Length <= Limits.InputBytesMax, $"input is at most {Limits.InputBytesMax} bytes");
         return (task, program);
     }

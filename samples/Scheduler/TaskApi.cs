@@ -56,12 +56,16 @@ internal sealed class TaskApi(TaskBook book, TimeProvider time)
             task.Description,
             State = State(task, running),
             task.Completions,
+            task.Duration,
+            task.Call?.Difficulty,
             task.Start,
             task.Delay,
             task.Repeats,
             task.Timeout,
             task.Program,
             task.Submitted,
+            task.Call?.Input,
+            Result = task.Runs is [.., var last] ? last.Result : null,
         };
 
     private static object Full(TaskRecord task, int running) =>
@@ -71,6 +75,8 @@ internal sealed class TaskApi(TaskBook book, TimeProvider time)
             task.Description,
             State = State(task, running),
             task.Completions,
+            task.Duration,
+            task.Call?.Difficulty,
             task.Start,
             task.Delay,
             task.Repeats,
@@ -78,7 +84,8 @@ internal sealed class TaskApi(TaskBook book, TimeProvider time)
             task.Program,
             task.Submitted,
             Args = task.Arguments,
-            Input = Encoding.UTF8.GetString(task.Input),
+            Complete = task.Completions,
+            Input = (object?)task.Call?.Input ?? Encoding.UTF8.GetString(task.Input),
             Runs = task.Runs.Select(static run => new
             {
                 run.Number,
@@ -86,6 +93,7 @@ internal sealed class TaskApi(TaskBook book, TimeProvider time)
                 Ending = Name(run.Ending),
                 run.ExitCode,
                 run.Reason,
+                run.Result,
                 Output = Encoding.UTF8.GetString(run.Output),
                 Error = Encoding.UTF8.GetString(run.Error),
                 run.Worker,

@@ -22,6 +22,12 @@ internal sealed record TaskRecord
 
     public byte[] Input { get; init; } = [];
 
+    /// <summary>The function call of each run; null for an ordinary program.</summary>
+    public TaskCall? Call { get; init; }
+
+    /// <summary>The expected seconds of a run, for people.</summary>
+    public int Duration { get; init; }
+
     /// <summary>The content id of the program.</summary>
     public string Program { get; init; } = "";
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Multiformats;
 
 namespace Wetware.Samples.Scheduler;
 
@@ -46,7 +47,7 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Time
         {
             if (
                 await book.FindAsync(run.Value, held.Token).ConfigureAwait(false) is { } task
-                && await book.ProgramAsync(task, held.Token).ConfigureAwait(false) is { } program
+                && await ProgramAsync(task, held.Token).ConfigureAwait(false) is { } program
             )
             {
                 var record = await ExecuteAsync(run, task, program, held.Token).ConfigureAwait(false);
@@ -94,7 +95,7 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Time
         }
     }
 
-    private async Task<RunRecord> ExecuteAsync(Lease<RunTicket> run, TaskRecord task, byte[] program, CancellationToken cancellationToken)
+    private async Task<RunRecord> ExecuteAsync(Lease<RunTicket> run, TaskRecord task, Cid program, CancellationToken cancellationToken)
     {
         using var input = new MemoryStream(task.Input, writable: false);
         using var output = new RunOutput(Limits.OutputBytesMax);
@@ -103,10 +104,12 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Time
         RemoteProcess process;
         try
         {
-            process = await StartAsync(
+            process = await session
+                .Processes.StartAsync(
                     program,
-                    new ProcessRequest(task.Arguments)
+                    new ProcessRequest(task.Call is { } call ? [$"{call.Input}", $"{call.Difficulty}"] : task.Arguments)
                     {
+                        Function = task.Call is null ? "" : TaskCall.Function,
                         Input = input,
                         Output = output,
                         Error = error,
@@ -121,9 +124,10 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Time
             return Record(RunEnding.Refused, null, refused.Message);
         }
 
+        using var held = process;
         var (ended, exitCode, reason) = await FinishAsync(process, output, TimeSpan.FromSeconds(task.Timeout), cancellationToken)
             .ConfigureAwait(false);
-        return Record(ended, exitCode, reason);
+        return Record(ended, exitCode, reason) with { Result = (await process.WaitAsync(cancellationToken).ConfigureAwait(false)).Results };
 
         RunRecord Record(RunEnding ending, uint? exitCode, string reason) =>
             new(
@@ -148,7 +152,6 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Time
         CancellationToken cancellationToken
     )
     {
-        using var held = process;
         var ended = process.WaitAsync(CancellationToken.None);
         using var awake = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var late = Task.Delay(timeout, awake.Token);
@@ -168,12 +171,12 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Time
             : throw new WetwareException(FailureReason.Unavailable, "the node killed the program");
     }
 
-    /// <summary>Starts a program. The node compiles it once and identifies it by its content.</summary>
-    private async Task<RemoteProcess> StartAsync(byte[] program, ProcessRequest request, CancellationToken cancellationToken)
-    {
-        var cid = await session.Processes.PutAsync(program, cancellationToken).ConfigureAwait(false);
-        return await session.Processes.StartAsync(cid, request, cancellationToken).ConfigureAwait(false);
-    }
+    /// <summary>Makes sure that the node has the program, and returns its id; null if the task was deleted.</summary>
+    private async Task<Cid?> ProgramAsync(TaskRecord task, CancellationToken cancellationToken) =>
+        Cid.TryParse(task.Program, out var cid) && await session.Processes.HasAsync(cid, cancellationToken).ConfigureAwait(false) ? cid
+        : await book.ProgramAsync(task, cancellationToken).ConfigureAwait(false) is { } program
+            ? await session.Processes.PutAsync(program, cancellationToken).ConfigureAwait(false)
+        : null;
 
     [LoggerMessage(1, LogLevel.Warning, "a worker waits: {Reason}")]
     private static partial void LogFailure(ILogger logger, string reason);

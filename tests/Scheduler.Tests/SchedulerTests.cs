@@ -73,7 +73,7 @@ public sealed class SchedulerTests : IDisposable
             ("start", "-1"),
             ("start", "86401"),
             ("timeout", "601"),
-            ("difficulty", "3"),
+            ("difficulty", "hard"),
             ("description", new string('x', 1025)),
         ];
         foreach (var field in refused)

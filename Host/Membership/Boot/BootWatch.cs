@@ -1,11 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
 
-/// <summary>Receives the packets of nodes that search for peers. Sends none.</summary>
+/// <summary>Receives the packets of nodes that search for peers.</summary>
 public static class BootWatch
 {
     /// <summary>The number of packets that wait for a slow reader. Then the oldest are dropped.</summary>
@@ -13,11 +14,13 @@ public static class BootWatch
 
     /// <summary>Yields every boot packet in a multicast group or for the port of a crawl, until it is cancelled.</summary>
     /// <param name="target">Where, such as <see cref="BootTarget.Default"/>.</param>
+    /// <param name="asker">Asks a group once at the start, so that the running nodes of its cluster answer; null to send nothing.</param>
     /// <param name="cancellationToken">Ends the sequence.</param>
     /// <exception cref="WetwareOptionsException">The target has no packets to receive.</exception>
     /// <exception cref="WetwareException">The socket cannot be opened.</exception>
     public static async IAsyncEnumerable<BootSighting> WatchAsync(
         string target,
+        WetwareClientOptions? asker = null,
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
@@ -28,10 +31,20 @@ public static class BootWatch
         using var socket = BootSocket.Open(parsed, answers: true);
         using var codec = new BootCodec();
         var receiving = socket.ReceiveAsync(datagram => packets.Writer.TryWrite(datagram), cancellationToken);
+        using var key = asker?.LoadKey();
+        if (key is not null && socket.Group is { } group)
+        {
+            using var questions = new BootResponder(key, now: 0);
+            socket.Send(questions.Ask(BootPacketKind.Survey, asker!.Namespace, distance: byte.MaxValue), group);
+        }
+
         await foreach (var datagram in packets.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
         {
             codec.TryOpen(datagram.Bytes, out var packet, out var fault);
-            yield return new BootSighting(packet, fault, datagram.Bytes.Length, datagram.From);
+            if (packet is not { Kind: BootPacketKind.Survey } || packet.Peer != key?.Peer)
+            {
+                yield return new BootSighting(packet, fault, datagram.Bytes.Length, datagram.From);
+            }
         }
 
         await receiving.ConfigureAwait(false);

@@ -23,6 +23,7 @@ internal sealed class BootContextServer(
     public ValueTask PidAsync(CallContext<BootContext.PidParams.Reader, BootContext.PidResults.Builder> call)
     {
         call.Results.Pid = process.Pid;
+        call.Results.Node = process.Server.Value;
         return ValueTask.CompletedTask;
     }
 

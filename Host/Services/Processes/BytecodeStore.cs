@@ -13,6 +13,9 @@ namespace Wetware.Host.Services.Processes;
 /// </summary>
 internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = null)
 {
+    // A small call can ask for a large program, so few are read at a time.
+    private static readonly SemaphoreSlim s_fetches = new(Limits.CompilationsMax);
+
     private readonly Lock _lock = new();
     private readonly Dictionary<Cid, LinkedListNode<Entry>> _entries = [];
     private readonly LinkedList<Entry> _byUse = [];
@@ -22,6 +25,9 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
 
     public ProgramCompiler Compiler { get; } = new(options, logger ?? NullLogger.Instance);
 
+    /// <summary>Reads a blob of at most so many bytes; null outside a node.</summary>
+    public Func<Cid, long, CancellationToken, Task<byte[]>>? ReadBlob { get; set; }
+
     /// <summary>Stores a copy. Returns null if it is larger than the whole cache.</summary>
     public Cid? Put(ReadOnlySpan<byte> bytecode)
     {
@@ -30,7 +36,46 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
             return null;
         }
 
-        var cid = Cid.Of(bytecode);
+        return Put(Cid.Of(bytecode), bytecode);
+    }
+
+    /// <summary>Returns bytecode from the cache, or else from the blobs of the cluster.</summary>
+    /// <exception cref="WetwareException">It is not found, or is too large.</exception>
+    public async Task<byte[]> FindAsync(Cid cid, bool readsBlobs, CancellationToken cancellationToken)
+    {
+        if (TryGet(cid, out var bytecode))
+        {
+            return bytecode;
+        }
+
+        if (cid.IsNone || !readsBlobs || ReadBlob is null)
+        {
+            throw new WetwareException(
+                FailureReason.NotFound,
+                $"bytecode {(cid.IsNone ? "of that id" : cid.ToString())} is not in the cache"
+            );
+        }
+
+        await s_fetches.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            if (!TryGet(cid, out bytecode))
+            {
+                bytecode = await ReadBlob(cid, Math.Min(_bytesMax, ModuleLimits.Default.ModuleBytesMax), cancellationToken)
+                    .ConfigureAwait(false);
+                Put(cid, bytecode);
+            }
+
+            return bytecode;
+        }
+        finally
+        {
+            s_fetches.Release();
+        }
+    }
+
+    private Cid Put(Cid cid, ReadOnlySpan<byte> bytecode)
+    {
         lock (_lock)
         {
             if (!Touch(cid, out _))

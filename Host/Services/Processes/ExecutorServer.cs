@@ -1,7 +1,9 @@
 using Wetware.Capnp;
+using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -37,14 +39,9 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
     public async ValueTask ExecCachedAsync(CallContext<Executor.ExecCachedParams.Reader, Executor.ExecCachedResults.Builder> call)
     {
         var wire = call.Params;
-        if (!Cid.TryFromBytes(wire.Cid.Span, out var cid) || !bytecode.TryGet(cid, out var bytes))
-        {
-            throw new WetwareException(
-                FailureReason.NotFound,
-                $"bytecode {(cid.IsNone ? "of that id" : cid.ToString())} is not in the cache"
-            );
-        }
-
+        var cid = Cid.TryFromBytes(wire.Cid.Span, out var given) ? given : default;
+        var readsBlobs = group.Budget.Rights?.Allows(ServiceNames.Blobs, GrantText.Read, "") ?? false;
+        var bytes = await bytecode.FindAsync(cid, readsBlobs, call.Cancellation).ConfigureAwait(false);
         var process = await StartAsync(cid, bytes, wire.Args, wire.Env, wire.Stdio, wire.Session, wire.Launch, wire.Ppid)
             .ConfigureAwait(false);
         using var client = Process.Client.Serve(new ProcessServer(table, process));
@@ -137,8 +134,8 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
         var capabilities = HeldSession.WithoutExecutor(session);
         try
         {
-            var function = launch.Function.ToString();
-            var module = await bytecode.Compiler.CompileAsync(cid, bytes, launch.Engine.ToString()).ConfigureAwait(false);
+            var function = PeerText.Read(launch.Function);
+            var module = await bytecode.Compiler.CompileAsync(cid, bytes, PeerText.Read(launch.Engine)).ConfigureAwait(false);
             return table.Start(
                 new ProcessSpec(cid, module, arguments, environment, streams, capabilities, NewExecutor)
                 {

@@ -18,6 +18,7 @@ internal sealed class GuestProcess : IDisposable
     private readonly Lock _lock = new();
     private bool _isKilled;
     private bool _isOver;
+    private string? _quota;
 
     public GuestProcess(uint pid, uint parent, ProcessSpec spec, ProcessGroup group, StoreOptions limits, DateTimeOffset began)
     {
@@ -33,6 +34,8 @@ internal sealed class GuestProcess : IDisposable
 
     public uint Pid { get; }
 
+    public ServerId Server { get; init; }
+
     public uint Parent { get; }
 
     public ProcessGroup Group { get; }
@@ -43,6 +46,8 @@ internal sealed class GuestProcess : IDisposable
 
     /// <summary>Spares most ends a search of all programs. Guarded by the lock of the table.</summary>
     public bool HasHadChildren { get; set; }
+
+    public ProgramThread? Thread { get; private set; }
 
     public Cid Cid => _spec.Cid;
 
@@ -66,13 +71,14 @@ internal sealed class GuestProcess : IDisposable
     }
 
     /// <summary>Stops the program at its next call, loop or wait. Does nothing if it has ended.</summary>
-    public void Kill()
+    /// <param name="quota">The quota that it has exceeded, which ends it like a trap; null for a plain kill.</param>
+    public void Kill(string? quota = null)
     {
         lock (_lock)
         {
             if (!_isOver)
             {
-                _isKilled = true;
+                (_isKilled, _quota) = (true, _quota ?? quota);
                 _store.Interrupt();
             }
         }
@@ -82,11 +88,12 @@ internal sealed class GuestProcess : IDisposable
     {
         Invariant.Check(!_isOver && !_end.Task.IsCompleted);
         using var watch = ProgramWatch.Begin(Cid, Pid, Parent);
+        Thread = ProgramThread.Enter();
         var end = Run();
-        if (_isKilled && end.Ending == Protocol.Wire.Ending.Trapped)
+        if (_isKilled && end.Ending != Protocol.Wire.Ending.Exited)
         {
-            // An exception that a host function threw because the program was interrupted.
-            end = ProcessEnd.Killed();
+            // Also for an exception that a host function threw because the program was interrupted.
+            end = _quota is null ? ProcessEnd.Killed() : ProcessEnd.Trapped(_quota);
         }
 
         watch.End(end);

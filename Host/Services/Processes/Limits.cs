@@ -33,4 +33,7 @@ internal static class Limits
 
     /// <summary>Seconds that a start waits for the compiler. Then it fails, and a compilation in progress still fills the cache.</summary>
     public const int CompileSecondsMax = 300;
+
+    /// <summary>Milliseconds between two checks of the quotas, in which a processor fills about half a gigabyte.</summary>
+    public const int QuotaMilliseconds = 250;
 }

@@ -42,6 +42,14 @@ public sealed record ProcessOptions
     [Setting("Memory of one program; a whole number of 64 KiB pages.", Min = "64KiB", Max = "4GiB")]
     public long MemoryBytesMax { get; init; } = 256L << 20;
 
+    /// <summary>Bytes of memory of all programs; 0 for half of the machine's. Beyond it, the largest programs are stopped.</summary>
+    [Setting("Memory of all programs; 0 for half of the machine's. Beyond it, the largest programs are stopped.", Min = "0")]
+    public long TotalMemoryBytesMax { get; init; }
+
+    /// <summary>The processor time that a program can use on Linux; null for no limit.</summary>
+    [Setting("Processor time that a program can use on Linux. Unlimited by default.", Min = "10ms")]
+    public TimeSpan? CpuTimeMax { get; init; }
+
     /// <summary>Bytes of stack of one program.</summary>
     [Setting("Stack of one program.", Min = "64KiB", Max = "64MiB")]
     public int StackBytes { get; init; } = 1 << 20;

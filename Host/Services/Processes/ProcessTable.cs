@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Loops;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
 using Wetware.Wasm;
@@ -20,9 +21,14 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     private readonly Lock _lock = new();
     private readonly Dictionary<uint, GuestProcess> _live = [];
     private readonly HashSet<Task> _ending = [];
+    private readonly Quotas _quotas = new(options);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private uint _lastPid = Root;
     private bool _isClosed;
+    private Chore? _watch;
+
+    /// <summary>The run of the node; the default value outside a node.</summary>
+    public ServerId Server { get; set; }
 
     /// <summary>How many live.</summary>
     public int Count
@@ -64,6 +70,13 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         lock (_lock)
         {
             _ending.Add(process.Completion);
+            _watch ??= new Chore(
+                "the quotas of programs",
+                TimeSpan.FromMilliseconds(Limits.QuotaMilliseconds),
+                _ => Task.FromResult(EnforceQuotas()),
+                logger
+            );
+            _watch.Wake();
         }
 
         Log.ProcessStarted(logger, process.Pid, process.Parent, process.Cid.ToString());
@@ -88,6 +101,15 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         lock (_lock)
         {
             return _live.TryGetValue(pid, out process) && Sees(group, pid);
+        }
+    }
+
+    /// <summary>Finds a process of any group; null if it does not run.</summary>
+    public GuestProcess? Find(ulong pid)
+    {
+        lock (_lock)
+        {
+            return pid > uint.MaxValue ? null : _live.GetValueOrDefault((uint)pid);
         }
     }
 
@@ -154,7 +176,24 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
             ending = [.. _ending];
         }
 
+        if (_watch is not null)
+        {
+            await _watch.DisposeAsync().ConfigureAwait(false);
+        }
+
         await Task.WhenAll(ending).ConfigureAwait(false);
+    }
+
+    private bool EnforceQuotas()
+    {
+        GuestProcess[] programs;
+        lock (_lock)
+        {
+            programs = [.. _live.Values];
+        }
+
+        _quotas.Enforce(programs);
+        return programs.Length > 0;
     }
 
     private GuestProcess Add(ProcessSpec spec, ProcessGroup group, uint parent)
@@ -186,6 +225,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
             CheckAccount(group.Budget);
             var process = new GuestProcess(NextPid(), parent, spec, group, LimitsOf(spec, group.Budget), DateTimeOffset.UtcNow)
             {
+                Server = Server,
                 Folders = options.Folders,
             };
             _live.GetValueOrDefault(parent)?.HasHadChildren = true;

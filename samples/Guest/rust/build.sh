@@ -5,9 +5,17 @@ set -eu
 cd "$(dirname "$0")/../../.."
 out=$(cd "${1:-tests/Host.Tests/Guests}" && pwd)
 # Debian's compiler even where another comes first in the path: one compiler, one binary.
-for source in samples/Guest/rust/shout.rs samples/Guest/rust/hear.rs tests/Host.Tests/Guests/many.rs; do
-    name=$(basename "$source" .rs)
-    if [ "$name" = many ]; then name=many-rust; fi
+build() { # source, name
     /usr/bin/rustc --target wasm32-wasi --edition 2021 -C opt-level=s -C lto=fat -C panic=abort -C strip=symbols -C codegen-units=1 \
-        --remap-path-prefix "$(pwd)=." -o "$out/$name.wasm" "$source"
+        --remap-path-prefix "$(pwd)=." -o "$out/$2.wasm" "$1"
+}
+
+build tests/Host.Tests/Guests/many.rs many-rust
+# raft.wasm embeds the member.
+export RAFT_MEMBER="$out/raft-member.wasm"
+trap 'rm -f "$RAFT_MEMBER"' EXIT
+build samples/Guest/rust/raft/member.rs raft-member
+build samples/Guest/rust/raft/simulation.rs raft-simulation
+for name in shout hear pool raft/raft; do
+    build "samples/Guest/rust/$name.rs" "$(basename "$name")"
 done

@@ -18,6 +18,8 @@ const SOCKET: u32 = 1000;
 const FRAME_WORDS_MAX: usize = 8 << 20;
 const SEGMENTS_MAX: usize = 16;
 const EAGAIN: i32 = 6;
+const MONOTONIC: u32 = 1;
+const POLL_CLOCK: u8 = 0;
 const POLL_READ: u8 = 1;
 const POLL_WRITE: u8 = 2;
 
@@ -571,6 +573,20 @@ pub fn turn() -> Result<Option<u32>> {
     }
     drop(take_return(frame, id));
     Ok(Some(id))
+}
+
+/// Like `turn`, but waits at most that long, and also gives what the posted call returned.
+pub fn turn_within(time: std::time::Duration) -> Result<Option<(u32, Result<Answer>)>> {
+    let mut rest = [0; 28];
+    rest[4..12].copy_from_slice(&(time.as_nanos() as u64).to_le_bytes());
+    let socket = Subscription { user: 1, tag: POLL_READ, pad: [0; 7], descriptor: SOCKET, rest: [0; 28] };
+    let wanted = [socket, Subscription { user: 0, tag: POLL_CLOCK, pad: [0; 7], descriptor: MONOTONIC, rest }];
+    let (mut events, mut happened) = ([[0u64; 4]; 2], 0u32);
+    if unsafe { poll_oneoff(wanted.as_ptr(), events.as_mut_ptr(), 2, &mut happened) } != 0 { return fail("cannot wait for the socket"); }
+    if events.iter().all(|event| event[0] == 0) { return Ok(None); }
+    let frame = receive()?;
+    let (kind, id) = { let root = frame.root(); (root.u16(0), root.view(0).u32(0)) };
+    if kind == RETURN { Ok(Some((id, take_return(frame, id)))) } else { other(kind, frame).map(|_| None) }
 }
 
 /// What is no return.

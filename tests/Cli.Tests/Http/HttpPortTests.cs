@@ -32,6 +32,26 @@ public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
         ExpectAsync(status, served.Node, line, headers);
 
     [Fact]
+    public async Task A_name_of_a_process_is_registered_found_defended_and_removed()
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        foreach (var (process, status) in new[] { (7, 201), (7, 201), (8, 409), (-1, 400) })
+        {
+            using var body = new StringContent($$"""{"name": "a/b", "node_id": 1, "process_id": {{process}} }""");
+            using var answer = await http.PostAsync(served.Node.Http + "/api/registry", body);
+            Assert.Equal(status, (int)answer.StatusCode);
+        }
+
+        await ExpectAsync(404, served.Node, "GET /api/registry/a/b?environment=other");
+        foreach (var line in new[] { "GET /api/registry", "GET /api/registry/a%2Fb", "DELETE /api/registry/a/b" })
+        {
+            Assert.Contains("\"node_id\":1,\"process_id\":7", await ExpectAsync(200, served.Node, line), StringComparison.Ordinal);
+        }
+
+        await ExpectAsync(404, served.Node, "GET /api/registry/a/b");
+    }
+
+    [Fact]
     public async Task Metrics_are_in_the_text_format_whatever_a_queue_is_called()
     {
         await (await served.Session.Queues.OpenAsync("a\"b\\c")).PublishAsync(new byte[3]);

@@ -32,13 +32,24 @@ public sealed class BootLoopTests : IDisposable
     {
         await using var answering = Start(PeerKey.Create(), "ww", answers: true, Group);
         answering.Advertise([s_address]);
-        await using var watch = BootWatch.WatchAsync(Group, Limit).GetAsyncEnumerator(Limit);
+        await using var watch = BootWatch.WatchAsync(Group, null, Limit).GetAsyncEnumerator(Limit);
         var first = watch.MoveNextAsync();
         var found = await BootFinder.FindAsync([Group + suffix], s_client, Limit);
         Assert.StartsWith(s_address.ToString() + "/p2p/Qm", found[0], StringComparison.Ordinal);
         Assert.True(await first);
         Assert.Equal(BootPacketKind.Survey, watch.Current.Packet!.Kind);
         Assert.InRange(watch.Current.Bytes, 150, Wetware.Membership.Limits.BootDatagramBytesMax);
+    }
+
+    [Fact]
+    public async Task A_watcher_that_asks_sees_a_running_node()
+    {
+        await using var answering = Start(PeerKey.Create(), "ww", answers: true, Group);
+        answering.Advertise([s_address]);
+        var seen = BootWatch
+            .WatchAsync(Group, s_client, Limit)
+            .AnyAsync(sighting => sighting.Packet?.Kind == BootPacketKind.Response, Limit);
+        Assert.True(await seen.AsTask().WaitAsync(TimeSpan.FromMinutes(1), Limit));
     }
 
     [Fact]

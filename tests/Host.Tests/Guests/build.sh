@@ -13,7 +13,7 @@ compile() {
 
 compile "$kit/ww.c"
 # hello.c embeds inner.wasm, so that comes first.
-for source in *.c "$kit/inner.c" "$kit/family.c" "$kit/hello.c" "$kit/extract.c" "$kit/listen.c"; do
+for source in *.c "$kit/inner.c" "$kit/family.c" "$kit/hello.c" "$kit/extract.c" "$kit/listen.c" "$kit/hash.c"; do
     compile "$source"
     name=$(basename "$source" .c)
     # Linked without -Os: with it clang runs wasm-opt where that is installed, and the binaries would differ from machine to machine.

@@ -11,12 +11,15 @@ internal sealed class LocalCluster : IAsyncDisposable
 
     public IReadOnlyList<WetwareNode> Nodes => _nodes;
 
+    public string Folder => _folder;
+
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     /// <summary>Starts nodes and waits until they know each other. The first one founds the cluster, and the others join it.</summary>
     /// <param name="count">How many.</param>
     /// <param name="options">The common options of all nodes.</param>
-    public static async Task<LocalCluster> StartAsync(int count, WetwareOptions? options = null)
+    /// <param name="othersVote">False if the first node is to be a majority by itself.</param>
+    public static async Task<LocalCluster> StartAsync(int count, WetwareOptions? options = null, bool othersVote = true)
     {
         var cluster = new LocalCluster();
         try
@@ -27,6 +30,7 @@ internal sealed class LocalCluster : IAsyncDisposable
                     await WetwareNode.StartAsync(
                         (options ?? WetwareOptions.Default) with
                         {
+                            Votes = i == 0 || othersVote,
                             DataFolder = Path.Combine(cluster._folder, $"{i}"),
                             Join = [.. cluster._nodes.Take(1).Select(node => node.Addresses[0].ToString())],
                         },

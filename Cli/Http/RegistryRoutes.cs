@@ -1,0 +1,63 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.Cli.Http;
+
+/// <summary>The global names of processes. The parameter <c>environment</c> selects where names are unique.</summary>
+internal static class RegistryRoutes
+{
+    private const string All = "/api/registry";
+    private const string One = All + "/{**name}";
+
+    public static void Map(HttpApi api)
+    {
+        api.Map(HttpMethods.Post, All, PutAsync);
+        api.Map(HttpMethods.Get, One, (call, stop) => AnswerAsync(call, call.Session.Names.GetAsync, stop));
+        api.Map(HttpMethods.Delete, One, (call, stop) => AnswerAsync(call, call.Session.Names.RemoveAsync, stop));
+        api.View(All, async (call, stop) =>
+            Rows.Of(
+                (await call.Session.Names.ListAsync(Environment(call), stop)).Select(static entry =>
+                    RegistryCommand.Describe(entry.Key, entry.Value)
+                )
+            )
+        );
+    }
+
+    private static string Environment(HttpCall call) => call.Text("environment", "");
+
+    private static async Task<IResult> AnswerAsync(
+        HttpCall call,
+        Func<string, string, CancellationToken, Task<ProcessAddress?>> ask,
+        CancellationToken stop
+    )
+    {
+        // The web server decodes everything in a path but the slash.
+        var name = call.Text("name").Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
+        var process = await ask(name, Environment(call), stop)
+            ?? throw new WetwareException(FailureReason.NotFound, $"there is no name '{name}'");
+        return Results.Json(RegistryCommand.Describe(name, process));
+    }
+
+    private static async Task<IResult> PutAsync(HttpCall call, CancellationToken stop)
+    {
+        using var body = await JsonDocument.ParseAsync(call.Context.Request.Body, cancellationToken: stop);
+        var name = Text("name") ?? throw Malformed();
+        var node = Text("node_id") is { } text ? RegistryCommand.ParseNode(text) : new ServerId(Number("node_id"));
+        var process = new ProcessAddress(node, Number("process_id"));
+        await call.Session.Names.PutAsync(name, process, Text("environment") ?? Environment(call), stop);
+        return Results.Json(RegistryCommand.Describe(name, process), statusCode: StatusCodes.Status201Created);
+
+        JsonElement Field(string field) =>
+            body.RootElement.ValueKind == JsonValueKind.Object && body.RootElement.TryGetProperty(field, out var value) ? value : default;
+
+        string? Text(string field) => Field(field) is { ValueKind: JsonValueKind.String } value ? value.Deserialize<string>() : null;
+
+        ulong Number(string field) =>
+            Field(field) is { ValueKind: JsonValueKind.Number } value && value.TryGetUInt64(out var number) ? number : throw Malformed();
+    }
+
+    private static CommandException Malformed() =>
+        new("the body must be a JSON object with a text name, and the whole numbers node_id and process_id");
+}

@@ -1,0 +1,122 @@
+using Microsoft.Win32.SafeHandles;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Protocol.Blobs;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Content by its id. Every node finds every blob, and each block is verified. Safe for concurrent use. Every method throws <see
+/// cref="WetwareException"/> if the node refuses the call, or if all nodes are lost.
+/// </summary>
+public sealed class BlobClient
+{
+    private readonly ISessionSource _source;
+
+    internal BlobClient(ISessionSource source) => _source = source;
+
+    /// <summary>Adds content to the cache of the node, and returns its id. Only <see cref="PinAsync"/> makes it stay.</summary>
+    public async Task<Cid> PutAsync(Stream content, ContentHash hash = ContentHash.Sha256, CancellationToken cancellationToken = default)
+    {
+        return (await BlobTree.WriteAsync(content, hash, PutBlockAsync, cancellationToken).ConfigureAwait(false)).Cid;
+
+        Task PutBlockAsync(Cid cid, byte[] block) =>
+            AskAsync(
+                async blobs =>
+                {
+                    using var answer = blobs.Put(cid.Span, block, cancellationToken);
+                    await answer.ConfigureAwait(false);
+                    return true;
+                },
+                cancellationToken
+            );
+    }
+
+    /// <summary>Writes the content of a blob to a stream.</summary>
+    public Task GetAsync(Cid blob, Stream destination, CancellationToken cancellationToken = default) =>
+        BlobTree.ReadAsync(blob, (cid, _, _) => BlockAsync(cid, blob, cancellationToken), destination, cancellationToken);
+
+    /// <summary>Makes a file equal to a blob. Blocks that the file already has, as after an interruption, are not fetched.</summary>
+    public async Task DownloadAsync(Cid blob, string path, CancellationToken cancellationToken = default)
+    {
+        var top = await BlockAsync(blob, blob, cancellationToken).ConfigureAwait(false);
+        using var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read, bufferSize: 0);
+        var handle = file.CanSeek && file.Length > 0 ? file.SafeFileHandle : null;
+        await BlobTree.ReadAsync(blob, FindAsync, file, cancellationToken).ConfigureAwait(false);
+        if (handle is not null)
+        {
+            file.SetLength(file.Position);
+        }
+
+        async Task<byte[]> FindAsync(Cid cid, long offset, long? size) =>
+            size is null
+                ? top
+                : Present(handle, cid, offset, size.Value) ?? await BlockAsync(cid, blob, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Makes the cluster keep a blob on so many nodes, and replace lost copies.</summary>
+    /// <returns>The number of nodes that have it on disk now. It is at least 1.</returns>
+    public Task<int> PinAsync(Cid blob, int replicas, CancellationToken cancellationToken = default) =>
+        AskAsync(
+            async blobs =>
+            {
+                using var answer = blobs.Pin(blob.Span, (uint)replicas, cancellationToken);
+                return (int)(await answer.ConfigureAwait(false)).Holders;
+            },
+            cancellationToken
+        );
+
+    /// <summary>Deletes a blob from all nodes. Returns whether it was pinned.</summary>
+    public Task<bool> RemoveAsync(Cid blob, CancellationToken cancellationToken = default) =>
+        AskAsync(
+            async blobs =>
+            {
+                using var answer = blobs.Remove(blob.Span, cancellationToken);
+                return (await answer.ConfigureAwait(false)).WasPinned;
+            },
+            cancellationToken
+        );
+
+    /// <summary>The pinned blobs.</summary>
+    public Task<IReadOnlyList<BlobInfo>> ListAsync(CancellationToken cancellationToken = default) =>
+        AskAsync<IReadOnlyList<BlobInfo>>(
+            async blobs =>
+            {
+                using var answer = blobs.List(cancellationToken);
+                var pins = new List<BlobInfo>();
+                foreach (var pin in (await answer.ConfigureAwait(false)).Pins)
+                {
+                    pins.Add(new BlobInfo(Cid.TryFromBytes(pin.Root.Span, out var cid) ? cid : default, (long)pin.Size, (int)pin.Replicas));
+                }
+
+                return pins;
+            },
+            cancellationToken
+        );
+
+    /// <summary>Asks one node for a block, and verifies it.</summary>
+    internal static async Task<byte[]> BlockAsync(BlobStore.Client blobs, Cid cid, Cid root, CancellationToken cancellationToken)
+    {
+        using var answer = blobs.Get(cid.Span, root.Span, cancellationToken);
+        var block = (await answer.ConfigureAwait(false)).Block.ToArray();
+        return cid.Identifies(block) ? block : throw new WetwareException($"the node sent other content than {cid}");
+    }
+
+    private static byte[]? Present(SafeFileHandle? file, Cid cid, long offset, long size)
+    {
+        if (file is null || cid.IsTree || size > Protocol.Blobs.Limits.BlockBytesMax)
+        {
+            return null;
+        }
+
+        var block = new byte[size];
+        return RandomAccess.Read(file, block, offset) == size && cid.Identifies(block) ? block : null;
+    }
+
+    private Task<byte[]> BlockAsync(Cid cid, Cid root, CancellationToken cancellationToken) =>
+        AskAsync(blobs => BlockAsync(blobs, cid, root, cancellationToken), cancellationToken);
+
+    private Task<T> AskAsync<T>(Func<BlobStore.Client, Task<T>> ask, CancellationToken cancellationToken) =>
+        RpcFailures.TranslateAsync(() => _source.AskAsync(services => ask(services.Blobs), cancellationToken), cancellationToken);
+}

@@ -1,0 +1,82 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Sessions;
+using Wetware.Protocol;
+using Wetware.Protocol.Blobs;
+using Wetware.Protocol.Wire;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Services.Blobs;
+
+/// <summary>The blobs of the cluster for one session.</summary>
+internal sealed class BlobsServer(BlockFolder folder, BlockExchange exchange, PinKeeper keeper, SessionRights rights) : BlobStore.IServer
+{
+    public async ValueTask PutAsync(CallContext<BlobStore.PutParams.Reader, BlobStore.PutResults.Builder> call)
+    {
+        PeerText.Require("a block", call.Params.Block.Span.Length, ExceededLimit.Of(Protocol.Blobs.Limits.BlockBytesMax));
+        var (cid, block) = (Check(call.Params.Cid.Span, GrantText.Write), call.Params.Block.ToArray());
+        if (!cid.Identifies(block))
+        {
+            throw new WetwareException(FailureReason.Invalid, $"the block is not the content of {cid}");
+        }
+
+        if (
+            TreeBlock.SizeOf(cid, block) > folder.BytesMax
+            || !await Task.Run(() => folder.Write(cid, block), call.Cancellation).ConfigureAwait(false)
+        )
+        {
+            throw folder.Full();
+        }
+    }
+
+    public async ValueTask GetAsync(CallContext<BlobStore.GetParams.Reader, BlobStore.GetResults.Builder> call)
+    {
+        var root = call.Params.Root.Span.IsEmpty ? default : Check(call.Params.Root.Span, GrantText.Read);
+        var block = await exchange.GetAsync(Check(call.Params.Cid.Span, GrantText.Read), root, call.Cancellation).ConfigureAwait(false);
+        call.Results.SetBlock(block);
+    }
+
+    public async ValueTask PinAsync(CallContext<BlobStore.PinParams.Reader, BlobStore.PinResults.Builder> call)
+    {
+        var replicas = call.Params.Replicas is > 0 and <= Limits.ReplicasMax
+            ? (int)call.Params.Replicas
+            : throw new WetwareException(FailureReason.Invalid, $"a blob has 1 to {Limits.ReplicasMax} replicas");
+        var holders = await keeper
+            .PinAsync(Check(call.Params.Root.Span, GrantText.Write), replicas, call.Cancellation)
+            .ConfigureAwait(false);
+        call.Results.Holders = (uint)holders;
+    }
+
+    public async ValueTask RemoveAsync(CallContext<BlobStore.RemoveParams.Reader, BlobStore.RemoveResults.Builder> call)
+    {
+        var wasPinned = await keeper.RemoveAsync(Check(call.Params.Root.Span, GrantText.Write), call.Cancellation).ConfigureAwait(false);
+        call.Results.WasPinned = wasPinned;
+    }
+
+    public async ValueTask ListAsync(CallContext<BlobStore.ListParams.Reader, BlobStore.ListResults.Builder> call)
+    {
+        rights.Require(ServiceNames.Blobs, GrantText.Read, "");
+        var pins = await keeper.ListAsync().ConfigureAwait(false);
+        var list = call.Results.InitPins(pins.Count);
+        for (var i = 0; i < pins.Count; i++)
+        {
+            var wire = list[i];
+            wire.SetRoot(pins[i].Cid.Span);
+            (wire.Size, wire.Replicas) = ((ulong)pins[i].Size, (uint)pins[i].Replicas);
+        }
+    }
+
+    public async ValueTask SettleAsync(CallContext<BlobStore.SettleParams.Reader, BlobStore.SettleResults.Builder> call) =>
+        await keeper
+            .SettleAsync(Check(call.Params.Root.Span, GrantText.Write), call.Params.IsRemoved, call.Cancellation)
+            .ConfigureAwait(false);
+
+    private Cid Check(ReadOnlySpan<byte> bytes, string action)
+    {
+        rights.Require(ServiceNames.Blobs, action, "");
+        return Cid.TryFromBytes(bytes, out var cid)
+            ? cid
+            : throw new WetwareException(FailureReason.Invalid, "an id is a CIDv1 of raw bytes or dag-pb, with SHA-256 or BLAKE3");
+    }
+}

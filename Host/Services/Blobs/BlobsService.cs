@@ -1,0 +1,19 @@
+using Wetware.Client;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Host.Services.Blobs;
+
+/// <summary>Content by its id. Owns the keeper.</summary>
+internal sealed class BlobsService(BlockFolder folder, BlockExchange exchange, PinKeeper keeper) : IService
+{
+    public string Name => ServiceNames.Blobs;
+
+    public IServiceSession Open(SessionOpening session)
+    {
+        var served = session.Rights.Serve<BlobStore.Client>(new BlobsServer(folder, exchange, keeper, session.Rights));
+        return new Lent(wire => wire.SetBlobs(served), served);
+    }
+
+    public ValueTask DisposeAsync() => keeper.DisposeAsync();
+}

@@ -1,0 +1,234 @@
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Protocol.Blobs;
+
+namespace Wetware.Host.Services.Blobs;
+
+/// <summary>
+/// The blocks of a node: a file for each, named by its id, and an empty file for each blob that the node holds. Blocks of no held blob
+/// are a cache, from which the least recently used ones go. The folder is read at the first use. Safe for concurrent use.
+/// </summary>
+internal sealed class BlockFolder(string path, long bytesMax)
+{
+    private const string Held = ".held";
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<Cid, LinkedListNode<(Cid Cid, long Bytes)>> _blocks = [];
+
+    // Invariant: it contains exactly the blocks without claims, the oldest first.
+    private readonly LinkedList<(Cid Cid, long Bytes)> _cache = [];
+    private readonly Dictionary<Cid, int> _claims = [];
+    private readonly Dictionary<Cid, HashSet<Cid>> _held = [];
+    private long _bytes;
+    private bool _isOpen;
+
+    public long BytesMax => bytesMax;
+
+    public bool Exists => Directory.Exists(path);
+
+    public Cid[] Roots => Locked(() => _held.Keys.ToArray());
+
+    /// <summary>Returns a verified block; null if it is missing. A damaged one is deleted, so that it is fetched again.</summary>
+    public byte[]? Read(Cid cid) => Locked(() => Load(cid));
+
+    /// <summary>Stores a verified block. Returns false if held blobs leave no room for it.</summary>
+    public bool Write(Cid cid, byte[] block) =>
+        Locked(() =>
+        {
+            if (Load(cid) is not null)
+            {
+                return true;
+            }
+
+            while (_bytes + Charge(block.Length) > bytesMax)
+            {
+                if (_cache.First is not { } oldest)
+                {
+                    return false;
+                }
+
+                Delete(oldest.Value.Cid);
+            }
+
+            using (var file = Create(FileOf(cid)))
+            {
+                file.Write(block);
+            }
+
+            Index(cid, block.Length);
+            Invariant.Check(_bytes <= bytesMax);
+            return true;
+        });
+
+    /// <summary>Whether the node holds a blob and has all its blocks.</summary>
+    public bool Holds(Cid root) =>
+        Locked(() => _held.TryGetValue(root, out var blocks) && blocks.All(_blocks.ContainsKey) && File.Exists(FileOf(root) + Held));
+
+    /// <summary>Syncs the blocks of a blob, and keeps them from now on.</summary>
+    /// <exception cref="WetwareException">Some have been evicted, because the blob does not fit.</exception>
+    public void Hold(Cid root)
+    {
+        foreach (var cid in Locked(() => Tree(root).All(_blocks.ContainsKey) ? Adopt(root) : throw Full()))
+        {
+            Locked(() => Sync(new FileStream(FileOf(cid), FileMode.Open)));
+        }
+
+        Locked(() => Sync(Create(FileOf(root) + Held)));
+    }
+
+    /// <summary>Stops holding a blob, and deletes its blocks unless others need them.</summary>
+    public void Drop(Cid root) =>
+        Locked(() =>
+        {
+            if (_held.Remove(root, out var claimed))
+            {
+                claimed.ToList().ForEach(cid => Count(cid, -1));
+                File.Delete(FileOf(root) + Held);
+            }
+
+            Tree(root).Where(cid => !_claims.ContainsKey(cid)).ToList().ForEach(Delete);
+        });
+
+    public WetwareException Full() =>
+        new(FailureReason.Exhausted, $"the node has no room for the blob within blob-bytes-max = {bytesMax}; remove others, or raise it");
+
+    private static long Charge(long bytes) => Math.Max(bytes, Limits.BlockBytesMin);
+
+    private static void Sync(FileStream file)
+    {
+        using (file)
+        {
+            file.Flush(flushToDisk: true);
+        }
+    }
+
+    private void Locked(Action operation) =>
+        Locked(() =>
+        {
+            operation();
+            return true;
+        });
+
+    private T Locked<T>(Func<T> operation)
+    {
+        lock (_lock)
+        {
+            try
+            {
+                if (!_isOpen)
+                {
+                    Open();
+                }
+
+                return operation();
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                throw new WetwareException(FailureReason.Storage, $"the node cannot use its blobs: {failure.Message}", failure);
+            }
+        }
+    }
+
+    private void Open()
+    {
+        var files = Exists ? new DirectoryInfo(path).GetFiles() : [];
+        foreach (var file in files.OrderBy(static file => (file.Extension == Held, file.LastWriteTimeUtc)))
+        {
+            if (Cid.TryParse(file.Name, out var cid) && !_blocks.ContainsKey(cid))
+            {
+                Index(cid, file.Length);
+            }
+            else if (file.Extension == Held && Cid.TryParse(file.Name.AsSpan(..^Held.Length), out var root))
+            {
+                Adopt(root);
+            }
+        }
+
+        _isOpen = true;
+    }
+
+    private Cid[] Adopt(Cid root)
+    {
+        var claimed = _held.GetValueOrDefault(root) ?? (_held[root] = []);
+        Tree(root).Where(claimed.Add).ToList().ForEach(cid => Count(cid, 1));
+        return [.. claimed];
+    }
+
+    /// <summary>The blocks of a blob, as far as the stored ones tell.</summary>
+    private HashSet<Cid> Tree(Cid root)
+    {
+        var (found, open) = (new HashSet<Cid>(), new Stack<Cid>([root]));
+        while (open.TryPop(out var cid))
+        {
+            if (found.Add(cid) && cid.IsTree && Load(cid) is { } block)
+            {
+                TreeBlock.Decode(block).ForEach(link => open.Push(link.Cid));
+            }
+        }
+
+        return found;
+    }
+
+    private byte[]? Load(Cid cid)
+    {
+        if (_blocks.ContainsKey(cid) && File.Exists(FileOf(cid)) && File.ReadAllBytes(FileOf(cid)) is var block && cid.Identifies(block))
+        {
+            Count(cid, 0);
+            return block;
+        }
+
+        Delete(cid);
+        return null;
+    }
+
+    private void Index(Cid cid, long bytes)
+    {
+        _blocks.Add(cid, new((cid, Charge(bytes))));
+        _bytes += Charge(bytes);
+        Count(cid, 0);
+    }
+
+    /// <summary>Changes the claims of a block. Without any, it becomes the newest of the cache.</summary>
+    private void Count(Cid cid, int change)
+    {
+        _claims.Remove(cid, out var claims);
+        Invariant.Check(claims + change >= 0);
+        var node = _blocks.GetValueOrDefault(cid);
+        node?.List?.Remove(node);
+        if (claims + change > 0)
+        {
+            _claims[cid] = claims + change;
+        }
+        else if (node is not null)
+        {
+            _cache.AddLast(node);
+        }
+    }
+
+    private void Delete(Cid cid)
+    {
+        if (_blocks.Remove(cid, out var node))
+        {
+            node.List?.Remove(node);
+            _bytes -= node.Value.Bytes;
+            Invariant.Check(_bytes >= 0 && _cache.Count <= _blocks.Count);
+            File.Delete(FileOf(cid));
+        }
+    }
+
+    private FileStream Create(string file)
+    {
+        _ = OperatingSystem.IsWindows()
+            ? Directory.CreateDirectory(path)
+            : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        return new FileStream(file, options);
+    }
+
+    private string FileOf(Cid cid) => Path.Combine(path, cid.ToString());
+}

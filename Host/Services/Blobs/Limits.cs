@@ -1,0 +1,26 @@
+namespace Wetware.Host.Services.Blobs;
+
+/// <summary>The limits of blobs.</summary>
+internal static class Limits
+{
+    /// <summary>Pinned blobs in the cluster, because holders ask about each in every round. Further pins are refused.</summary>
+    public const int PinsMax = 4_096;
+
+    /// <summary>Nodes that keep one blob, because each of them asks the others. More are refused.</summary>
+    public const int ReplicasMax = 16;
+
+    /// <summary>Bytes that a block counts at least, so that the size of the store also bounds its files and its index.</summary>
+    public const int BlockBytesMin = 16 << 10;
+
+    /// <summary>Seconds that a node has to send a block. Then the next node is asked.</summary>
+    public const int AskSeconds = 5;
+
+    /// <summary>Seconds between two checks of the copies, about the time in which a dead node is noticed.</summary>
+    public const int RoundSeconds = 10;
+
+    /// <summary>Nodes over which the requests for a blob are spread first: the usual number of copies.</summary>
+    public const int Sources = 3;
+
+    /// <summary>Blocks that a node fetches for clients at a time, which bounds their memory. Further requests wait.</summary>
+    public const int ReadsMax = 32;
+}

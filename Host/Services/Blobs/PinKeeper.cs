@@ -1,0 +1,202 @@
+using System.Buffers.Binary;
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Loops;
+using Wetware.Host.Membership;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Blobs;
+
+/// <summary>
+/// Keeps pinned blobs on enough nodes. The pins are replicated keys. Each holder asks the nodes, in the order of their rank, to hold the
+/// blob too. It drops its own copy only if enough nodes before it have one, so the first holders never do. Safe for concurrent use.
+/// </summary>
+internal sealed class PinKeeper : IAsyncDisposable
+{
+    private readonly ReservedKeys _keys;
+    private readonly BlockFolder _folder;
+    private readonly BlockExchange _exchange;
+    private readonly IHosts _hosts;
+    private readonly Chore _chore;
+
+    // Makes the reading of a pin and the change of the folder one step, so that a late removal cannot undo a new pin.
+    private readonly SemaphoreSlim _turn = new(1);
+
+    public PinKeeper(ReservedKeys keys, BlockFolder folder, BlockExchange exchange, IHosts hosts, ILogger logger)
+    {
+        (_keys, _folder, _exchange, _hosts) = (keys, folder, exchange, hosts);
+        _chore = new Chore("pinned blobs", TimeSpan.FromSeconds(Limits.RoundSeconds), RoundAsync, logger);
+        if (folder.Exists)
+        {
+            _chore.Wake();
+        }
+    }
+
+    public async Task<List<BlobInfo>> ListAsync() => (await _keys.ListAsync("").ConfigureAwait(false)).ConvertAll(Read);
+
+    /// <summary>Returns the number of holders.</summary>
+    public async Task<int> PinAsync(Cid root, int replicas, CancellationToken cancellationToken)
+    {
+        Invariant.Check(replicas is > 0 and <= Limits.ReplicasMax);
+        var (key, value) = (_keys.Key(root.ToString()), new byte[1 + sizeof(long)]);
+        value[0] = (byte)replicas;
+        var size = await _exchange.SizeAsync(root, cancellationToken).ConfigureAwait(false);
+        BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(1), size);
+        var pins = await ListAsync().ConfigureAwait(false);
+        var isNew = !pins.Exists(pin => pin.Cid == root);
+        if (isNew && pins.Count >= Limits.PinsMax)
+        {
+            throw new WetwareException(FailureReason.Exhausted, $"the cluster already has {Limits.PinsMax} pinned blobs")
+            {
+                Limit = ExceededLimit.Of(Limits.PinsMax),
+            };
+        }
+
+        // From here on the caller cannot cancel, because a pin without a holder would never be repaired.
+        await _keys.CommitAsync([QueueOperation.Put(key, value)], CancellationToken.None).ConfigureAwait(false);
+        var (holders, failure) = await SpreadAsync(root, replicas, CancellationToken.None).ConfigureAwait(false);
+        if (holders.Count == 0 && isNew)
+        {
+            await _keys.CommitAsync([QueueOperation.Delete(key)], CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return holders.Count > 0 ? holders.Count : throw failure!;
+    }
+
+    /// <summary>A holder that does not answer now drops the blob in its next round.</summary>
+    public async Task<bool> RemoveAsync(Cid root, CancellationToken cancellationToken)
+    {
+        var wasPinned = await _keys.GetAsync(root.ToString()).ConfigureAwait(false) is not null;
+        await _keys.CommitAsync([QueueOperation.Delete(_keys.Key(root.ToString()))], cancellationToken).ConfigureAwait(false);
+        await Parallel
+            .ForEachAsync(_hosts.List(), cancellationToken, (peer, stop) => new ValueTask(AskAsync(peer, root, isRemoved: true, stop)))
+            .ConfigureAwait(false);
+        return wasPinned;
+    }
+
+    /// <summary>Makes this node hold a pinned blob, or drop a removed one.</summary>
+    public async Task SettleAsync(Cid root, bool isRemoved, CancellationToken cancellationToken)
+    {
+        if (isRemoved)
+        {
+            await DropAsync(root, static pin => pin is null, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        if (await InTurnAsync(() => Task.FromResult(_folder.Holds(root)), cancellationToken).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        var pin = await FindAsync(root).ConfigureAwait(false)
+            ?? throw new WetwareException(FailureReason.NotFound, $"{root} is not pinned");
+        await (
+            pin.Size <= _folder.BytesMax ? _exchange.CopyAsync(root, Stream.Null, cancellationToken) : throw _folder.Full()
+        ).ConfigureAwait(false);
+        await Task
+            .Factory.StartNew(() => _folder.Hold(root), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .ConfigureAwait(false);
+        _chore.Wake();
+    }
+
+    public ValueTask DisposeAsync() => _chore.DisposeAsync();
+
+    private static BlobInfo Read(KeyEntry entry)
+    {
+        Invariant.Check(Cid.TryParse(entry.Key, out var cid));
+        return new BlobInfo(cid, BinaryPrimitives.ReadInt64LittleEndian(entry.Value.Span[1..]), entry.Value.Span[0]);
+    }
+
+    private async Task<BlobInfo?> FindAsync(Cid root) =>
+        await _keys.GetAsync(root.ToString()).ConfigureAwait(false) is { } entry ? Read(entry) : null;
+
+    private async Task<bool> RoundAsync(CancellationToken stop)
+    {
+        var roots = _folder.Roots;
+        var pins = roots.Length == 0 ? [] : (await ListAsync().ConfigureAwait(false)).ToDictionary(static pin => pin.Cid);
+        string? trouble = null;
+        foreach (var root in roots)
+        {
+            var replicas = pins.GetValueOrDefault(root)?.Replicas ?? 0;
+            var (holders, failure) = await SpreadAsync(root, replicas, stop).ConfigureAwait(false);
+            if (holders.Count == replicas && !holders.Contains(_hosts.Self))
+            {
+                await DropAsync(root, pin => (pin?.Replicas ?? 0) <= replicas, stop).ConfigureAwait(false);
+            }
+            else if (holders.Count < replicas && failure is not null)
+            {
+                trouble = $"{root} has {holders.Count} of {replicas} copies: {failure.Message}";
+            }
+        }
+
+        return trouble is null ? roots.Length > 0 : throw new WetwareException(trouble);
+    }
+
+    private async Task<(List<PeerId> Holders, WetwareException? Failure)> SpreadAsync(Cid root, int replicas, CancellationToken stop)
+    {
+        var (holders, failure) = (new List<PeerId>(), default(WetwareException));
+        for (var rest = _exchange.Rank(root); holders.Count < replicas && rest.Length > 0; )
+        {
+            var asked = rest[..Math.Min(replicas - holders.Count, rest.Length)];
+            var failures = await Task.WhenAll(asked.Select(peer => AskAsync(peer, root, isRemoved: false, stop))).ConfigureAwait(false);
+            holders.AddRange(asked.Where((_, i) => failures[i] is null));
+            failure ??= Array.Find(failures, static each => each is not null);
+            rest = rest[asked.Length..];
+        }
+
+        Invariant.Check(holders.Count <= replicas);
+        return (holders, failure);
+    }
+
+    /// <summary>Returns why a node has not settled; null if it has. Its connection ends the wait if the node falls silent.</summary>
+    private async Task<WetwareException?> AskAsync(PeerId peer, Cid root, bool isRemoved, CancellationToken stop)
+    {
+        try
+        {
+            if (peer == _hosts.Self)
+            {
+                await SettleAsync(root, isRemoved, stop).ConfigureAwait(false);
+                return null;
+            }
+
+            using var answer = (await _hosts.ConnectAsync(peer).ConfigureAwait(false)).Session.Wire.Blobs.Settle(
+                root.Span,
+                isRemoved,
+                stop
+            );
+            await answer.ConfigureAwait(false);
+            return null;
+        }
+        catch (WetwareException failure)
+        {
+            return failure;
+        }
+    }
+
+    private Task<bool> DropAsync(Cid root, Func<BlobInfo?, bool> isSpare, CancellationToken stop) =>
+        InTurnAsync(
+            async () =>
+            {
+                var drops = isSpare(await FindAsync(root).ConfigureAwait(false));
+                await (drops ? Task.Run(() => _folder.Drop(root), stop) : Task.CompletedTask).ConfigureAwait(false);
+                return drops;
+            },
+            stop
+        );
+
+    private async Task<bool> InTurnAsync(Func<Task<bool>> step, CancellationToken stop)
+    {
+        await _turn.WaitAsync(stop).ConfigureAwait(false);
+        try
+        {
+            return await Task.Run(step, stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+}

@@ -1,0 +1,17 @@
+namespace Wetware.Host.Services.Names;
+
+/// <summary>The limits of the registry of processes.</summary>
+internal static class Limits
+{
+    /// <summary>Bytes of a name or an environment, so that both fit a key. Longer ones are refused.</summary>
+    public const int NameBytesMax = 255;
+
+    /// <summary>Names in the cluster, because nodes read all of them when a named process ends. Further ones are refused.</summary>
+    public const int NamesMax = 16_384;
+
+    /// <summary>Milliseconds for which the names of a silent node last: longer than an election. Then others can take them.</summary>
+    public const int LeaseMilliseconds = 5_000;
+
+    /// <summary>Names that one command removes, so that a conflict about one delays few others.</summary>
+    public const int SweepCountMax = 256;
+}

@@ -1,0 +1,106 @@
+using System.Buffers.Binary;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Names;
+
+/// <summary>
+/// The names of processes in the replicated keys. A node with named processes renews one lease for all of them. A name counts only while
+/// that lease exists. A path is an environment, a slash and a name. Safe for concurrent use.
+/// </summary>
+internal sealed class NameBook(ReservedKeys keys)
+{
+    private const string Entries = "name/";
+    private const string Leases = "lease/";
+
+    /// <summary>Whether it belongs to another runtime. The id of our nodes starts with a time, so it is larger.</summary>
+    public static bool IsForeign(ServerId node) => node.Value <= uint.MaxValue;
+
+    public async Task<ProcessAddress?> GetAsync(string path) =>
+        await LiveAsync(await keys.GetAsync(Entries + path).ConfigureAwait(false)).ConfigureAwait(false);
+
+    /// <summary>Invariant: the process runs on this node, or is foreign.</summary>
+    /// <exception cref="WetwareException">Another process has the name.</exception>
+    public async Task PutAsync(string path, ProcessAddress process, CancellationToken cancellationToken)
+    {
+        Invariant.Check(process.Node.Value != 0);
+        var (key, value) = (keys.Key(Entries + path), new byte[2 * sizeof(ulong)]);
+        BinaryPrimitives.WriteUInt128LittleEndian(value, new UInt128(process.Node.Value, process.Process));
+        QueueOperation[] put;
+        do
+        {
+            var old = await keys.GetAsync(Entries + path).ConfigureAwait(false);
+            var holder = await LiveAsync(old).ConfigureAwait(false);
+            if (holder is { } other && other != process)
+            {
+                throw new WetwareException(FailureReason.Conflict, $"process {other.Process} on node {other.Node} has the name '{path}'");
+            }
+
+            QueueOperation[] stillDead =
+                old is not null && holder is null ? [QueueOperation.Expect(keys.Key(Leases + Read(old).Node), 0)] : [];
+            QueueOperation[] lease = IsForeign(process.Node) ? [] : [Lease(process.Node)];
+            put = [QueueOperation.Expect(key, old?.Revision ?? 0), .. stillDead, QueueOperation.Put(key, value), .. lease];
+        } while (!await keys.CommitAsync(put, cancellationToken).ConfigureAwait(false));
+    }
+
+    public async Task<ProcessAddress?> RemoveAsync(string path, CancellationToken cancellationToken)
+    {
+        while (await keys.GetAsync(Entries + path).ConfigureAwait(false) is { } old)
+        {
+            var holder = await LiveAsync(old).ConfigureAwait(false);
+            if (await keys.CommitAsync(Removal(path, old.Revision), cancellationToken).ConfigureAwait(false))
+            {
+                return holder;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The stored names, including those that do not count.</summary>
+    public async Task<List<Entry>> ListAsync(string prefix)
+    {
+        var entries = await keys.ListAsync(Entries + prefix).ConfigureAwait(false);
+        var leases = (await keys.ListAsync(Leases).ConfigureAwait(false)).Select(static lease => lease.Key).ToHashSet();
+        return
+        [
+            .. from entry in entries
+            let process = Read(entry)
+            select new Entry(
+                entry.Key[Entries.Length..],
+                process,
+                entry.Revision,
+                IsForeign(process.Node) || leases.Contains(Leases + process.Node)
+            ),
+        ];
+    }
+
+    /// <summary>Removes names, unless one of them has changed.</summary>
+    public Task<bool> RemoveAsync(Entry[] entries, CancellationToken cancellationToken) =>
+        keys.CommitAsync([.. entries.SelectMany(entry => Removal(entry.Path, entry.Revision))], cancellationToken);
+
+    public Task RenewAsync(ServerId node, CancellationToken cancellationToken) => keys.CommitAsync([Lease(node)], cancellationToken);
+
+    private static ProcessAddress Read(KeyEntry entry)
+    {
+        Invariant.Check(entry.Value.Length == 2 * sizeof(ulong));
+        var both = BinaryPrimitives.ReadUInt128LittleEndian(entry.Value.Span);
+        return new ProcessAddress(new ServerId((ulong)(both >> 64)), (ulong)both);
+    }
+
+    private async Task<ProcessAddress?> LiveAsync(KeyEntry? entry) =>
+        entry is not null
+        && Read(entry) is var process
+        && (IsForeign(process.Node) || await keys.GetAsync(Leases + process.Node).ConfigureAwait(false) is not null)
+            ? process
+            : null;
+
+    private QueueOperation Lease(ServerId node) => QueueOperation.Put(keys.Key(Leases + node), default, Limits.LeaseMilliseconds);
+
+    private QueueOperation[] Removal(string path, ulong revision) =>
+        [QueueOperation.Expect(keys.Key(Entries + path), revision), QueueOperation.Delete(keys.Key(Entries + path))];
+
+    public sealed record Entry(string Path, ProcessAddress Process, ulong Revision, bool Counts);
+}

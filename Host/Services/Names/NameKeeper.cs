@@ -1,0 +1,126 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Loops;
+using Wetware.Host.Membership;
+using Wetware.Host.Services.Processes;
+
+namespace Wetware.Host.Services.Names;
+
+/// <summary>Names the processes of this node, keeps their names alive, and removes them when they end. Safe for concurrent use.</summary>
+internal sealed class NameKeeper : IAsyncDisposable
+{
+    private readonly NameBook _book;
+    private readonly ProcessTable _processes;
+    private readonly IHosts _hosts;
+    private readonly Chore _chore;
+    private readonly ConcurrentDictionary<ulong, bool> _watched = new();
+    private bool _needsSweep;
+    private bool _hasNames;
+
+    // The names of the cluster at the last sweep, and the puts on this node since then.
+    private int _count;
+
+    public NameKeeper(NameBook book, ProcessTable processes, IHosts hosts, ILogger logger)
+    {
+        (_book, _processes, _hosts) = (book, processes, hosts);
+        _chore = new Chore("the names of processes", TimeSpan.FromMilliseconds(Limits.LeaseMilliseconds / 5), RoundAsync, logger);
+    }
+
+    public async Task PutAsync(string environment, string name, ProcessAddress process, CancellationToken cancellationToken)
+    {
+        if (process.Node == _processes.Server)
+        {
+            Watch(process);
+        }
+        else if (!NameBook.IsForeign(process.Node))
+        {
+            var owner = _hosts.Resolve(process.Node.ToString());
+            var remote =
+                owner.IsNone || owner == _hosts.Self
+                    ? throw new WetwareException(FailureReason.NotFound, $"there is no node {process.Node} in the cluster")
+                    : await _hosts.ConnectAsync(owner).ConfigureAwait(false);
+            using var answer = remote.Session.Wire.Names.Put(environment, name, process.Node.Value, process.Process, cancellationToken);
+            await answer.ConfigureAwait(false);
+            return;
+        }
+
+        try
+        {
+            if (Interlocked.Increment(ref _count) > Limits.NamesMax)
+            {
+                throw new WetwareException(FailureReason.Exhausted, $"the registry already has {Limits.NamesMax} names")
+                {
+                    Limit = ExceededLimit.Of(Limits.NamesMax),
+                };
+            }
+
+            // Not cancelled, because the sweep must come after the write.
+            await _book.PutAsync($"{environment}/{name}", process, CancellationToken.None).ConfigureAwait(false);
+        }
+        finally
+        {
+            SweepSoon();
+        }
+    }
+
+    public ValueTask DisposeAsync() => _chore.DisposeAsync();
+
+    private void Watch(ProcessAddress process)
+    {
+        var ended = _processes.Find(process.Process)?.Completion
+            ?? throw new WetwareException(FailureReason.NotFound, $"there is no process {process.Process} on node {process.Node}");
+        if (_watched.TryAdd(process.Process, true))
+        {
+            ended
+                .ConfigureAwait(false)
+                .GetAwaiter()
+                .OnCompleted(() =>
+                {
+                    Invariant.Check(_watched.TryRemove(process.Process, out _));
+                    SweepSoon();
+                });
+        }
+    }
+
+    private void SweepSoon()
+    {
+        Volatile.Write(ref _needsSweep, true);
+        _chore.Wake();
+    }
+
+    private async Task<bool> RoundAsync(CancellationToken stop)
+    {
+        var isSwept = !Interlocked.Exchange(ref _needsSweep, false);
+        try
+        {
+            isSwept = isSwept || await SweepAsync(stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            Interlocked.CompareExchange(ref _needsSweep, !isSwept, false);
+        }
+
+        if (_hasNames)
+        {
+            await _book.RenewAsync(_processes.Server, stop).ConfigureAwait(false);
+        }
+
+        return _hasNames || !isSwept;
+    }
+
+    /// <summary>Removes the names of this node's ended processes, and of nodes that are gone. Returns false after a conflict.</summary>
+    private async Task<bool> SweepAsync(CancellationToken stop)
+    {
+        var ended = (await _book.ListAsync("").ConfigureAwait(false)).ToLookup(entry =>
+            entry.Process.Node == _processes.Server
+                ? _processes.Find(entry.Process.Process) is null
+                : !entry.Counts && _hosts.Resolve(entry.Process.Node.ToString()).IsNone
+        );
+        Volatile.Write(ref _count, ended[false].Count());
+        _hasNames = ended[false].Any(entry => entry.Process.Node == _processes.Server);
+        var removals = ended[true].Chunk(Limits.SweepCountMax).Select(some => _book.RemoveAsync(some, stop));
+        return !(await Task.WhenAll(removals).ConfigureAwait(false)).Contains(false);
+    }
+}

@@ -1,0 +1,100 @@
+using Wetware.Core.Multiformats;
+
+namespace Wetware.Protocol.Blobs;
+
+/// <summary>Cuts content into a balanced tree of blocks, and joins it again. Several blocks are under way at a time.</summary>
+internal static class BlobTree
+{
+    /// <summary>Returns the root when all blocks are stored.</summary>
+    public static async Task<BlobLink> WriteAsync(
+        Stream content,
+        ContentHash hash,
+        Func<Cid, byte[], Task> put,
+        CancellationToken cancellationToken
+    )
+    {
+        var (level, pending) = (new List<BlobLink>(), new Queue<Task>());
+        var buffer = new byte[Limits.BlockBytesMax];
+        int count;
+        do
+        {
+            count = await content
+                .ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken)
+                .ConfigureAwait(false);
+            if (count > 0 || level.Count == 0)
+            {
+                level.Add(new BlobLink(await PutAsync(buffer[..count], isTree: false).ConfigureAwait(false), count, count));
+            }
+        } while (count == buffer.Length);
+
+        while (level.Count > 1)
+        {
+            var groups = level.Chunk(Limits.LinksMax);
+            level = [];
+            foreach (var links in groups)
+            {
+                var block = TreeBlock.Encode(links);
+                var cid = await PutAsync(block, isTree: true).ConfigureAwait(false);
+                level.Add(new BlobLink(cid, links.Sum(static link => link.Size), block.Length + links.Sum(static link => link.TreeSize)));
+            }
+        }
+
+        await Task.WhenAll(pending).ConfigureAwait(false);
+        return level[0];
+
+        async Task<Cid> PutAsync(byte[] block, bool isTree)
+        {
+            var cid = Cid.Of(block, hash, isTree);
+            pending.Enqueue(put(cid, block));
+            await (pending.Count < Limits.Window ? Task.CompletedTask : pending.Dequeue()).ConfigureAwait(false);
+            return cid;
+        }
+    }
+
+    /// <summary>Writes the content of a blob to a stream.</summary>
+    /// <param name="root">The blob.</param>
+    /// <param name="get">
+    /// Returns the verified block of an id. It also learns where the block's content starts, and its size if known.
+    /// </param>
+    /// <param name="destination">Receives the content in order.</param>
+    /// <param name="cancellationToken">Cancels the writes.</param>
+    public static async Task ReadAsync(
+        Cid root,
+        Func<Cid, long, long?, Task<byte[]>> get,
+        Stream destination,
+        CancellationToken cancellationToken
+    )
+    {
+        await CopyAsync(root, await get(root, 0, null).ConfigureAwait(false), 0, 0).ConfigureAwait(false);
+
+        async Task CopyAsync(Cid cid, byte[] block, long offset, int depth)
+        {
+            if (!cid.IsTree)
+            {
+                await destination.WriteAsync(block, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+
+            var links = depth < Limits.DepthMax ? TreeBlock.Decode(block) : throw TreeBlock.Malformed();
+            var (ahead, next, nextOffset) = (new Queue<Task<byte[]>>(), 0, offset);
+            foreach (var link in links)
+            {
+                for (; next < links.Count && ahead.Count < Limits.Window; nextOffset += links[next++].Size)
+                {
+                    ahead.Enqueue(get(links[next].Cid, nextOffset, links[next].Size));
+                }
+
+                var child = await ahead.Dequeue().ConfigureAwait(false);
+
+                // Only the last part may be short. Otherwise a few blocks could describe millions of parts of one byte.
+                if (TreeBlock.SizeOf(link.Cid, child) != link.Size || (link.Size < Limits.BlockBytesMax && ahead.Count > 0))
+                {
+                    throw TreeBlock.Malformed();
+                }
+
+                await CopyAsync(link.Cid, child, offset, depth + 1).ConfigureAwait(false);
+                offset += link.Size;
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using Wetware.Client;
+using Wetware.Fuzz.Linearizability;
+using Wetware.Host.Services.Processes;
+using Wetware.Host.Tests.Processes;
+using Wetware.Testing;
+
+namespace Wetware.Host.Tests.Stories;
+
+/// <summary>The sample in samples/Guest/rust/raft.</summary>
+public class RaftRomTests
+{
+    private readonly History<KeyValueCall> _history = new();
+    private int _puts;
+
+    [Fact]
+    public async Task Its_consensus_keeps_the_guarantees_on_a_hostile_network()
+    {
+        await using var host = new ProcessHost(Roms.On("wasmtime"));
+        using var error = new MemoryStream();
+        using var process = await host.Processes.StartAsync(
+            Roms.Load("raft-simulation"),
+            new ProcessRequest($"{Property.Seed()}", "10") { Error = error }
+        );
+        Assert.True((await process.WaitAsync()).ExitCode == 0, System.Text.Encoding.UTF8.GetString(error.ToArray()));
+    }
+
+    [Theory]
+    [InlineData("channels")]
+    [InlineData("topics")]
+    public async Task Clients_see_a_linearizable_store_while_the_leader_is_killed(string transport)
+    {
+        await using var cluster = await LocalCluster.StartAsync(3);
+        using var group = await Dialogue.StartAsync(cluster.Nodes[0], "raft", "start", "3", transport);
+        string[] started = [await group.ReadAsync(), await group.ReadAsync(), await group.ReadAsync()];
+        Assert.Equal(cluster.Nodes.Select(node => $"started /{node.Peer}/raft/0.1.0").Order(), started.Order());
+        var clients = await Task.WhenAll(cluster.Nodes.Select(_ => Dialogue.StartAsync(cluster.Nodes[0], "raft", "shell")));
+        await Task.WhenAll(clients.Select(WorkAsync));
+
+        string? leader = null;
+        await Dialogue.UntilAsync(async () =>
+        {
+            using var status = await Dialogue.StartAsync(cluster.Nodes[0], "raft", "status");
+            string[] lines = [await status.ReadAsync(), await status.ReadAsync(), await status.ReadAsync()];
+            return (leader = Array.Find(lines, static line => line.Split(' ')[1] == "leader")?.Split(' ')[0]) is not null;
+        });
+        using var member = await cluster.Nodes[0].Session.Anchors.LoadAsync(leader!);
+        await Task.WhenAll([.. clients.Select(WorkAsync), member.Process!.KillAsync()]);
+        Assert.Equal($"lost {leader}", await group.ReadAsync());
+        Assert.All(await Task.WhenAll(clients.Select(WorkAsync)), static answered => Assert.True(answered > 0));
+        Assert.Equal(
+            Verdict.Linearizable,
+            new Checker<string, KeyValueCall>(new KeyValueModel()).Check(_history.Operations, Dialogue.Patience).Verdict
+        );
+    }
+
+    private async Task<int> WorkAsync(Dialogue client, int number)
+    {
+        var answered = 0;
+        for (var i = 0; i < 12; i++)
+        {
+            var (key, value) = ($"{i % 3}", (i + number) % 2 == 0 ? $"{Interlocked.Increment(ref _puts)}" : null);
+            int id;
+            lock (_history)
+            {
+                id = _history.Invoke(number, value is null ? KeyValueCall.Get(key) : KeyValueCall.Put(key, value));
+            }
+
+            if (await client.AskAsync(value is null ? $"get {key}" : $"put {key} {value}") is ['o', 'k', ' ', .. var result])
+            {
+                answered++;
+                lock (_history)
+                {
+                    _history.Return(id, value is null ? KeyValueCall.Get(key, result) : KeyValueCall.Put(key, value));
+                }
+            }
+        }
+
+        return answered;
+    }
+}
