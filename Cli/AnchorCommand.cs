@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json;
 using Wetware.Client;
+using Wetware.Core;
 
 namespace Wetware.Cli;
 
@@ -53,7 +54,7 @@ internal static class AnchorCommand
     {
         var path = Path();
         var json = SharedOptions.Json();
-        var command = new Command("get", "Print the value of an anchor. The exit code is 1 if there is none.") { path, json };
+        var command = new Command("get", "Print the value of an anchor. The exit code is 4 if there is none.") { path, json };
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(
             (parsed, cancellationToken) =>
@@ -75,6 +76,10 @@ internal static class AnchorCommand
                                 )
                             );
                         }
+                        else if (value.Kind == AnchorKind.Empty)
+                        {
+                            throw new WetwareException(FailureReason.NotFound, $"{parsed.GetValue(path)} has no value");
+                        }
                         else if (value.Kind == AnchorKind.Data)
                         {
                             using var output = Console.OpenStandardOutput();
@@ -85,7 +90,7 @@ internal static class AnchorCommand
                             Console.WriteLine($"<{value.Kind}>");
                         }
 
-                        return value.Kind == AnchorKind.Empty ? ExitCode.Failure : ExitCode.Success;
+                        return value.Kind == AnchorKind.Empty ? ExitCode.NotFound : ExitCode.Success;
                     },
                     cancellationToken
                 )
@@ -142,7 +147,7 @@ internal static class AnchorCommand
     }
 
     private static Argument<string> Path() =>
-        new("path") { Description = "Such as /<peer id>/some/name. A server id, as printed by 'ww ls', also works." };
+        new("path") { Description = "Such as /<node>/some/name, with a node's name or peer id from 'ww ls'." };
 
     private static async Task<int> WithAsync(
         Connector connector,

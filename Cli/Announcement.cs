@@ -29,7 +29,6 @@ internal static class Announcement
 
         Console.WriteLine($"name      {NodeName.Of(node.Peer)}");
         Console.WriteLine($"peer      {node.Peer}");
-        Console.WriteLine($"server    {node.Server}");
         foreach (var address in addresses)
         {
             Console.WriteLine($"listening {address}");

@@ -12,6 +12,7 @@ internal static class Answers
     public static async Task<T> WithinAsync<T>(TimeSpan timeout, Func<CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var notice = WaitNotice.Begin("the node to answer", timeout);
         limit.CancelAfter(timeout);
         try
         {
@@ -40,6 +41,7 @@ internal static class Answers
                 limit.CancelAfter(timeout);
                 try
                 {
+                    using var notice = WaitNotice.Begin("the node to answer", timeout);
                     if (!await items.MoveNextAsync().ConfigureAwait(false))
                     {
                         yield break;
@@ -61,6 +63,7 @@ internal static class Answers
     {
         cancellationToken.ThrowIfCancellationRequested();
         return new WetwareException(
+            FailureReason.OutcomeUnknown,
             $"the node did not answer within {timeout.TotalSeconds:0.###} s; it cannot without a majority of its voters (see 'ww status')",
             failure
         );

@@ -32,6 +32,11 @@ internal static class BackupCommand
 
     private static async Task<int> RunAsync(string file, Connector connector, CancellationToken cancellationToken)
     {
+        if (file != "-" && File.Exists(file))
+        {
+            throw new CommandException($"{file} already exists; choose another name, or remove it");
+        }
+
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         if (file == "-")
         {
@@ -43,11 +48,6 @@ internal static class BackupCommand
             }
 
             return ExitCode.Success;
-        }
-
-        if (File.Exists(file))
-        {
-            throw new CommandException($"{file} already exists; choose another name, or remove it");
         }
 
         await SaveAsync(client, file, connector.Timeout, cancellationToken).ConfigureAwait(false);

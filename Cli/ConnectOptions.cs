@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
+using Wetware.Cli.Configuration;
 using Wetware.Client;
 
 namespace Wetware.Cli;
@@ -8,6 +10,8 @@ namespace Wetware.Cli;
 /// </summary>
 internal sealed class ConnectOptions
 {
+    private static readonly ConditionalWeakTable<Command, ConnectOptions> s_added = [];
+
     private readonly Option<string[]> _join = SharedOptions.Join();
     private readonly Option<string[]> _discover = SharedOptions.Discover("Search for a node to connect to, instead of --join.");
     private readonly Option<string> _namespace = SharedOptions.Namespace();
@@ -17,7 +21,10 @@ internal sealed class ConnectOptions
 
     private ConnectOptions() { }
 
-    private IEnumerable<Option> All => [_join, _discover, _namespace, _identity, _insecure, _timeout];
+    private IEnumerable<Option> All => [_join, _discover, _namespace, _identity, _insecure, _timeout, Contexts.Option];
+
+    /// <summary>The options of a command; null if it connects to no node.</summary>
+    public static ConnectOptions? Of(Command command) => s_added.TryGetValue(command, out var options) ? options : null;
 
     /// <summary>Adds the options to a command.</summary>
     public static ConnectOptions AddTo(Command command)
@@ -28,6 +35,7 @@ internal sealed class ConnectOptions
             command.Add(option);
         }
 
+        s_added.Add(command, options);
         return options;
     }
 

@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Membership.Boot;
 using Wetware.Protocol.Routing;
@@ -20,6 +21,19 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
 
     /// <summary>Connects to the first node that answers: one of those given, or one that the last connection has learned of.</summary>
     public async Task<WetwareClient> ConnectAsync(CancellationToken cancellationToken)
+    {
+        using var notice = WaitNotice.Begin("a connection", Timeout);
+        try
+        {
+            return await DialAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (failure is not (WetwareOptionsException or StorageException))
+        {
+            throw new ConnectException(failure);
+        }
+    }
+
+    private async Task<WetwareClient> DialAsync(CancellationToken cancellationToken)
     {
         if (discover.Count > 0)
         {

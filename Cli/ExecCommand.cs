@@ -82,7 +82,7 @@ internal static class ExecCommand
 
         if (records.Count == 0)
         {
-            throw new CommandException("the query selects no peer");
+            throw new WetwareException(FailureReason.NotFound, "the query selects no peer");
         }
 
         var codes = await Task.WhenAll(records.Select(record => OnAsync(connector, record, program, RequestAsync, cancellationToken)))
@@ -147,7 +147,7 @@ internal static class ExecCommand
         CancellationToken cancellationToken
     )
     {
-        var name = $"/{record.Server}";
+        var name = $"/{NodeName.Of(record.Peer)}";
         try
         {
             await using var client = await connector.ConnectAsync(record, cancellationToken).ConfigureAwait(false);

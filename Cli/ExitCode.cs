@@ -11,6 +11,15 @@ internal static class ExitCode
     /// <summary>The command line is invalid, or an option has an invalid value.</summary>
     public const int Usage = 2;
 
+    /// <summary>No node could be reached, or none accepted the login.</summary>
+    public const int CannotConnect = 3;
+
+    /// <summary>The command names something that does not exist.</summary>
+    public const int NotFound = 4;
+
+    /// <summary>The node knows no leader.</summary>
+    public const int NoQuorum = 5;
+
     /// <summary>The user interrupted the command, as shells report SIGINT.</summary>
     public const int Interrupted = 130;
 }

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.Net.Sockets;
 using Wetware.Core;
 using Wetware.Raft.Log;
@@ -12,9 +13,37 @@ internal static class Failures
         failure switch
         {
             WetwareOptionsException or StorageException or LogException or WetwareException or CommandException => failure.Message,
+            FileNotFoundException { FileName: { } file } => $"{file} does not exist",
             SocketException socket => socket.Message,
             UnauthorizedAccessException or IOException => failure.Message,
             AggregateException { InnerException: { } inner } => Explain(inner),
             _ => null,
         };
+
+    /// <summary>The exit code for a failure that <see cref="Explain"/> knows.</summary>
+    public static async Task<int> CodeAsync(Exception failure, ParseResult parsed) =>
+        failure switch
+        {
+            ConnectException => ExitCode.CannotConnect,
+            { InnerException: StorageException } => ExitCode.Failure,
+            WetwareException { Reason: FailureReason.NotFound } or FileNotFoundException or DirectoryNotFoundException => ExitCode.NotFound,
+            WetwareException { Reason: FailureReason.Unavailable or FailureReason.TimedOut or FailureReason.OutcomeUnknown }
+                when ConnectOptions.Of(parsed.CommandResult.Command) is { } connect => await DiagnoseAsync(connect.Read(parsed)),
+            _ => ExitCode.Failure,
+        };
+
+    /// <summary>A missing answer does not say whether the node, the quorum or something else is gone, so this asks the node.</summary>
+    private static async Task<int> DiagnoseAsync(Connector connector)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(3));
+        try
+        {
+            await using var client = await connector.ConnectAsync(limit.Token);
+            return Readiness.LacksLeader(await client.Session.StatusAsync(limit.Token)) ? ExitCode.NoQuorum : ExitCode.Failure;
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            return failure is ConnectException or OperationCanceledException ? ExitCode.CannotConnect : ExitCode.Failure;
+        }
+    }
 }

@@ -18,7 +18,7 @@ internal static class FindCommand
         var json = SharedOptions.Json();
         var command = new Command(
             "find",
-            "Print the locations of a service, one per line, from all nodes of the cluster. The exit code is 1 if there are none."
+            "Print the locations of a service, one per line, from all nodes of the cluster. The exit code is 4 if there are none."
         )
         {
             service,
@@ -62,7 +62,7 @@ internal static class FindCommand
             await Console.Error.WriteLineAsync($"ww: {search.SilentNodes} of {search.Nodes} nodes did not answer").ConfigureAwait(false);
         }
 
-        return seen > 0 ? ExitCode.Success : ExitCode.Failure;
+        return seen > 0 ? ExitCode.Success : ExitCode.NotFound;
     }
 
     private static void Print(FoundProvider provider, bool json)

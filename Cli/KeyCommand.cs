@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Wetware.Client;
+using Wetware.Core;
 
 namespace Wetware.Cli;
 
@@ -28,7 +29,7 @@ internal static class KeyCommand
         {
             var name = parsed.GetValue(key)!;
             var found = await Answers.WithinAsync(timeout, limit => keys.GetAsync(name, limit), stop).ConfigureAwait(false)
-                ?? throw new CommandException($"there is no key '{name}'");
+                ?? throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
             Console.WriteLine(parsed.GetValue(json) ? Json(found) : Encoding.UTF8.GetString(found.Value.Span));
         });
     }
@@ -78,7 +79,7 @@ internal static class KeyCommand
             var name = parsed.GetValue(key)!;
             if (!await keys.DeleteAsync(name, expectedRevision: null, stop).ConfigureAwait(false))
             {
-                throw new CommandException($"there is no key '{name}'");
+                throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
             }
         });
     }

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Settings;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Cli;
@@ -15,8 +17,8 @@ internal static class ListCommand
         var words = new Argument<string[]>("query")
         {
             Description =
-                "WHERE key=value | FROM key=value [TO key=value] | LIMIT n | REVERSE; [default: all peers]. A key is peer, "
-                + "server, host or a label's; '=' matches by prefix, '==' exactly.",
+                "[WHERE key=value | FROM key=value | TO key=value] [AND key=value]... [LIMIT n] [REVERSE]. A key is a label, or name, "
+                + "host, peer or server. '=' matches a prefix or a number; '==', '!=', '<', '<=', '>' and '>=' work too. [default: all]",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var watch = new Option<bool>("--watch", "-w")
@@ -39,7 +41,10 @@ internal static class ListCommand
 
     private static async Task<int> RunAsync(string[] words, Connector connector, bool watch, bool json, CancellationToken cancellationToken)
     {
-        if (!QueryParser.TryParse(string.Join(' ', words), out var query, out var error))
+        if (
+            !QueryParser.TryParse(string.Join(' ', words), out var query, out var error)
+            && !QueryParser.TryParse(string.Join(' ', words.Select(Quote)), out query, out _)
+        )
         {
             // The caret needs its own lines.
             await Console.Error.WriteLineAsync($"ww: bad query\n{error}").ConfigureAwait(false);
@@ -52,6 +57,7 @@ internal static class ListCommand
         }
 
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        var isEmpty = true;
         await foreach (
             var record in Answers
                 .WithinAsync(connector.Timeout, stop => client.Session.QueryAsync(query, stop), cancellationToken)
@@ -59,9 +65,35 @@ internal static class ListCommand
         )
         {
             Console.WriteLine(json ? RecordText.Json(record).ToJsonString() : RecordText.Line(record));
+            isEmpty = false;
+        }
+
+        if (isEmpty && query.Labels.Any())
+        {
+            await RequireLabelsAsync(client.Session, query, connector.Timeout, cancellationToken).ConfigureAwait(false);
         }
 
         return ExitCode.Success;
+    }
+
+    /// <summary>Restores the quotes that a shell has removed from <c>city="New York"</c>.</summary>
+    private static string Quote(string word) =>
+        word.Split(' ') is [var first, _, ..] && first.LastIndexOf('=') + 1 is > 0 and var at
+            ? $"{word[..at]}\"{word[at..].Replace("\"", "\"\"", StringComparison.Ordinal)}\""
+            : word;
+
+    /// <summary>A mistyped label must not look like an empty result.</summary>
+    private static async Task RequireLabelsAsync(WetwareSession session, Query query, TimeSpan timeout, CancellationToken stop)
+    {
+        var all = Answers.WithinAsync(timeout, limit => session.QueryAsync(Query.All, limit), stop);
+        var known = await all.SelectMany(static node => node.Meta)
+            .Select(static label => label.Split('=')[0])
+            .Distinct()
+            .ToArrayAsync(stop);
+        if (query.Labels.Except(known).FirstOrDefault() is { } unknown)
+        {
+            throw new WetwareException(FailureReason.NotFound, $"no node has the label '{unknown}'{NearestName.Advice(unknown, known)}");
+        }
     }
 
     private static async Task<int> WatchAsync(Query query, Connector connector, bool json, CancellationToken cancellationToken)

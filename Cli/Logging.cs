@@ -20,6 +20,7 @@ internal static class Logging
             builder.AddSimpleConsole(options =>
             {
                 options.SingleLine = true;
+                options.ColorBehavior = Paint.IsOnForErrors ? LoggerColorBehavior.Enabled : LoggerColorBehavior.Disabled;
                 options.TimestampFormat = "HH:mm:ss.fff ";
             });
         }

@@ -8,7 +8,7 @@ namespace Wetware.Cli;
 /// <summary><c>ww member</c>: shows and changes the members of the consensus.</summary>
 internal static class MemberCommand
 {
-    private const string Named = "A member's number or peer id, or the start of one. 'ww member ls' lists both.";
+    private const string Named = "A member's name or peer id, or the start of one. 'ww member ls' lists both.";
 
     public static Command Create() =>
         new(
@@ -32,18 +32,21 @@ internal static class MemberCommand
     private static Command List()
     {
         var json = SharedOptions.Json();
-        var command = new Command("ls", "List the members: number, peer id, role, state, zone.") { json };
+        var command = new Command("ls", "List the members: name, peer id, role, state, zone.") { json };
         return WithClient(command, async (parsed, client, _, stop) =>
         {
             var members = await client.ListAsync(stop).ConfigureAwait(false);
-            if (!members.Any(static member => member.IsLeader))
-            {
-                Console.Error.WriteLine("ww: this node knows no leader, and shows the members that it knew last; 'ww status' says why");
-            }
-
             foreach (var member in members)
             {
                 Console.WriteLine(parsed.GetValue(json) ? MemberText.Json(member) : MemberText.Line(member));
+            }
+
+            if (!members.Any(static member => member.IsLeader))
+            {
+                throw new WetwareException(
+                    FailureReason.Unavailable,
+                    "this node knows no leader, and shows the members that it knew last; 'ww status' says why"
+                );
             }
         });
     }

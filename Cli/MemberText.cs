@@ -8,7 +8,7 @@ namespace Wetware.Cli;
 internal static class MemberText
 {
     public static string Line(MemberStatus member) =>
-        $"{member.Node, -16}  {Peer(member)}  {Role(member), -8}{State(member)}{Zone(member)}";
+        $"{member.Node}  {Peer(member)}  {Role(member), -8}{Paint.Verdict(member.IsLive, State(member))}{Zone(member)}";
 
     private static string Peer(MemberStatus member) => member.Peer.IsNone ? "?" : member.Peer.ToString();
 
@@ -18,7 +18,8 @@ internal static class MemberText
         JsonSerializer.Serialize(
             new
             {
-                node = member.Node.ToString(),
+                name = member.Node.ToString(),
+                node = member.Node.ToFullString(),
                 peer = member.Peer.ToString(),
                 role = Role(member),
                 live = member.IsLive,
@@ -38,8 +39,7 @@ internal static class MemberText
     {
         var found = members
             .Where(member =>
-                member.Node.ToString().StartsWith(text, StringComparison.OrdinalIgnoreCase)
-                || NodeName.Of(member.Node).StartsWith(text, StringComparison.OrdinalIgnoreCase)
+                member.Node.ToFullString().StartsWith(text, StringComparison.OrdinalIgnoreCase)
                 || member.Peer.ToString().StartsWith(text, StringComparison.Ordinal)
             )
             .ToArray();
@@ -47,7 +47,9 @@ internal static class MemberText
         {
             1 => found[0],
             0 => throw new WetwareException(FailureReason.NotFound, $"there is no member '{text}'; 'ww member ls' lists them"),
-            _ => throw new CommandException($"'{text}' matches {found.Length} members; use a longer text"),
+            _ => throw new CommandException(
+                $"'{text}' matches {found.Length} members: {string.Join(' ', found.Select(static one => one.Node.ToFullString()))}"
+            ),
         };
     }
 

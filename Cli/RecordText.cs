@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Wetware.Core;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Cli;
@@ -8,11 +9,13 @@ namespace Wetware.Cli;
 internal static class RecordText
 {
     public static string Line(ClusterRecord record) =>
-        $"/{record.Server}  {record.Peer}  {record.Host}  {string.Join(' ', record.Meta)}".TrimEnd();
+        $"/{NodeName.Of(record.Peer)}  {record.Peer}  {record.Host}  {string.Join(' ', record.Meta)}".TrimEnd();
 
     public static JsonObject Json(ClusterRecord record) =>
         new()
         {
+            ["name"] = NodeName.Of(record.Peer),
+            ["version"] = record.Version,
             ["server"] = record.Server.ToString(),
             ["peer"] = record.Peer.ToString(),
             ["host"] = record.Host,

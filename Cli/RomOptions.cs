@@ -74,7 +74,7 @@ internal sealed class RomOptions
     public static async Task<byte[]> LoadAsync(FileInfo file, CancellationToken cancellationToken) =>
         file.Exists
             ? await File.ReadAllBytesAsync(file.FullName, cancellationToken).ConfigureAwait(false)
-            : throw new CommandException($"{file} does not exist");
+            : throw new FileNotFoundException(null, file.ToString());
 
     /// <summary>Whether the program gets any services of a session.</summary>
     public bool IsGranted(ParseResult parsed) => parsed.GetValue(_grant) is { Length: > 0 };

@@ -22,9 +22,8 @@ internal static class StatusCommand
     private static async Task<int> RunAsync(Connector connector, bool json, CancellationToken cancellationToken)
     {
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        foreach (
-            var group in await Answers.WithinAsync(connector.Timeout, client.Session.StatusAsync, cancellationToken).ConfigureAwait(false)
-        )
+        var groups = await Answers.WithinAsync(connector.Timeout, client.Session.StatusAsync, cancellationToken).ConfigureAwait(false);
+        foreach (var group in groups)
         {
             if (json)
             {
@@ -33,16 +32,19 @@ internal static class StatusCommand
                         new
                         {
                             group = group.Group.Value,
-                            node = group.Node.ToString(),
-                            leader = group.Leader.ToString(),
+                            name = group.Node.ToString(),
+                            peer = client.Session.Peer.ToString(),
+                            server = client.Session.Server.ToString(),
+                            node = group.Node.ToFullString(),
+                            leader = group.Leader == NodeId.None ? "0" : group.Leader.ToFullString(),
                             term = group.Term.Value,
                             commit = group.Commit.Value,
                             applied = group.Applied.Value,
                             ready = group.IsReady,
                             digest = group.Digest.ToString("x16", CultureInfo.InvariantCulture),
                             repairing = group.RepairsUpTo > LogIndex.Zero,
-                            voters = group.Voters.Select(voter => voter.ToString()),
-                            learners = group.Learners.Select(learner => learner.ToString()),
+                            voters = group.Voters.Select(voter => voter.ToFullString()),
+                            learners = group.Learners.Select(learner => learner.ToFullString()),
                             note = group.Note,
                         }
                     )
@@ -50,7 +52,7 @@ internal static class StatusCommand
                 continue;
             }
 
-            Console.WriteLine($"group {group.Group}: node {group.Node}, {Role(group)}, term {group.Term}");
+            Console.WriteLine($"group {group.Group}: node {group.Node}, {Paint.Verdict(group.IsReady, Role(group))}, term {group.Term}");
             Console.WriteLine(
                 $"  commit {group.Commit}, applied {group.Applied}, digest {group.Digest:x16}{(group.IsReady ? "" : "; not ready")}"
             );
@@ -73,7 +75,7 @@ internal static class StatusCommand
             );
         }
 
-        return ExitCode.Success;
+        return Readiness.LacksLeader(groups) ? ExitCode.NoQuorum : ExitCode.Success;
     }
 
     private static string Role(GroupStatus group) =>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.Configuration;
 using Wetware.Cli.Http;
 using Wetware.Client.Identity;
 using Wetware.Core;
@@ -15,7 +16,13 @@ internal static class TokenCommand
         var (identity, ns) = (SharedOptions.Identity(), SharedOptions.Namespace());
         identity.Description = "File with the private key whose rights the token has.";
         var valid = Durations.Option("--valid", "How long the token works; 12 hours by default.");
-        var command = new Command("token", "Print a token for the dashboard and /metrics. Keep it secret.") { identity, ns, valid };
+        var command = new Command("token", "Print a token for the dashboard and /metrics. Keep it secret.")
+        {
+            identity,
+            ns,
+            valid,
+            Contexts.Option,
+        };
         command.SetAction(parsed =>
         {
             var time = parsed.GetResult(valid) is null ? TimeSpan.FromHours(12) : parsed.GetValue(valid);

@@ -22,6 +22,11 @@ internal static class UsageError
         }
 
         var command = parsed.CommandResult.Command;
+        if (parsed.Errors.Count == 0 && parsed.CommandResult.Children.OfType<ArgumentResult>().FirstOrDefault(IsEmptyName) is { } empty)
+        {
+            return $"the {empty.Argument.Name} must not be empty.";
+        }
+
         var path =
             command is RootCommand
                 ? "ww"
@@ -67,6 +72,10 @@ internal static class UsageError
             .SelectMany(argument => argument.Tokens)
             .FirstOrDefault(static token => token.Value is ['-', _, ..])
             ?.Value;
+
+    /// <summary>A shell variable that is not set becomes an empty argument.</summary>
+    private static bool IsEmptyName(ArgumentResult result) =>
+        result is { Argument.Name: "queue" or "key" or "member" or "file", Tokens: [{ Value: "" }] };
 
     /// <summary>Removes the name of the .NET type, which does not help a user who mistyped a number.</summary>
     private static string WithoutType(string message)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Core;
 using Wetware.Host.Backup;
 
 namespace Wetware.Cli;
@@ -24,7 +25,7 @@ internal static class VerifyCommand
     {
         if (!File.Exists(path) && !Directory.Exists(path))
         {
-            throw new CommandException($"there is no {path}");
+            throw new WetwareException(FailureReason.NotFound, $"there is no {path}");
         }
 
         Verifier result;

@@ -171,7 +171,11 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
                 refused = refused == 0 ? time.GetTimestamp() : refused;
                 if (time.GetElapsedTime(refused) > s_refusedMax)
                 {
-                    throw new WetwareException(isInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Storage, outcome.Reason);
+                    throw new WetwareException(
+                        isInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Storage,
+                        outcome.Reason,
+                        new StorageException(outcome.Reason)
+                    );
                 }
             }
 

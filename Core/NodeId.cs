@@ -12,8 +12,12 @@ public readonly record struct NodeId(ulong Value) : IComparable<NodeId>
     /// <inheritdoc/>
     public int CompareTo(NodeId other) => Value.CompareTo(other.Value);
 
-    /// <summary>The number in lower-case hexadecimal, as etcd prints member ids.</summary>
-    public override string ToString() => Value.ToString("x", CultureInfo.InvariantCulture);
+    /// <summary>The <see cref="NodeName"/> of its node. A number of up to 32 bits is printed in hexadecimal, as etcd does.</summary>
+    public override string ToString() =>
+        Value > uint.MaxValue ? NodeName.Format(Value >> (64 - NodeName.Bits)) : Value.ToString("x", CultureInfo.InvariantCulture);
+
+    /// <summary>The whole number as sixteen hexadecimal digits. It tells two data folders of one node apart.</summary>
+    public string ToFullString() => Value.ToString("x16", CultureInfo.InvariantCulture);
 
     /// <summary>Orders by number.</summary>
     public static bool operator <(NodeId left, NodeId right) => left.Value < right.Value;

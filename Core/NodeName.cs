@@ -8,15 +8,12 @@ namespace Wetware.Core;
 /// </summary>
 public static class NodeName
 {
-    private const int Bits = 40;
+    internal const int Bits = 40;
 
     /// <summary>Returns the name of a peer.</summary>
     public static string Of(in PeerId peer) => Format(peer.Tail & ((1UL << Bits) - 1));
 
-    /// <summary>Returns the name of the node that runs a member of a Raft group.</summary>
-    public static string Of(NodeId member) => Format(member.Value >> (64 - Bits));
-
-    private static string Format(ulong number)
+    internal static string Format(ulong number)
     {
         Invariant.Check(number >> Bits == 0);
         return number.ToString("x10", CultureInfo.InvariantCulture);

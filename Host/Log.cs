@@ -5,8 +5,8 @@ namespace Wetware.Host;
 /// <summary>The log messages of the node. Event ids are unique in the whole host.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(1, LogLevel.Information, "started: peer {Peer}, server {Server}, data {Folder}")]
-    public static partial void Started(ILogger logger, string peer, string server, string folder);
+    [LoggerMessage(1, LogLevel.Information, "started: node {Name}, peer {Peer}, server {Server}, data {Folder}")]
+    public static partial void Started(ILogger logger, string name, string peer, string server, string folder);
 
     [LoggerMessage(2, LogLevel.Information, "listening on {Address}")]
     public static partial void Listening(ILogger logger, string address);

@@ -272,7 +272,8 @@ internal sealed class MembershipStack : IAsyncDisposable
         {
             return Profile
                 .Create(_peer, Dns.GetHostName(), [.. _options.Meta.Select(pair => $"{pair.Key}={pair.Value}")], Addresses)
-                .With(_lineage);
+                .With(_lineage)
+                .WithVersion(System.Text.Encoding.UTF8.GetBytes(WetwareOptions.Version));
         }
         catch (ArgumentException failure)
         {

@@ -27,5 +27,5 @@ internal sealed record NodeReadings(
 )
 {
     /// <summary>The attribute that names the node.</summary>
-    public KeyValuePair<string, object?> Name { get; } = new("wetware.peer.id", Peer.ToString());
+    public KeyValuePair<string, object?> Name { get; } = new("wetware.node.name", NodeName.Of(Peer));
 }

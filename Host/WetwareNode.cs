@@ -126,7 +126,7 @@ public sealed class WetwareNode : IAsyncDisposable
     public Task MembersChanged => _membership.Gossip.Table.Changed;
 
     /// <summary>The consensus. Available after the start.</summary>
-    private ConsensusStack Consensus
+    internal ConsensusStack Consensus
     {
         get
         {
@@ -233,7 +233,7 @@ public sealed class WetwareNode : IAsyncDisposable
         var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
         _consensus = await repair.StartAsync(() => StartConsensus(repair), cancellationToken).ConfigureAwait(false);
         _services.Open(_key, Server, _consensus, _membership, _pool);
-        Log.Started(_logger, Peer.ToString(), Server.ToString(), _folder.FullPath);
+        Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
         ConnectionServer[] servers =
         [
             .. _membership.Listeners.Select(listener => new ConnectionServer(listener, _security, _services.NewTerminal, _logger)),

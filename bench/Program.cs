@@ -10,11 +10,15 @@ Area[] areas =
     new(Wetware.Bench.Machines.ClusterBench.Command(), "--smoke"),
     new(Wetware.Bench.Brokers.BrokerBench.Command(), "--smoke"),
     new(Wetware.Bench.Queue.QueueBench.Command(), "--smoke"),
-    new(Wetware.Bench.Rpc.Driver.Command(), "smoke"),
+    new(Wetware.Bench.Rpc.Driver.Command(), "smoke") { Full = "compare" },
     new(Wetware.Bench.Log.LogBench.Command(), "--smoke"),
     new(Wetware.Bench.Checker.CheckerBench.Command(), "--smoke"),
     new(Wetware.Bench.Wasm.WasmBench.Command(), "--smoke"),
     new(Wetware.Bench.Suites.Suites.Command(), "--smoke"),
 ];
 
-return Areas.Run("Measures Wetware, and compares it with other installed implementations.", areas, args);
+return Areas.Run(
+    "Measures Wetware, and compares it with other installed implementations.",
+    [.. areas, new(Wetware.Bench.Reports.AllBench.Command(areas))],
+    args
+);

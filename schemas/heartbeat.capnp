@@ -40,4 +40,7 @@ struct Heartbeat {
 
   written @11 :Bool;
   # Whether clients have ever written something to that cluster.
+
+  version @12 :Text;
+  # The version of the peer's software, for people; at most 64 bytes.
 }

@@ -24,6 +24,9 @@ struct Record {
 
   addrs @6 :List(Data);
   # The addresses where the peer can be dialed, as binary multiaddrs.
+
+  version @7 :Text;
+  # The version of the peer's software; empty if it does not say.
 }
 
 struct Index {
@@ -59,7 +62,22 @@ struct Constraint {
     limit @0 :UInt64;
     to @1 :Index;
     # Ends at this key, inclusive.
+
+    filter @2 :Filter;
+    # Skips the records that do not pass. The limit counts the others.
   }
+}
+
+struct Filter {
+  # A label is compared with a number as a number. If the selector matches all values of that label, the first filter sorts by it.
+
+  name @0 :Text;
+  # The name of a label, or "peer", "server", "host", or "meta" for whole labels.
+
+  relation @1 :UInt8;
+  # 0: the same number, or a text with this prefix. 1 to 6: ==, !=, <, <=, >, >=.
+
+  value @2 :Text;
 }
 
 interface View {

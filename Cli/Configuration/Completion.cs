@@ -41,6 +41,9 @@ internal sealed class Completion
     {
         var known = configurable.Select(Name).ToHashSet(StringComparer.Ordinal);
         var path = parsed.GetValue(FileOption) ?? Environment.GetEnvironmentVariable(Variable(Name(FileOption)));
+        // A context on the command line must not lose against a forgotten variable, or the command goes to another cluster.
+        var isChosen = parsed.GetResult(Contexts.Option) is not null;
+        path = (isChosen || string.IsNullOrEmpty(path)) && ContextOf(parsed) is { } context ? Contexts.Find(context) : path;
         var file = string.IsNullOrEmpty(path) ? [] : ConfigurationFile.Read(path, known);
         var origins = new Dictionary<string, string>(StringComparer.Ordinal);
         var added = new List<string>();
@@ -49,7 +52,8 @@ internal sealed class Completion
             var name = Name(option);
             if (known.Contains(name) && parsed.GetResult(option) is not { Implicit: false })
             {
-                if ((FromEnvironment(option) ?? file.FirstOrDefault(value => value.Name == name)) is { Texts.Count: > 0 } value)
+                var variable = isChosen && name != "timeout" ? null : FromEnvironment(option);
+                if ((variable ?? file.FirstOrDefault(value => value.Name == name)) is { Texts.Count: > 0 } value)
                 {
                     origins[name] = value.Where;
                     added.AddRange(value.Texts.Select(text => $"{option.Name}={text}"));
@@ -69,7 +73,7 @@ internal sealed class Completion
     /// <exception cref="WetwareOptionsException">A variable does not belong to an option. The message names the first one.</exception>
     public void CheckVariables()
     {
-        string[] known = [.. _known.Append(Name(FileOption)).Select(Variable)];
+        string[] known = [.. _known.Append(Name(FileOption)).Append(Name(Contexts.Option)).Select(Variable)];
         foreach (var name in Environment.GetEnvironmentVariables().Keys.OfType<string>().Order(StringComparer.Ordinal))
         {
             if (name.StartsWith(Prefix, StringComparison.Ordinal) && !known.Contains(name))
@@ -84,6 +88,11 @@ internal sealed class Completion
 
     /// <summary>The source of the value with an error; null for the command line.</summary>
     public string? OriginOf(ParseError error) => error.SymbolResult is OptionResult result ? OriginOf(result.Option) : null;
+
+    private static string? ContextOf(ParseResult parsed) =>
+        parsed.CommandResult.Command.Options.Contains(Contexts.Option)
+            ? parsed.GetValue(Contexts.Option) ?? FromEnvironment(Contexts.Option)?.Texts[0] ?? Contexts.Current
+            : null;
 
     private static GivenValue? FromEnvironment(Option option)
     {

@@ -18,6 +18,7 @@ internal static class DemoRun
         CancellationToken cancellationToken
     )
     {
+        Say(json, "demo      three nodes crawl a site, their leader is killed half-way, and no page may be lost");
         var isUrl =
             site is not null
             && (

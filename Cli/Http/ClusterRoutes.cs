@@ -17,13 +17,13 @@ internal static class ClusterRoutes
         {
             var member = await FindAsync(call, stop);
             await call.Session.Members.TransferAsync(member, HttpLimits.ActionTimeout / 2, stop);
-            return $"{NodeName.Of(member)} is the leader";
+            return $"{member} is the leader";
         });
         api.Action("/api/members/{member}/remove", async (call, stop) =>
         {
             var member = await FindAsync(call, stop);
             await call.Session.Members.RemoveAsync(member, HttpLimits.ActionTimeout / 2, stop);
-            return $"{NodeName.Of(member)} is no longer a member";
+            return $"{member} is no longer a member";
         });
     }
 
@@ -55,15 +55,16 @@ internal static class ClusterRoutes
     private static object Describe(MemberStatus? member, ClusterRecord? record) =>
         new
         {
-            name = member is null ? NodeName.Of(record!.Peer) : NodeName.Of(member.Node),
+            name = member is null ? NodeName.Of(record!.Peer) : member.Node.ToString(),
             peer = (member?.Peer ?? record!.Peer).ToString(),
-            member = member?.Node.ToString(),
+            member = member?.Node.ToFullString(),
             role = member is null ? "peer" : MemberText.Role(member),
             live = member?.IsLive ?? true,
             state = member is null ? "up" : MemberText.State(member with { Behind = 0 }),
             member?.Behind,
             member?.Zone,
             record?.Host,
+            record?.Version,
             labels = record?.Meta ?? [],
             addresses = record?.Addresses.Select(static address => address.ToString()) ?? [],
         };
@@ -72,7 +73,7 @@ internal static class ClusterRoutes
         new
         {
             group = group.Group.Value,
-            leader = group.Leader == NodeId.None ? null : NodeName.Of(group.Leader),
+            leader = group.Leader == NodeId.None ? null : group.Leader.ToString(),
             term = group.Term.Value,
             commit = group.Commit.Value,
             applied = group.Applied.Value,

@@ -42,7 +42,7 @@ internal sealed class HttpCall(HttpContext context, WetwareNode node, HeldSessio
     /// <exception cref="WetwareException">It is missing, and has no default.</exception>
     public string Text(string name, string? otherwise = null) =>
         context.Request.RouteValues[name] as string
-        ?? context.Request.Query[name].FirstOrDefault()
+        ?? context.Request.Query[name].FirstOrDefault(static text => text is { Length: > 0 })
         ?? otherwise
         ?? throw new WetwareException(FailureReason.Invalid, $"the parameter '{name}' is missing");
 

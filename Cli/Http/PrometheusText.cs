@@ -6,8 +6,7 @@ using OpenTelemetry.Metrics;
 namespace Wetware.Cli.Http;
 
 /// <summary>
-/// Prometheus' text format 0.0.4. Names follow OpenTelemetry's "Prometheus and OpenMetrics Compatibility", so they are the same as through
-/// a collector.
+/// Prometheus' text format 0.0.4. Names follow OpenTelemetry's "Prometheus and OpenMetrics Compatibility".
 /// </summary>
 internal static class PrometheusText
 {
@@ -47,6 +46,8 @@ internal static class PrometheusText
                 _ => "",
             }
         );
+        // In Prometheus, "_count" belongs to histograms.
+        name = !isCounter && name.EndsWith("_count", StringComparison.Ordinal) ? name[..^"count".Length] + "current" : name;
         return name + (name.EndsWith(suffix, StringComparison.Ordinal) ? "" : suffix) + (isCounter ? "_total" : "");
     }
 

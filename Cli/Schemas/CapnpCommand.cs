@@ -16,7 +16,7 @@ internal static class CapnpCommand
     public static Command Create(string[] arguments)
     {
         var command = new Command(Name, "Compile, format and compare Cap'n Proto schemas, and convert messages.");
-        if (Array.Exists(arguments, argument => argument.Contains(Name, StringComparison.Ordinal)))
+        if (Array.Exists(arguments, argument => argument == "help" || argument.Contains(Name, StringComparison.Ordinal)))
         {
             AddSubcommands(command);
         }

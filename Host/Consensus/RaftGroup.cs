@@ -164,7 +164,7 @@ internal sealed class RaftGroup
     {
         if (!_arrived.IsEmpty)
         {
-            _arrived.Propose(_clock.Read(now, _machine.Clock), Hindrance);
+            _arrived.Propose(ReadClock(now), Hindrance);
         }
 
         for (var isFirst = true; HasWork && (isFirst || effort > 0); isFirst = false)
@@ -177,7 +177,7 @@ internal sealed class RaftGroup
             {
                 if (message.Type == MessageType.MsgHeartbeat)
                 {
-                    _links.Send(Id, message with { Time = _clock.Read(now, _machine.Clock) });
+                    _links.Send(Id, message with { Time = ReadClock(now) });
                 }
                 else if (message.Type == MessageType.MsgHeartbeatResp)
                 {
@@ -221,6 +221,9 @@ internal sealed class RaftGroup
     /// <summary>Returns the status of the members, as this node sees it. Must be called on the loop.</summary>
     /// <param name="tick">How long a tick is.</param>
     public IReadOnlyList<MemberStatus> DescribeMembers(TimeSpan tick) => _members.Describe(tick);
+
+    /// <summary>The time for commands. A test cluster moves it forward with <paramref name="floor"/>.</summary>
+    public ulong ReadClock(long now, ulong floor = 0) => _clock.Read(now, Math.Max(floor, _machine.Clock));
 
     /// <inheritdoc cref="Succession.Transfer"/>
     public void TransferLeadership() => _succession.Transfer();

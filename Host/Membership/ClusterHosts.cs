@@ -30,9 +30,14 @@ internal sealed class ClusterHosts(PeerId self, TableView table, PeerPool pool) 
             return peer == self || table.TryFind(peer, out _) ? peer : PeerId.None;
         }
 
+        if (name.Length != ServerIdChars)
+        {
+            // A name that two nodes share must not choose one of them.
+            return List().Where(one => NodeName.Of(one) == name).ToArray() is [var named] ? named : PeerId.None;
+        }
+
         return
-            name.Length == ServerIdChars
-            && name.All(char.IsAsciiHexDigitLower)
+            name.All(char.IsAsciiHexDigitLower)
             && table.Snapshot.TryFirst(Query.Match(IndexKey.Create(IndexKind.Server, name)), out var record)
             ? record.Peer
             : PeerId.None;

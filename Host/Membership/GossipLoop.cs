@@ -27,6 +27,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
     private readonly GossipEndpoint _endpoint;
     private readonly EventLoop<GossipEvent> _loop;
+    private readonly MemberNews _news;
     private readonly PeerPool _pool;
     private readonly ILogger _logger;
     private readonly GossipSockets _sockets = new();
@@ -41,6 +42,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         _logger = logger;
         _endpoint = new GossipEndpoint(identity, options, seed, now: 0);
         _loop = new EventLoop<GossipEvent>("gossip", this, TimeSpan.FromMilliseconds(options.TickMs), FramesMax);
+        _news = new MemberNews(_endpoint, logger);
         Table = new TableView(_endpoint.Table.Snapshot());
     }
 
@@ -172,6 +174,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         Table.Publish(_endpoint.Table.Snapshot());
         Remember(now);
         LookForTwin();
+        _news.Report();
     }
 
     private void LookForTwin()

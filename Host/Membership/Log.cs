@@ -21,4 +21,7 @@ internal static partial class Log
 
     [LoggerMessage(25, LogLevel.Debug, "a membership frame for {Peer} was lost: {Reason}")]
     public static partial void FrameLost(ILogger logger, string peer, string reason);
+
+    [LoggerMessage(EventId = 1802, Message = "node {Name} {News}")]
+    public static partial void News(ILogger logger, LogLevel level, string name, string news);
 }

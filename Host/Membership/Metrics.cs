@@ -12,4 +12,11 @@ internal static class Metrics
             "{process}",
             "Other running processes with this node's identity."
         );
+
+    public static Counter<long> Events { get; } =
+        WetwareTelemetry.Meter.CreateCounter<long>(
+            "wetware.membership.events",
+            "{event}",
+            "Nodes that joined, left, were suspected or died."
+        );
 }

@@ -61,6 +61,19 @@ internal sealed class FailureDetector
     /// <summary>Whether a member is suspected.</summary>
     internal bool IsDoubted(ulong tail) => _doubts.ContainsKey(tail);
 
+    /// <summary>Replaces the content of a list by the suspected members.</summary>
+    internal void ListSuspects(List<PeerId> suspects)
+    {
+        suspects.Clear();
+        foreach (var tail in _doubts.Keys)
+        {
+            if (_view.TryGet(tail, out var member))
+            {
+                suspects.Add(member.Record.Peer);
+            }
+        }
+    }
+
     /// <summary>Advances the time. Returns the members that this node now declares dead.</summary>
     internal List<ulong> Tick(ulong now, ref Prng prng)
     {

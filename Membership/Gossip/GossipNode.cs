@@ -231,6 +231,9 @@ public sealed class GossipNode
     /// <summary>Takes the next change of the view. After every other call, call this until it returns false.</summary>
     public bool TryTakeChange(out MemberChange change) => _state.Changes.TryDequeue(out change);
 
+    /// <summary>Replaces the content of a list by the members that have missed a probe, and are not yet declared dead.</summary>
+    public void ListSuspects(List<PeerId> suspects) => _state.Detector.ListSuspects(suspects);
+
     /// <summary>Publishes a message to all members, including this node.</summary>
     public void Publish(TopicMessage message, ulong now)
     {

@@ -12,6 +12,8 @@ namespace Wetware.Membership.Routing;
 /// </summary>
 public sealed class Profile
 {
+    private const int VersionBytesMax = 64;
+
     private readonly Label[] _meta;
     private readonly Multiaddr[] _addresses;
 
@@ -52,6 +54,9 @@ public sealed class Profile
 
     /// <summary>From which cluster the peer's replicated data comes; null if the peer does not say.</summary>
     public Lineage? Lineage { get; private init; }
+
+    /// <summary>The version of the peer's software; empty if the peer does not say.</summary>
+    public string Version { get; private init; } = "";
 
     /// <summary>The size of all its content in bytes.</summary>
     public int SizeBytes { get; }
@@ -111,7 +116,15 @@ public sealed class Profile
     }
 
     /// <summary>The same profile with another lineage.</summary>
-    public Profile With(Lineage? lineage) => new(Peer, Host, _meta, _addresses) { Lineage = lineage };
+    public Profile With(Lineage? lineage) => new(Peer, Host, _meta, _addresses) { Lineage = lineage, Version = Version };
+
+    /// <summary>The same profile with another version. Anything but a short text counts as none.</summary>
+    public Profile WithVersion(ReadOnlySpan<byte> version) =>
+        new(Peer, Host, _meta, _addresses)
+        {
+            Lineage = Lineage,
+            Version = IsText(version, VersionBytesMax) ? Encoding.UTF8.GetString(version) : "",
+        };
 
     /// <summary>The value of the label with a key, or an empty string if there is none.</summary>
     public string MetaValue(string key)
@@ -144,7 +157,7 @@ public sealed class Profile
             }
         }
 
-        return Addresses.SequenceEqual(other.Addresses);
+        return Version == other.Version && Addresses.SequenceEqual(other.Addresses);
     }
 
     private static bool IsText(ReadOnlySpan<byte> bytes, int max) => bytes.Length <= max && Utf8.IsValid(bytes) && !bytes.Contains((byte)0);

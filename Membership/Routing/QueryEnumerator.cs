@@ -6,7 +6,7 @@ namespace Wetware.Membership.Routing;
 
 /// <summary>
 /// Enumerates an index. This is a mutable struct that contains its own path, so that enumeration does not allocate: do not copy it. It can
-/// be paused for any time, because its snapshot does not change.
+/// be paused for any time, because its snapshot does not change. Only a result that is sorted by a number allocates.
 /// </summary>
 public struct QueryEnumerator
 {
@@ -18,6 +18,10 @@ public struct QueryEnumerator
     private readonly IndexKey? _end;
     private readonly bool _reverse;
     private readonly bool _mayRepeat;
+    private readonly Query? _filter;
+
+    /// <summary>The slots of a result whose order is not that of the index.</summary>
+    private readonly Queue<int>? _sorted;
     private long _left;
     private int _depth;
     private Nodes _nodes;
@@ -34,11 +38,13 @@ public struct QueryEnumerator
         _start = query.Start;
         _end = query.End;
         _left = query.Limit;
+        _filter = query.Conditions.IsEmpty ? null : query;
         var exact = ReferenceEquals(_start, _end) && _start is { IsPrefix: false };
         _mayRepeat = query.Kind == IndexKind.Meta && !exact;
         if (snapshot.Root(query.Kind) is { } root)
         {
             Seek(root);
+            _sorted = _filter?.NumericOrder is { } order ? Sort(order) : null;
         }
     }
 
@@ -65,7 +71,7 @@ public struct QueryEnumerator
             }
 
             _slot = entry.Slot;
-            if (_mayRepeat && IsRepeat(in entry))
+            if ((_mayRepeat && IsRepeat(in entry)) || (_filter is not null && !_filter.Accepts(Current)))
             {
                 continue;
             }
@@ -74,7 +80,22 @@ public struct QueryEnumerator
             return true;
         }
 
-        return false;
+        return _sorted is not null && _sorted.TryDequeue(out _slot);
+    }
+
+    /// <summary>Walks to the end, and sorts what it finds.</summary>
+    private Queue<int> Sort(Condition order)
+    {
+        var (limit, found) = ((int)Math.Min(_left, int.MaxValue), new List<(decimal? Number, int Slot)>());
+        _left = long.MaxValue;
+        while (MoveNext())
+        {
+            var number = order.NumberIn(_leaf!.Entries[_at].Key is { } key ? key.Bytes : default);
+            found.Add((_reverse ? -number : number, _slot));
+        }
+
+        Invariant.Check(_leaf is null);
+        return new Queue<int>(found.OrderBy(static row => row.Number).Take(limit).Select(static row => row.Slot));
     }
 
     private readonly bool IsPastEnd(in IndexEntry entry)

@@ -1,3 +1,6 @@
+using System.Globalization;
+using System.Text;
+using Wetware.Core;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Membership.Routing;
@@ -5,8 +8,49 @@ namespace Wetware.Membership.Routing;
 /// <summary>Checks whether a single record matches a query.</summary>
 internal static class QueryFilter
 {
-    /// <summary>Whether a record has a key of the index between the start and the end of the query. The limit is ignored.</summary>
-    public static bool Includes(this Query query, in PeerRecord record)
+    /// <summary>Whether a record is in the range of a query and passes its conditions. The limit is ignored.</summary>
+    public static bool Includes(this Query query, in PeerRecord record) => query.Spans(record) && query.Accepts(record);
+
+    /// <summary>Whether a record passes the conditions of a query.</summary>
+    public static bool Accepts(this Query query, in PeerRecord record)
+    {
+        foreach (var condition in query.Conditions)
+        {
+            if (MatchesAny(condition, record) == (condition.Relation == Relation.NotEqual))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool MatchesAny(Condition condition, in PeerRecord record)
+    {
+        switch (condition.Scope.Kind)
+        {
+            case IndexKind.Peer:
+                return condition.Matches(record.Profile.Name.Bytes);
+            case IndexKind.Host:
+                return record.Profile.Host is { } host && condition.Matches(host.Bytes);
+            case IndexKind.Server:
+                Span<byte> digits = stackalloc byte[16];
+                Invariant.Check(record.Server.Value.TryFormat(digits, out _, "x16", CultureInfo.InvariantCulture));
+                return condition.Matches(digits);
+        }
+
+        foreach (var label in record.Profile.Meta)
+        {
+            if (condition.Matches(label.Bytes))
+            {
+                return true;
+            }
+        }
+
+        return condition.IsNodeName && condition.Matches(Encoding.UTF8.GetBytes("name=" + NodeName.Of(record.Peer)));
+    }
+
+    private static bool Spans(this Query query, in PeerRecord record)
     {
         var profile = record.Profile;
         switch (query.Kind)

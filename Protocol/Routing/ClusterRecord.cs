@@ -19,4 +19,8 @@ public sealed record ClusterRecord(
     string Host,
     IReadOnlyList<string> Meta,
     IReadOnlyList<Multiaddr> Addresses
-);
+)
+{
+    /// <summary>The version of its software; empty if it does not say.</summary>
+    public string Version { get; init; } = "";
+}

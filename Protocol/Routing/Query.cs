@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using Wetware.Core;
@@ -37,6 +38,23 @@ public sealed record Query
     /// <summary>Whether the result is in descending order.</summary>
     public bool IsReverse { get; private init; }
 
+    /// <summary>The tests that a record must pass. The limit counts the records that do.</summary>
+    public ImmutableArray<Condition> Conditions { get; private init; } = [];
+
+    /// <summary>The names of the labels that a selected record must have.</summary>
+    public IEnumerable<string> Labels =>
+        Conditions
+            .Where(static condition => condition is { IsNodeName: false, Relation: not Relation.NotEqual })
+            .Select(static condition => condition.Scope)
+            .Concat(Start is { Kind: IndexKind.Meta } && End is not null ? [Start] : [])
+            .Select(static key => Encoding.UTF8.GetString(key.Bytes).Split('='))
+            .Where(static parts => parts.Length > 1)
+            .Select(static parts => parts[0]);
+
+    /// <summary>The first condition, if it compares the walked label with a number. Then the result is sorted by that label.</summary>
+    internal Condition? NumericOrder =>
+        Conditions is [{ Number: not null } first, ..] && Start is not null && Start.Bytes.SequenceEqual(first.Scope.Bytes) ? first : null;
+
     /// <summary>Selects the records of a key or a prefix.</summary>
     public static Query Match(IndexKey key) => new(key.Kind, key, key);
 
@@ -52,6 +70,16 @@ public sealed record Query
                 End = key,
             }
             : throw new ArgumentException($"the end is a key of {key.Kind}, but the query uses the index {Kind}", nameof(key));
+
+    /// <summary>Keeps only the records that pass a test.</summary>
+    /// <exception cref="ArgumentException">The query has <see cref="QueryLimits.ConditionsMax"/> conditions already.</exception>
+    public Query Where(Condition condition) =>
+        Conditions.Length < QueryLimits.ConditionsMax
+            ? this with
+            {
+                Conditions = Conditions.Add(condition),
+            }
+            : throw new ArgumentException($"a query has at most {QueryLimits.ConditionsMax} conditions", nameof(condition));
 
     /// <summary>Limits the result to <paramref name="count"/> records.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The count is not positive.</exception>
@@ -78,6 +106,11 @@ public sealed record Query
             Append(text, "TO", End);
         }
 
+        foreach (var condition in Conditions)
+        {
+            Append(text, $"{(text.Length == 0 ? "WHERE" : "AND")} {condition}");
+        }
+
         Append(text, Limit == long.MaxValue ? "" : string.Create(CultureInfo.InvariantCulture, $"LIMIT {Limit}"));
         Append(text, IsReverse ? "REVERSE" : "");
         return text.ToString();
@@ -93,7 +126,7 @@ public sealed record Query
         var operand = Encoding.UTF8.GetString(key.Bytes);
         var index = key.Kind == IndexKind.Meta ? "meta" : key.Kind.ToString().ToLowerInvariant();
         Invariant.Check(index.Length > 0);
-        Append(text, $"{keyword} {index}{(key.IsPrefix ? "=" : "==")}\"{operand}\"");
+        Append(text, $"{keyword} {index}{(key.IsPrefix ? "=" : "==")}{Condition.Quote(operand)}");
     }
 
     private static void Append(StringBuilder text, string clause) =>

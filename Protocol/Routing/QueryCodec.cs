@@ -23,6 +23,7 @@ internal static class QueryCodec
                 {
                     Wire.Constraint.Which.Limit => query.Take((long)Math.Min(constraint.Limit, long.MaxValue)),
                     Wire.Constraint.Which.To => query.To(Read(constraint.To)),
+                    Wire.Constraint.Which.Filter => query.Where(Read(constraint.Filter)),
                     _ => throw new RpcException("the constraint is of an unknown kind"),
                 };
             }
@@ -48,7 +49,7 @@ internal static class QueryCodec
     }
 
     /// <summary>The number of constraints of a query.</summary>
-    public static int ConstraintCount(Query query) => (HasLimit(query) ? 1 : 0) + (HasTo(query) ? 1 : 0);
+    public static int ConstraintCount(Query query) => (HasLimit(query) ? 1 : 0) + (HasTo(query) ? 1 : 0) + query.Conditions.Length;
 
     public static void Write(StructListBuilder<Wire.Constraint.Builder> constraints, Query query)
     {
@@ -56,6 +57,14 @@ internal static class QueryCodec
         if (HasTo(query))
         {
             Write(constraints[next++].InitTo(), query.End!);
+        }
+
+        foreach (var condition in query.Conditions)
+        {
+            var filter = constraints[next++].InitFilter();
+            filter.SetName(condition.Name);
+            filter.Relation = (byte)condition.Relation;
+            filter.SetValue(condition.Value);
         }
 
         if (HasLimit(query))
@@ -68,6 +77,11 @@ internal static class QueryCodec
     private static bool HasLimit(Query query) => query.Limit != long.MaxValue;
 
     private static bool HasTo(Query query) => query.End is not null && !ReferenceEquals(query.Start, query.End);
+
+    private static Condition Read(Wire.Filter.Reader wire) =>
+        wire.Name.Utf8.Length + wire.Value.Utf8.Length <= 2 * QueryLimits.LabelBytesMax
+            ? new(wire.Name.ToString(), (Relation)wire.Relation, wire.Value.ToString())
+            : throw new RpcException($"a filter is longer than {QueryLimits.LabelBytesMax} bytes");
 
     private static IndexKey Read(Wire.Index.Reader wire) =>
         wire.Which switch

@@ -11,4 +11,7 @@ public static class QueryLimits
 
     /// <summary>The longest query, in characters: a line that a person types. A longer one is refused.</summary>
     public const int TextCharsMax = 4096;
+
+    /// <summary>The conditions of a query. A node tests each for every record, so more are refused.</summary>
+    public const int ConditionsMax = 32;
 }

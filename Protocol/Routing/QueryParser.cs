@@ -1,15 +1,14 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using System.Text;
 
 namespace Wetware.Protocol.Routing;
 
 /// <summary>
 /// Parses the text of a query:
-/// <code>[WHERE key | FROM key [TO key] | TO key] [LIMIT n] [REVERSE]</code>
-/// A key is <c>peer=</c>, <c>id=</c> (the same), <c>server=</c> or <c>host=</c> with a value, <c>meta=</c> with a complete label, or the
-/// name and value of a label: <c>region=us-east-1</c>. One equals sign matches all values that start with the text, two match the exact
-/// value. Put a value with spaces in double quotes. Keywords are not case-sensitive.
+/// <code>[WHERE condition | FROM key [TO key] | TO key] [AND condition]... [LIMIT n] [REVERSE]</code>
+/// A <see cref="Condition"/> is a name, a <see cref="Relation"/> and a value: <c>region=us-east-1</c>, <c>cores&gt;=8</c>. A key is one
+/// with <c>=</c> or <c>==</c>. A range includes its ends and stays within its label. Put a value with spaces in quotes. Keywords are not
+/// case-sensitive.
 /// </summary>
 public static class QueryParser
 {
@@ -23,179 +22,131 @@ public static class QueryParser
             return false;
         }
 
-        var words = new Words(text);
-        query = Clauses(words);
-        error = words.Error;
-        query = error is null ? query : null;
+        var scanner = new QueryScanner(text);
+        var clauses = new Clauses(scanner);
+        while (!scanner.IsDone)
+        {
+            clauses.ReadNext();
+        }
+
+        error = scanner.Error;
+        query = error is null ? clauses.Plan() : null;
         return error is null;
     }
 
-    private static Query Clauses(Words words)
+    private sealed class Clauses(QueryScanner scanner)
     {
-        var query = Query.All;
-        var seen = new HashSet<string>(StringComparer.Ordinal);
-        while (words.Error is null && words.TryNext(out var word, out var at))
+        private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
+        private readonly List<Condition> _conditions = [];
+        private Condition? _from;
+        private Condition? _to;
+        private long _limit = long.MaxValue;
+
+        private bool IsRange => _from is not null || _to is not null;
+
+        private bool IsReverse => _seen.Contains("REVERSE");
+
+        public void ReadNext()
         {
+            var at = scanner.SkipSpace();
+            var word = scanner.ReadWord();
             var keyword = word.ToUpperInvariant();
-            if (keyword is not ("WHERE" or "FROM" or "TO" or "LIMIT" or "REVERSE"))
+            if (Refuse(keyword, word) is { } refusal)
             {
-                words.Fail(at, $"expected WHERE, FROM, TO, LIMIT or REVERSE, not '{word}'");
-                break;
+                scanner.Fail(at, refusal);
+                return;
             }
 
-            if (!seen.Add(keyword))
+            _seen.Add(keyword);
+            at = scanner.SkipSpace();
+            switch (keyword)
             {
-                words.Fail(at, $"{keyword} was given before");
-                break;
-            }
-
-            query = Clause(words, query, keyword, at, seen);
-        }
-
-        return query;
-    }
-
-    private static Query Clause(Words words, Query query, string keyword, int at, HashSet<string> seen)
-    {
-        switch (keyword)
-        {
-            case "REVERSE":
-                return query.Reversed();
-            case "LIMIT":
-                return Limit(words, query);
-            case "WHERE" when seen.Contains("FROM") || seen.Contains("TO"):
-            case "FROM" or "TO" when seen.Contains("WHERE"):
-                words.Fail(at, "WHERE stands alone, without FROM or TO");
-                return query;
-            case "FROM" when seen.Contains("TO"):
-                words.Fail(at, "FROM comes before TO");
-                return query;
-        }
-
-        var operandAt = words.Position;
-        if (Key(words, keyword) is not { } key)
-        {
-            return query;
-        }
-
-        if (keyword == "TO" && key.Kind != query.Kind)
-        {
-            words.Fail(operandAt, $"TO must be a key of the same index as FROM, which is {query.Kind.ToString().ToLowerInvariant()}");
-            return query;
-        }
-
-        var next = keyword switch
-        {
-            "WHERE" => Query.Match(key),
-            "FROM" => Query.From(key),
-            _ => query.To(key),
-        };
-        // The clauses before this one may have set a limit or a direction.
-        next = query.Limit == long.MaxValue ? next : next.Take(query.Limit);
-        return next.IsReverse == query.IsReverse ? next : next.Reversed();
-    }
-
-    private static Query Limit(Words words, Query query)
-    {
-        if (!words.TryNext(out var word, out var at))
-        {
-            words.Fail(at, "LIMIT needs a number");
-            return query;
-        }
-
-        if (long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count > 0)
-        {
-            return query.Take(count);
-        }
-
-        words.Fail(at, $"LIMIT needs a number above zero, not '{word}'");
-        return query;
-    }
-
-    private static IndexKey? Key(Words words, string keyword)
-    {
-        if (!words.TryNext(out var word, out var at))
-        {
-            words.Fail(at, $"{keyword} needs a key, for example host=web");
-            return null;
-        }
-
-        var equals = word.IndexOf('=', StringComparison.Ordinal);
-        if (equals <= 0)
-        {
-            words.Fail(at, $"'{word}' is not a key; a key is name=value");
-            return null;
-        }
-
-        var name = word[..equals];
-        var exact = equals + 1 < word.Length && word[equals + 1] == '=';
-        var value = word[(equals + (exact ? 2 : 1))..];
-        var kind = name.ToUpperInvariant() switch
-        {
-            "PEER" or "ID" => IndexKind.Peer,
-            "SERVER" => IndexKind.Server,
-            "HOST" => IndexKind.Host,
-            _ => IndexKind.Meta,
-        };
-        var key = kind != IndexKind.Meta || string.Equals(name, "meta", StringComparison.OrdinalIgnoreCase) ? value : $"{name}={value}";
-        var bytes = Encoding.UTF8.GetBytes(key);
-        if (IndexKey.Reject(kind, bytes, !exact) is { } reason)
-        {
-            words.Fail(at, reason);
-            return null;
-        }
-
-        return IndexKey.Create(kind, bytes, !exact);
-    }
-
-    /// <summary>The words of a text, and the first error in it.</summary>
-    private sealed class Words(string text)
-    {
-        private int _at;
-
-        internal QueryError? Error { get; private set; }
-
-        /// <summary>The position of the next word.</summary>
-        internal int Position
-        {
-            get
-            {
-                while (_at < text.Length && char.IsWhiteSpace(text[_at]))
-                {
-                    _at++;
-                }
-
-                return _at;
+                case "LIMIT":
+                    ReadLimit(at);
+                    break;
+                case "FROM":
+                    _from = ReadBound(keyword, at);
+                    break;
+                case "TO":
+                    _to = ReadBound(keyword, at);
+                    break;
+                case "WHERE" or "AND" when scanner.ReadCondition(keyword) is { } condition:
+                    _conditions.Add(condition);
+                    break;
             }
         }
 
-        internal void Fail(int at, string message) => Error ??= new QueryError(text, at, message);
-
-        /// <summary>Reads the next word without its quotes. Returns false at the end, with the position of the missing word.</summary>
-        internal bool TryNext(out string word, out int at)
+        /// <summary>Chooses the part of an index to walk. What that does not decide remains a condition.</summary>
+        public Query Plan()
         {
-            at = Position;
-            var letters = new StringBuilder();
-            var quote = -1;
-            for (; _at < text.Length && (quote >= 0 || !char.IsWhiteSpace(text[_at])); _at++)
+            var query =
+                IsRange ? PlanRange()
+                : _conditions.Count > 0 ? PlanFirst(_conditions[0])
+                : Query.All;
+            query = _conditions.Skip(IsRange ? 0 : 1).Aggregate(query, static (all, condition) => all.Where(condition)).Take(_limit);
+            return IsReverse ? query.Reversed() : query;
+        }
+
+        private static Query PlanFirst(Condition first) =>
+            first switch
             {
-                if (text[_at] == '"')
-                {
-                    quote = quote < 0 ? _at : -1;
-                }
-                else
-                {
-                    letters.Append(text[_at]);
-                }
+                { IsNodeName: true } or { Relation: Relation.NotEqual } => Query.All.Where(first),
+                { Relation: Relation.Equal } or { Relation: Relation.Like, Number: null } => Query.Match(first.Key),
+                _ => Query.Match(first.Scope).Where(first),
+            };
+
+        private Query PlanRange()
+        {
+            var scope = (_from ?? _to)!.Scope;
+            if (_from is not { Number: null } && _to is not { Number: null })
+            {
+                // The index has 10 before 2, so a range of numbers is not one piece of it.
+                var (low, high) = IsReverse ? (_to, _from) : (_from, _to);
+                var all = Query.Match(scope);
+                all = low is null ? all : all.Where(new Condition(low.Name, Relation.AtLeast, low.Value));
+                return high is null ? all : all.Where(new Condition(high.Name, Relation.AtMost, high.Value));
             }
 
-            word = letters.ToString();
-            if (quote >= 0)
+            var query = _from is null && scope.Kind == IndexKind.Peer ? Query.All : Query.From(_from?.Key ?? scope);
+            return _to is null && scope.Bytes.IsEmpty ? query : query.To(_to?.Key ?? scope);
+        }
+
+        private string? Refuse(string keyword, string word) =>
+            keyword switch
             {
-                Fail(quote, "this quote is not closed");
+                "AND" when !IsRange && _conditions.Count == 0 => "AND follows WHERE, FROM or TO",
+                // A range can become two conditions.
+                "AND" => _conditions.Count + (IsRange ? 2 : 0) < QueryLimits.ConditionsMax ? null : "the query has too many conditions",
+                _ when _seen.Contains(keyword) => $"{keyword} was given before",
+                "WHERE" when IsRange => "after FROM or TO, add a condition with AND",
+                "FROM" or "TO" when _seen.Contains("WHERE") => "after WHERE, add a bound with AND, for example AND cores>=8",
+                "FROM" when _to is not null => "FROM comes before TO",
+                "WHERE" or "FROM" or "TO" or "LIMIT" or "REVERSE" => null,
+                _ => $"expected WHERE, FROM, TO, AND, LIMIT or REVERSE, not '{word}'",
+            };
+
+        private void ReadLimit(int at)
+        {
+            var word = scanner.ReadWord();
+            if (!long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out _limit) || _limit == 0)
+            {
+                scanner.Fail(at, word.Length == 0 ? "LIMIT needs a number" : $"LIMIT needs a number above zero, not '{word}'");
+            }
+        }
+
+        private Condition? ReadBound(string keyword, int at)
+        {
+            var bound = scanner.ReadCondition(keyword);
+            if (bound is not { Relation: Relation.Like or Relation.Equal })
+            {
+                scanner.Fail(at, $"{keyword} needs = or ==; use WHERE for other comparisons");
+            }
+            else if (_from is not null && (_from.Scope.Kind != bound.Scope.Kind || !_from.Scope.Bytes.SequenceEqual(bound.Scope.Bytes)))
+            {
+                scanner.Fail(at, $"TO must have the same key as FROM, which is {_from.Name}");
             }
 
-            return _at > at;
+            return bound;
         }
     }
 }

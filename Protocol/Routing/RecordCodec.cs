@@ -43,6 +43,9 @@ internal static class RecordCodec
             wire.Host.ToString(),
             meta,
             addresses
-        );
+        )
+        {
+            Version = wire.Version.ToString(),
+        };
     }
 }

@@ -57,6 +57,12 @@ public static class Record
         /// <summary>The addresses where the peer can be dialed, as binary multiaddrs.</summary>
         public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Addrs => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
 
+        /// <summary>Whether version is set.</summary>
+        public bool HasVersion => _raw.HasPointer(4);
+
+        /// <summary>The version of the peer's software; empty if it does not say.</summary>
+        public global::Wetware.Capnp.TextReader Version => _raw.GetPointer(4).GetText();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -166,14 +172,32 @@ public static class Record
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownAddrs() => _raw.GetPointer(3).Disown();
 
+        /// <summary>Whether version is set.</summary>
+        public bool HasVersion => _raw.HasPointer(4);
+
+        /// <summary>The version of the peer's software; empty if it does not say.</summary>
+        public global::Wetware.Capnp.TextBuilder Version => _raw.GetPointer(4).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetVersion(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(4).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetVersion(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(4).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptVersion(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownVersion() => _raw.GetPointer(4).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Record.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 5);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 4)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 5)));
     }
 }
 
@@ -549,6 +573,9 @@ public static class Constraint
 
         /// <summary>Ends at this key, inclusive.</summary>
         To = 1,
+
+        /// <summary>Skips the records that do not pass. The limit counts the others.</summary>
+        Filter = 2,
     }
 
     /// <summary>Reads Constraint. Valid while its message is open.</summary>
@@ -573,6 +600,12 @@ public static class Constraint
 
         /// <summary>Ends at this key, inclusive.</summary>
         public global::Wetware.Protocol.Wire.Index.Reader To => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Index.Reader>();
+
+        /// <summary>Whether filter is set.</summary>
+        public bool HasFilter => _raw.GetUInt16(4) == 2 && _raw.HasPointer(0);
+
+        /// <summary>Skips the records that do not pass. The limit counts the others.</summary>
+        public global::Wetware.Protocol.Wire.Filter.Reader Filter => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Filter.Reader>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -634,6 +667,36 @@ public static class Constraint
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownTo() => _raw.GetPointer(0).Disown();
 
+        /// <summary>Whether filter is set.</summary>
+        public bool HasFilter => _raw.GetUInt16(4) == 2 && _raw.HasPointer(0);
+
+        /// <summary>Skips the records that do not pass. The limit counts the others.</summary>
+        public global::Wetware.Protocol.Wire.Filter.Builder Filter => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Filter.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetFilter(global::Wetware.Protocol.Wire.Filter.Reader value)
+        {
+            _raw.SetUInt16(4, 2);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Wire.Filter.Builder InitFilter()
+        {
+            _raw.SetUInt16(4, 2);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Wire.Filter.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptFilter(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(4, 2);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownFilter() => _raw.GetPointer(0).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Constraint.Reader AsReader() => new(_raw.AsReader());
 
@@ -642,6 +705,108 @@ public static class Constraint
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
         static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 1)));
+    }
+}
+
+/// <summary>A label is compared with a number as a number. If the selector matches all values of that label, the first filter sorts by it.</summary>
+public static class Filter
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xa45c29f2f70239e5UL;
+
+    /// <summary>Reads Filter. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>Whether name is set.</summary>
+        public bool HasName => _raw.HasPointer(0);
+
+        /// <summary>The name of a label, or "peer", "server", "host", or "meta" for whole labels.</summary>
+        public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+        /// <summary>0: the same number, or a text with this prefix. 1 to 6: ==, !=, &lt;, &lt;=, &gt;, &gt;=.</summary>
+        public byte Relation => _raw.GetUInt8(0);
+
+        /// <summary>Whether value is set.</summary>
+        public bool HasValue => _raw.HasPointer(1);
+
+        /// <summary>The field value.</summary>
+        public global::Wetware.Capnp.TextReader Value => _raw.GetPointer(1).GetText();
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Filter. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>Whether name is set.</summary>
+        public bool HasName => _raw.HasPointer(0);
+
+        /// <summary>The name of a label, or "peer", "server", "host", or "meta" for whole labels.</summary>
+        public global::Wetware.Capnp.TextBuilder Name => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetName(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetName(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptName(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownName() => _raw.GetPointer(0).Disown();
+
+        /// <summary>0: the same number, or a text with this prefix. 1 to 6: ==, !=, &lt;, &lt;=, &gt;, &gt;=.</summary>
+        public byte Relation
+        {
+            get => _raw.GetUInt8(0);
+            set => _raw.SetUInt8(0, value);
+        }
+
+        /// <summary>Whether value is set.</summary>
+        public bool HasValue => _raw.HasPointer(1);
+
+        /// <summary>The field value.</summary>
+        public global::Wetware.Capnp.TextBuilder Value => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetValue(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetValue(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptValue(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownValue() => _raw.GetPointer(1).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Wire.Filter.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
     }
 }
 

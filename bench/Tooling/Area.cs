@@ -5,4 +5,8 @@ namespace Wetware.Tooling;
 /// <summary>A subject of a tool: a subcommand with its options.</summary>
 /// <param name="Command">The subcommand, with its options and its action.</param>
 /// <param name="Smoke">The arguments of short runs that check whether the area still works, one per line; may be empty.</param>
-internal sealed record Area(Command Command, params string[] Smoke);
+internal sealed record Area(Command Command, params string[] Smoke)
+{
+    /// <summary>The arguments of a full run.</summary>
+    public string Full { get; init; } = "";
+}

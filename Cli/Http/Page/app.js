@@ -168,6 +168,7 @@ $("freeze").onclick = () => {
 };
 $("theme").onclick = () => setTheme($("theme").ariaPressed === "true" ? "light" : "dark");
 document.onvisibilitychange = () => page.view.fold || follow();
+matchMedia("(prefers-color-scheme: dark)").onchange = () => setTheme(localStorage.theme);
 window.onhashchange = navigate;
 setTheme(localStorage.theme);
 navigate();

@@ -19,13 +19,16 @@ export const cluster = {
   route: () => "cluster",
   render({ problem, mayChange, up, count: all, nodes, groups }, memory) {
     const first = groups.items[0];
-    const notes = new Set(groups.items.map((group) => group.note).filter(Boolean));
+    // Without a leader, this node cannot tell which of the others are up.
+    const isBlind = first && !first.leader;
+    const stateOf = ({ state, live }) => (isBlind && live ? badge("last seen up") : badge(state, state === "up" ? "good" : live ? "warn" : "bad"));
+    const notes = new Set(groups.items.map((group) => group.note).filter((note) => note && !problem?.includes(note)));
     return [
       problem && notice(problem, "bad"),
       [...notes].map((note) => notice(note, "warn")),
       tiles(
         problem ? tile("This node", "Not ready", null, "bad") : tile("This node", "Ready", "caught up, knows a leader", "good"),
-        tile("Nodes up", `${up} of ${all}`, first && `voters: ${first.voters}, learners: ${first.learners}`, up < all ? "warn" : ""),
+        tile("Nodes up", `${isBlind ? "?" : up} of ${all}`, first && `voters: ${first.voters}, learners: ${first.learners}`, up < all ? "warn" : ""),
         first && tile("Leader", first.leader ? code(first.leader) : "None", `term ${first.term}`),
         first && rateTile(memory, "Commits per second", sum(groups.items, (group) => group.commit)),
       ),
@@ -37,9 +40,10 @@ export const cluster = {
         more: [code("ww ls"), " prints all."],
         columns: [
           ["Name", (node) => h("code", { title: node.peer }, node.name)],
-          ["State", (node) => badge(node.state, node.state === "up" ? "good" : node.live ? "warn" : "bad")],
+          ["State", stateOf],
           ["Role", (node) => badge(node.role, node.role === "leader" ? "accent" : "")],
           count("Lag", (node) => node.behind),
+          ["Version", (node) => node.version || "–"],
           ["Zone", (node) => [node.zone || "–", node.labels.filter((label) => label !== `zone=${node.zone}`).map(small)]],
           ["Host", (node) => [node.host ?? "–", node.addresses.map((address) => small(address.split("/p2p/")[0]))], "long"],
           ["Actions", (node) => mayChange && node.member && memberActions(node)],

@@ -13,6 +13,11 @@ internal static class RecordWriter
         wire.Server = record.Server.Value;
         wire.Seq = record.Seq;
         wire.Ttl = record.TtlMs;
+        if (profile.Version.Length > 0)
+        {
+            wire.SetVersion(profile.Version);
+        }
+
         if (profile.Host is { } host)
         {
             wire.SetHost(host.Bytes);

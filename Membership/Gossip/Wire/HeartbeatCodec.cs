@@ -53,30 +53,7 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
             heartbeat.SetCertificate(key.Certificate.Span);
         }
 
-        if (record.Profile.Host is { } host)
-        {
-            heartbeat.SetHost(host.Bytes);
-        }
-
-        var labels = record.Profile.Meta;
-        var meta = labels.Length > 0 ? heartbeat.InitMeta(labels.Length) : default;
-        for (var i = 0; i < labels.Length; i++)
-        {
-            meta.SetText(i, labels[i].Bytes);
-        }
-
-        var addresses = record.Profile.Addresses;
-        var addrs = addresses.Length > 0 ? heartbeat.InitAddrs(addresses.Length) : default;
-        for (var i = 0; i < addresses.Length; i++)
-        {
-            addrs.SetData(i, addresses[i].Bytes);
-        }
-
-        if (record.Profile.Lineage is { } lineage)
-        {
-            WriteLineage(heartbeat, lineage);
-        }
-
+        WriteProfile(heartbeat, record.Profile);
         var payload = new ArrayBufferWriter<byte>(256);
         _builder.WritePackedTo(payload);
         var envelope = Envelope.Seal(key, _domain, PayloadType, payload.WrittenSpan);
@@ -173,6 +150,38 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
         _reader.Dispose();
     }
 
+    private static void WriteProfile(Heartbeat.Builder heartbeat, Profile profile)
+    {
+        if (profile.Host is { } host)
+        {
+            heartbeat.SetHost(host.Bytes);
+        }
+
+        var labels = profile.Meta;
+        var meta = labels.Length > 0 ? heartbeat.InitMeta(labels.Length) : default;
+        for (var i = 0; i < labels.Length; i++)
+        {
+            meta.SetText(i, labels[i].Bytes);
+        }
+
+        var addresses = profile.Addresses;
+        var addrs = addresses.Length > 0 ? heartbeat.InitAddrs(addresses.Length) : default;
+        for (var i = 0; i < addresses.Length; i++)
+        {
+            addrs.SetData(i, addresses[i].Bytes);
+        }
+
+        if (profile.Lineage is { } lineage)
+        {
+            WriteLineage(heartbeat, lineage);
+        }
+
+        if (profile.Version.Length > 0)
+        {
+            heartbeat.SetVersion(profile.Version);
+        }
+    }
+
     private static Profile? ReadProfile(PeerId peer, Heartbeat.Reader heartbeat)
     {
         var labels = heartbeat.Meta;
@@ -198,7 +207,7 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
         }
 
         return Profile.TryCreate(peer, heartbeat.Host.Utf8, meta, addresses, out var profile, out _)
-            ? profile.With(ReadLineage(heartbeat))
+            ? profile.With(ReadLineage(heartbeat)).WithVersion(heartbeat.Version.Utf8)
             : null;
     }
 

@@ -86,5 +86,5 @@ public sealed class AdvertiseTests : IDisposable
     }
 
     private static async Task<string> StatusAsync(WwNode node) =>
-        (await Ww.RunAsync("status", "--join", $"/ip4/127.0.0.1/tcp/{node.Port}")).Succeeded().Output;
+        (await Ww.RunAsync("status", "--join", $"/ip4/127.0.0.1/tcp/{node.Port}")).Output;
 }

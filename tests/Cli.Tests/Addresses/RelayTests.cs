@@ -43,7 +43,7 @@ public sealed class RelayTests : IDisposable
         // A client does the same through the node that it knows.
         var through = $"/ip4/10.77.1.1/tcp/{middle.Port}/p2p/{middle.Peer}/p2p-circuit/p2p/{right.Peer}";
         (await Ww.RunUnderAsync(inside, "status", "--join", through)).Succeeded();
-        (await Ww.RunUnderAsync(inside, "status", "--join", right.Address, "--timeout", "2")).Refused(1, "cannot connect");
+        (await Ww.RunUnderAsync(inside, "status", "--join", right.Address, "--timeout", "2")).Refused(3, "cannot connect");
     }
 
     private WwNode Node(string name, string place, string ip, string? join = null) =>

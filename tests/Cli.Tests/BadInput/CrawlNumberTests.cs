@@ -12,7 +12,7 @@ public sealed class CrawlNumberTests(LiveNode live) : IClassFixture<LiveNode>
     [InlineData("results")]
     [InlineData("cancel")]
     public async Task A_crawl_that_does_not_exist(string command) =>
-        (await Ww.RunAsync(command, "99", "--join", live.Nodes[0].Address)).Refused(1, "there is no crawl 99");
+        (await Ww.RunAsync(command, "99", "--join", live.Nodes[0].Address)).Refused(4, "there is no crawl 99");
 
     [Fact]
     public async Task A_crawl_that_is_cancelled_is_listed_as_such()

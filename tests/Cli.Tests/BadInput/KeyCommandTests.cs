@@ -14,7 +14,7 @@ public sealed class KeyCommandTests(LiveNode live) : IClassFixture<LiveNode>
         (await RunAsync("kv", "cas", "config/a", "1", "z")).Refused(1, "key 'config/a' has another revision than expected");
         Assert.Equal(["config/a  y"], (await RunAsync("kv", "ls", "config/")).Succeeded().OutputLines);
         (await RunAsync("kv", "rm", "config/a")).Succeeded();
-        (await RunAsync("kv", "get", "config/a")).Refused(1, "there is no key 'config/a'");
+        (await RunAsync("kv", "get", "config/a")).Refused(4, "there is no key 'config/a'");
     }
 
     /// <summary>Scripts take the standard error of a command for its complaints.</summary>

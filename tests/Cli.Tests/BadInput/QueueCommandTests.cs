@@ -21,7 +21,7 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
         );
         (await RunAsync("queue", "purge", "jobs", "--yes")).Succeeded();
         (await RunAsync("queue", "rm", "jobs")).Succeeded();
-        (await RunAsync("queue", "pub", "jobs", "three")).Refused(1, "there is no queue 'jobs'");
+        (await RunAsync("queue", "pub", "jobs", "three")).Refused(4, "there is no queue 'jobs'");
     }
 
     private Task<Ended> RunAsync(params string[] arguments) => Ww.RunAsync([.. arguments, "--join", live.Nodes[0].Address]);

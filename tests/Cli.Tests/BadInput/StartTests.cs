@@ -149,7 +149,7 @@ public sealed class StartTests : IDisposable
 
     [Fact]
     public async Task A_node_that_cannot_be_reached() =>
-        (await Ww.RunAsync("ls", "--join", "/ip4/127.0.0.1/tcp/1")).Refused(1, "cannot connect to /ip4/127.0.0.1/tcp/1", "refused");
+        (await Ww.RunAsync("ls", "--join", "/ip4/127.0.0.1/tcp/1")).Refused(3, "cannot connect to /ip4/127.0.0.1/tcp/1", "refused");
 
     [Fact]
     public async Task A_server_that_accepts_and_stays_silent()
@@ -157,7 +157,7 @@ public sealed class StartTests : IDisposable
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         var address = $"/ip4/127.0.0.1/tcp/{((IPEndPoint)silent.LocalEndpoint).Port}";
-        (await Ww.RunAsync("status", "--timeout", "0.5", "--join", address)).Refused(1, $"{address} did not answer within 0.5 s");
+        (await Ww.RunAsync("status", "--timeout", "0.5", "--join", address)).Refused(3, $"{address} did not answer within 0.5 s");
     }
 
     /// <summary>Starts a node that must fail. Only warnings are logged, because messages about the start are not errors.</summary>

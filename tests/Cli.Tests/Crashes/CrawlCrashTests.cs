@@ -51,8 +51,9 @@ public sealed class CrawlCrashTests
         var before = (
             await Patience.Until(survivor.StatusAsync, status => status?.Leader == NodeId.None, "the survivor to miss its leader")
         )!;
-        (await Ww.RunAsync("results", "1", "--timeout", "2", "--join", survivor.Address)).Refused(1, "did not answer within 2 s");
-        var shown = (await Ww.RunAsync("status", "--join", survivor.Address)).Succeeded();
+        (await Ww.RunAsync("results", "1", "--timeout", "2", "--join", survivor.Address)).Refused(5, "did not answer within 2 s");
+        var shown = await Ww.RunAsync("status", "--join", survivor.Address);
+        Assert.Equal(5, shown.Code);
         Assert.Contains("no leader: 2 of 3 voters must be up", shown.Output, StringComparison.Ordinal);
         var after = (await survivor.StatusAsync())!;
         Assert.Equal((before.Commit, before.Applied, before.Digest), (after.Commit, after.Applied, after.Digest));

@@ -53,7 +53,7 @@ public class LostMachineTests
             static status => status?.Note.Contains("an operator removed this node; 'ww member add", StringComparison.Ordinal) == true,
             "the removed node to say why it is not a member"
         );
-        (await Ww.RunAsync(["member", "remove", leader.Peer, .. trio.Join])).Refused(1, $"there is no member '{leader.Peer}'");
+        (await Ww.RunAsync(["member", "remove", leader.Peer, .. trio.Join])).Refused(4, $"there is no member '{leader.Peer}'");
         (await Ww.RunAsync(["member", "add", leader.Peer, .. trio.Join])).Succeeded();
         (await Ww.RunAsync(["member", "promote", leader.Peer, .. trio.Join])).Succeeded();
         Assert.Equal(3, await CountVotersAsync(follower));

@@ -87,6 +87,8 @@ internal static class Ww
             }
         }
 
+        // The contexts of the developer must not apply.
+        start.Environment["XDG_CONFIG_HOME"] = Path.Combine(AppContext.BaseDirectory, "no-configuration");
         start.ArgumentList.Add(s_program);
         foreach (var argument in arguments)
         {

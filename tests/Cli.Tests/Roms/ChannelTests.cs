@@ -73,10 +73,10 @@ public sealed class ChannelTests : IDisposable
         var (one, two) = await StartAsync();
         string[] join = ["--join", one.Address];
         var path = $"/{two.Peer}/x";
-        (await Ww.RunAsync(["channel", "recv", .. join, path])).Refused(1, "there is no channel at " + path);
+        (await Ww.RunAsync(["channel", "recv", .. join, path])).Refused(4, "there is no channel at " + path);
         (await Ww.RunAsync(["channel", "make", .. join, "/"])).Refused(1, "nothing can be stored in /");
         (await Ww.RunAsync(["channel", "make", .. join, "/0123456789abcdef/x"])).Refused(
-            1,
+            4,
             "there is no node 0123456789abcdef in the cluster"
         );
         (await Ww.RunAsync(["channel", "make", .. join, "--buffer", "65537", path])).Refused(1, "a channel buffers at most 65536 values");
@@ -87,7 +87,7 @@ public sealed class ChannelTests : IDisposable
             "--wait must be between 0 and 86400 seconds, not '0'"
         );
         (await Ww.RunAsync(["anchor", "put", .. join, path, "data"])).Succeeded();
-        (await Ww.RunAsync(["channel", "recv", .. join, path])).Refused(1, "there is no channel at " + path);
+        (await Ww.RunAsync(["channel", "recv", .. join, path])).Refused(4, "there is no channel at " + path);
     }
 
     [Theory]

@@ -63,9 +63,9 @@ public sealed class HelloTests : IDisposable
         (await Ww.RunAsync(["anchor", "put", .. join, "--overwrite", path, "another"])).Succeeded();
         Assert.Equal("another", (await Ww.RunAsync(["anchor", "get", .. join, path])).Succeeded().Output);
         (await Ww.RunAsync(["anchor", "rm", .. join, path])).Succeeded();
-        Assert.Equal(1, (await Ww.RunAsync(["anchor", "get", .. join, path])).Code);
+        Assert.Equal(4, (await Ww.RunAsync(["anchor", "get", .. join, path])).Code);
 
-        (await Ww.RunAsync(["anchor", "ls", .. join, "/0123456789abcdef"])).Refused(1, "there is no node 0123456789abcdef in the cluster");
+        (await Ww.RunAsync(["anchor", "ls", .. join, "/0123456789abcdef"])).Refused(4, "there is no node 0123456789abcdef in the cluster");
         (await Ww.RunAsync(["anchor", "put", .. join, "/" + two.Peer, "x"])).Refused(1, "nothing can be stored in /" + two.Peer);
         (await Ww.RunAsync(["publish", .. join, "a\nb", "x"])).Refused(
             1,

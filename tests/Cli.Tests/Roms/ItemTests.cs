@@ -48,7 +48,7 @@ public sealed class ItemTests : IDisposable
         var text = _folder.File("no.wasm");
         await File.WriteAllTextAsync(text, "no module", TestContext.Current.CancellationToken);
         (await Ww.RunAsync(["crawl", .. join, "--rom", text, site.Root])).Refused(1, "the module was rejected: ");
-        (await Ww.RunAsync(["crawl", .. join, "--rom", _folder.File("absent.wasm"), site.Root])).Refused(1, "absent.wasm does not exist");
+        (await Ww.RunAsync(["crawl", .. join, "--rom", _folder.File("absent.wasm"), site.Root])).Refused(4, "absent.wasm does not exist");
     }
 
     private static string Rom(string name) => Path.Combine(AppContext.BaseDirectory, name + ".wasm");

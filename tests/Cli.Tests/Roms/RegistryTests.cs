@@ -18,7 +18,7 @@ public sealed class RegistryTests : IDisposable
     public async Task A_service_is_found_from_the_other_node_for_as_long_as_its_provider_runs()
     {
         var (one, two) = await StartAsync();
-        Assert.Equal(1, (await Ww.RunAsync("find", "--join", one.Address, "db")).Code);
+        Assert.Equal(4, (await Ww.RunAsync("find", "--join", one.Address, "db")).Code);
         using (var provider = new WwWatch("provide", "--join", two.Address, "--anchor", "/x/db", "--meta", "role=main", "db"))
         {
             await provider.Error.FirstAsync(line => line == "ww: providing db", "the registration");
@@ -39,7 +39,7 @@ public sealed class RegistryTests : IDisposable
 
         // The second provider was killed.
         using var limit = new CancellationTokenSource(Patience.Limit);
-        while ((await Ww.RunAsync("find", "--join", one.Address, "db")).Code != 1)
+        while ((await Ww.RunAsync("find", "--join", one.Address, "db")).Code != 4)
         {
             limit.Token.ThrowIfCancellationRequested();
         }

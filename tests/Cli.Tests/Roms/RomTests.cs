@@ -29,7 +29,7 @@ public sealed class RomTests : IDisposable
         Assert.Equal(42, (await Ww.RunAsync("run", "--engine", "managed", worker, "exit", "42")).Code);
         (await Ww.RunAsync("run", "--engine", "v8", worker)).Refused(2, "there is no engine 'v8'; use wasmtime or managed");
         (await Ww.RunAsync("run", worker, "trap")).Refused(134, "the program trapped: unreachable");
-        (await Ww.RunAsync("run", _folder.File("absent.wasm"))).Refused(1, "absent.wasm does not exist");
+        (await Ww.RunAsync("run", _folder.File("absent.wasm"))).Refused(4, "absent.wasm does not exist");
         (await Ww.RunAsync("run", "--env", "MOOD", worker)).Refused(2, "--env must be NAME=value, not 'MOOD'");
     }
 
@@ -52,8 +52,8 @@ public sealed class RomTests : IDisposable
 
         var some = await Ww.RunAsync(["exec", .. join, "--on", "LIMIT 1", Rom("worker"), "args", "hello"]);
         Assert.EndsWith("  hello", Assert.Single(some.Succeeded().OutputLines), StringComparison.Ordinal);
-        (await Ww.RunAsync(["exec", .. join, "--on", "WHERE region=nowhere", Rom("worker"), "args"])).Refused(1, "selects no peer");
-        (await Ww.RunAsync(["kill", .. join, "77"])).Refused(1, "there is no process 77");
+        (await Ww.RunAsync(["exec", .. join, "--on", "WHERE region=nowhere", Rom("worker"), "args"])).Refused(4, "selects no peer");
+        (await Ww.RunAsync(["kill", .. join, "77"])).Refused(4, "there is no process 77");
 
         using var spinning = Ww.Start(Ww.StartInfo(["exec", .. join, Rom("worker"), "spin"]));
         Assert.Equal(

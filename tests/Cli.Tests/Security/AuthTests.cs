@@ -21,13 +21,13 @@ public sealed class AuthTests : IDisposable
         await node.StartAsync(null, "--authority", authority);
 
         string[] join = ["--join", node.Address, "--timeout", "30"];
-        (await Ww.RunAsync(["ls", .. join])).Refused(1, "it may not let peer");
+        (await Ww.RunAsync(["ls", .. join])).Refused(3, "it may not let peer");
         Assert.Single((await Ww.RunAsync(["ls", .. join, "--identity", alice])).Succeeded().OutputLines);
 
         var admin = _folder.File("admin.pem");
         await IssueAsync(key, admin, "client");
         (await Ww.RunAsync(["auth", "revoke", peer, "--key", key, "--identity", admin, .. join])).Succeeded();
-        (await Ww.RunAsync(["ls", .. join, "--identity", alice])).Refused(1, "it may not let peer");
+        (await Ww.RunAsync(["ls", .. join, "--identity", alice])).Refused(3, "it may not let peer");
         var listed = (await Ww.RunAsync("auth", "list", "--key", key)).Succeeded().OutputLines;
         Assert.Equal(3, listed.Count);
         Assert.StartsWith($"{peer}  revoked", listed[1], StringComparison.Ordinal);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Wetware.Cli.Tests.Programs;
+using Wetware.Core;
 
 namespace Wetware.Cli.Tests.Watching;
 
@@ -23,6 +24,9 @@ public sealed class WatchTests : IDisposable
         await watch.SaysAsync("+ /", Peer(two));
         two.Kill();
         await watch.SaysAsync("- /", Peer(two));
+        var name = NodeName.Of(PeerId.Parse(two.Peer));
+        string[] news = [$"node {name} joined", $"node {name} is suspected", $"node {name} is declared dead"];
+        await Patience.Until(() => Task.FromResult(one.Log.ToString()), log => news.All(log.Contains), "the log to say the same");
 
         Assert.Equal(0, await watch.InterruptAsync());
         Assert.Equal("", watch.Error.ToString());
@@ -59,7 +63,7 @@ public sealed class WatchTests : IDisposable
         using var watch = new WwWatch("ls", "--watch", "--timeout", "3", "--join", node.Address);
         await watch.SaysAsync("  /", Peer(node));
         node.Kill();
-        Assert.Equal(1, await watch.EndAsync());
+        Assert.Equal(3, await watch.EndAsync());
         var complaints = watch.Error.ToString();
         Assert.Contains($"ww: lost {node.Address}", complaints, StringComparison.Ordinal);
         Assert.Contains("waited 3 s for another node", complaints, StringComparison.Ordinal);
@@ -74,7 +78,7 @@ public sealed class WatchTests : IDisposable
         using var watch = new WwWatch("ls", "--watch", "--timeout", "3", "--join", node.Address);
         await watch.SaysAsync("  /", Peer(node));
         node.Pause();
-        Assert.Equal(1, await watch.EndAsync());
+        Assert.Equal(3, await watch.EndAsync());
         Assert.Contains("waited 3 s for another node", watch.Error.ToString(), StringComparison.Ordinal);
     }
 

@@ -203,6 +203,7 @@ public class ViewTests
                 [
                     "",
                     "WHERE a=1",
+                    "FROM a=3 AND b!=1 LIMIT 90 REVERSE",
                     "WHERE a==1 LIMIT 7",
                     "FROM host=web TO host=web-s",
                     "FROM host==web-s REVERSE",

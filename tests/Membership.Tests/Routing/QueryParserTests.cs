@@ -32,6 +32,11 @@ public class QueryParserTests
     [InlineData("WHERE region", 6)]
     [InlineData("WHERE =x", 6)]
     [InlineData("WEHRE a=b", 0)]
+    [InlineData("WHERE a~=b", 7)]
+    [InlineData("WHERE a=b OR c=d", 10)]
+    [InlineData("AND a=b", 0)]
+    [InlineData("FROM a=1 TO b=2", 12)]
+    [InlineData("FROM a>1", 5)]
     [InlineData("LIMIT", 5)]
     [InlineData("LIMIT x", 6)]
     [InlineData("LIMIT 0", 6)]
@@ -68,6 +73,10 @@ public class QueryParserTests
             "LIMIT",
             "REVERSE",
             "a=b",
+            "AND",
+            "n>1",
+            "!=",
+            "'",
             "host=",
             "==",
             "=",

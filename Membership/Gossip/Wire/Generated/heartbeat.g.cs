@@ -83,6 +83,12 @@ internal static class Heartbeat
         /// <summary>Whether clients have ever written something to that cluster.</summary>
         public bool Written => _raw.GetBool(33);
 
+        /// <summary>Whether version is set.</summary>
+        public bool HasVersion => _raw.HasPointer(7);
+
+        /// <summary>The version of the peer's software, for people; at most 64 bytes.</summary>
+        public global::Wetware.Capnp.TextReader Version => _raw.GetPointer(7).GetText();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -266,13 +272,31 @@ internal static class Heartbeat
             set => _raw.SetBool(33, value);
         }
 
+        /// <summary>Whether version is set.</summary>
+        public bool HasVersion => _raw.HasPointer(7);
+
+        /// <summary>The version of the peer's software, for people; at most 64 bytes.</summary>
+        public global::Wetware.Capnp.TextBuilder Version => _raw.GetPointer(7).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetVersion(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(7).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetVersion(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(7).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptVersion(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(7).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownVersion() => _raw.GetPointer(7).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.Heartbeat.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 7);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 8);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 7)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 8)));
     }
 }

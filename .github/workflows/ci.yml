@@ -1,0 +1,29 @@
+name: ci
+on:
+  push: { branches: [main] }
+  pull_request:
+permissions: { contents: read }
+concurrency: { group: "ci-${{ github.ref }}", cancel-in-progress: true }
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 50 }
+      - uses: actions/setup-dotnet@v4
+        with: { global-json-file: global.json }
+      - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev fish zsh
+      - run: bash .ci/run
+  deploy-files:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    env: { COMPOSE_FILE: deploy/compose.yaml }
+    steps:
+      - uses: actions/checkout@v4
+      - run: docker compose run --rm --entrypoint promtool prometheus test rules /etc/prometheus/alerts.test.yml
+      - run: docker compose up --build --detach
+      - run: curl --fail --retry 30 --retry-delay 2 --retry-all-errors http://127.0.0.1:8825/readyz
+      - run: docker compose exec -T node3 ww kv put greeting hello
+      - if: failure()
+        run: docker compose logs

@@ -1,0 +1,33 @@
+name: nightly
+on:
+  schedule: [{ cron: "17 2 * * *" }]
+  workflow_dispatch:
+permissions: { contents: read }
+jobs:
+  fuzz:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        run: [raft --minutes 30, hostile --minutes 30, mutants]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with: { global-json-file: global.json }
+      - run: dotnet build
+      - run: dotnet run -c Release --no-build --project fuzz -- ${{ matrix.run }}
+  bench:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with: { global-json-file: global.json }
+      - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev etcd-server nats-server rabbitmq-server
+      - uses: actions/cache@v4
+        with: { path: artifacts/history.jsonl, key: "bench-${{ github.run_id }}", restore-keys: bench- }
+      - run: dotnet run -c Release --project bench -- all --report artifacts/bench.html --history artifacts/history.jsonl
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with: { name: bench, path: artifacts }

@@ -1,0 +1,77 @@
+using System.CommandLine;
+using Wetware.Core;
+
+namespace Wetware.Cli;
+
+/// <summary>The option <c>--watch</c> of all lists that have no stream of changes: the command runs every second.</summary>
+internal static class RepeatedList
+{
+    private static readonly Option<bool> s_watch = new("--watch", "-w")
+    {
+        Description = "Ask every second until interrupted, and print the result whenever it has changed.",
+    };
+
+    /// <summary>Adds the option to the commands below <paramref name="parent"/> that show a state of the cluster.</summary>
+    public static void AddTo(Command parent)
+    {
+        foreach (var command in parent.Subcommands)
+        {
+            AddTo(command);
+            var isList = command.Name is "ls" or "ps" or "status" or "info" or "health" && ConnectOptions.Of(command) is not null;
+            if (isList && !command.Options.Any(static option => option.Name == s_watch.Name))
+            {
+                command.Add(s_watch);
+            }
+        }
+    }
+
+    public static bool IsAsked(ParseResult parsed) => parsed.GetResult(s_watch) is { Implicit: false } && parsed.GetValue(s_watch);
+
+    /// <summary>Repeats a command. Only a failure of its first run ends the watch, because an outage is what people watch for.</summary>
+    public static async Task<int> RunAsync(Func<Task<int>> run, CancellationToken stop)
+    {
+        (string Output, string Error)? shown = null;
+        try
+        {
+            while (true)
+            {
+                var next = await CaptureAsync(run, isFirst: shown is null);
+                if (next != shown)
+                {
+                    Console.Write((Console.IsOutputRedirected || !Paint.HasEscapes ? "" : "\e[H\e[J") + next.Output);
+                    Console.Error.Write(next.Error);
+                    shown = next;
+                }
+
+                await Task.Delay(TimeSpan.FromSeconds(1), stop);
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return ExitCode.Success;
+        }
+    }
+
+    private static async Task<(string Output, string Error)> CaptureAsync(Func<Task<int>> run, bool isFirst)
+    {
+        var (realOutput, realError) = (Console.Out, Console.Error);
+        await using StringWriter output = new(),
+            error = new();
+        Console.SetOut(output);
+        Console.SetError(error);
+        try
+        {
+            await run();
+            return (output.ToString(), error.ToString());
+        }
+        catch (WetwareException failure) when (!isFirst)
+        {
+            return ("", $"ww: {failure.Message}{Environment.NewLine}");
+        }
+        finally
+        {
+            Console.SetOut(realOutput);
+            Console.SetError(realError);
+        }
+    }
+}

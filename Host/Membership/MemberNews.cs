@@ -1,0 +1,62 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Net;
+using Wetware.Membership.Gossip;
+
+namespace Wetware.Host.Membership;
+
+/// <summary>Logs and counts the joins, leaves, suspicions and deaths that gossip has seen. Runs on the gossip's loop.</summary>
+internal sealed class MemberNews(GossipEndpoint endpoint, ILogger logger)
+{
+    /// <summary>A node that enters a large cluster sees thousands of joins at once. They must not use up the lines for deaths.</summary>
+    private readonly Dictionary<string, LogPace> _paces = new(StringComparer.Ordinal);
+    private readonly HashSet<PeerId> _suspected = [];
+    private readonly List<PeerId> _current = [];
+
+    public void Report()
+    {
+        while (endpoint.TryTakeChange(out var change))
+        {
+            var peer = change.Record.Record.Peer;
+            if (change.Kind == MemberChangeKind.Joined)
+            {
+                Tell(LogLevel.Information, peer, "joined", "joined");
+            }
+            else if (change.Kind == MemberChangeKind.Left)
+            {
+                Tell(LogLevel.Information, peer, "left", "left");
+            }
+            else if (change.Kind == MemberChangeKind.Died)
+            {
+                Tell(LogLevel.Warning, peer, "died", "is declared dead");
+            }
+        }
+
+        endpoint.Node.ListSuspects(_current);
+        foreach (var peer in _current)
+        {
+            if (_suspected.Add(peer))
+            {
+                Tell(LogLevel.Information, peer, "suspected", "is suspected: it has not answered a probe");
+            }
+        }
+
+        _suspected.IntersectWith(_current);
+        Invariant.Check(_suspected.Count == _current.Count);
+    }
+
+    private void Tell(LogLevel level, in PeerId peer, string kind, string text)
+    {
+        Metrics.Events.Add(1, new KeyValuePair<string, object?>("wetware.membership.event", kind));
+        if (!_paces.TryGetValue(kind, out var pace))
+        {
+            _paces[kind] = pace = new LogPace(linesAtOnce: 50, secondsEach: 2, TimeProvider.System);
+        }
+
+        if (pace.TryTake(out var omitted))
+        {
+            var (name, news) = (NodeName.Of(peer), omitted > 0 ? $"{text} ({omitted} such lines were omitted)" : text);
+            Log.News(logger, level, name, news);
+        }
+    }
+}

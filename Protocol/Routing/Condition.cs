@@ -1,0 +1,100 @@
+using System.Globalization;
+using System.Text;
+
+namespace Wetware.Protocol.Routing;
+
+/// <summary>
+/// A test that the records of a query must pass, such as <c>cores&gt;=8</c>. A label is compared with a number as a number. Everything
+/// else is in byte order. Immutable.
+/// </summary>
+public sealed class Condition
+{
+    /// <summary>The operators, in the order of <see cref="Routing.Relation"/>.</summary>
+    internal static readonly string[] Operators = ["=", "==", "!=", "<", "<=", ">", ">="];
+
+    private readonly byte[] _value;
+
+    /// <summary>Makes a condition.</summary>
+    /// <param name="name">The name of a label, or <c>peer</c>, <c>server</c>, <c>host</c>, or <c>meta</c> for whole labels.</param>
+    /// <param name="relation">How to compare.</param>
+    /// <param name="value">The operand.</param>
+    /// <exception cref="ArgumentException">No record can have such a name or value.</exception>
+    public Condition(string name, Relation relation, string value)
+    {
+        (Name, Relation, Value, _value) = (name, relation, value, Encoding.UTF8.GetBytes(value));
+        var (kind, label) = name.ToUpperInvariant() switch
+        {
+            "PEER" or "ID" => (IndexKind.Peer, ""),
+            "SERVER" => (IndexKind.Server, ""),
+            "HOST" => (IndexKind.Host, ""),
+            "META" => (IndexKind.Meta, ""),
+            _ => (IndexKind.Meta, name + "="),
+        };
+        var (key, isPrefix) = (Encoding.UTF8.GetBytes(label + value), relation is not (Relation.Equal or Relation.NotEqual));
+        if ((Enum.IsDefined(relation) ? IndexKey.Reject(kind, key, isPrefix) : "the relation is unknown") is { } reason)
+        {
+            throw new ArgumentException(reason, nameof(value));
+        }
+
+        (Key, Scope) = (IndexKey.Create(kind, key, isPrefix), IndexKey.Create(kind, label, prefix: true));
+        Number = label.Length > 0 ? ParseNumber(_value) : null;
+        IsNodeName = name == "name" && value.Length == 10 && value.All(char.IsAsciiHexDigitLower);
+    }
+
+    /// <summary>What is compared.</summary>
+    public string Name { get; }
+
+    /// <summary>How it is compared.</summary>
+    public Relation Relation { get; }
+
+    /// <summary>The operand.</summary>
+    public string Value { get; }
+
+    /// <summary>The operand as a key of its index.</summary>
+    internal IndexKey Key { get; }
+
+    /// <summary>The prefix of all keys that the condition looks at: the label's name, or the whole index.</summary>
+    internal IndexKey Scope { get; }
+
+    /// <summary>The operand, if it is a number for a label.</summary>
+    internal decimal? Number { get; }
+
+    /// <summary>Whether the operand can be the short name of a node, which then counts as its label "name".</summary>
+    internal bool IsNodeName { get; }
+
+    /// <summary>The condition in the syntax of <see cref="QueryParser"/>.</summary>
+    public override string ToString() =>
+        (Name.All(char.IsAsciiLetterOrDigit) ? Name : Quote(Name)) + Operators[(int)Relation] + Quote(Value);
+
+    internal static string Quote(string text) => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    /// <summary>The number in a key of the scope; null for any other key.</summary>
+    internal decimal? NumberIn(ReadOnlySpan<byte> key) => key.StartsWith(Scope.Bytes) ? ParseNumber(key[Scope.Bytes.Length..]) : null;
+
+    /// <summary>Compares one key of a record. For <see cref="Relation.NotEqual"/>, a record passes if none of its keys matches.</summary>
+    internal bool Matches(ReadOnlySpan<byte> key)
+    {
+        if (!key.StartsWith(Scope.Bytes))
+        {
+            return false;
+        }
+
+        var value = key[Scope.Bytes.Length..];
+        var order = Number is { } number ? ParseNumber(value)?.CompareTo(number) : value.SequenceCompareTo(_value);
+        return Relation switch
+        {
+            Relation.Like => Number is not null && order is not null ? order == 0 : value.StartsWith(_value),
+            Relation.Below => order < 0,
+            Relation.AtMost => order <= 0,
+            Relation.Above => order > 0,
+            Relation.AtLeast => order >= 0,
+            _ => value.SequenceEqual(_value),
+        };
+    }
+
+    private static decimal? ParseNumber(ReadOnlySpan<byte> text) =>
+        text is [.., not (byte)'.']
+        && decimal.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var n)
+            ? n
+            : null;
+}

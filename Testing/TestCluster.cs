@@ -1,0 +1,187 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Fuzz.Processes;
+using Wetware.Host;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Testing;
+
+/// <summary>
+/// Real nodes in this process, on free loopback ports and in a temporary folder, for any test framework. Call its methods one at a time;
+/// sessions are safe for concurrent use. Disposing it stops the nodes and removes their data.
+/// </summary>
+public sealed class TestCluster : IAsyncDisposable
+{
+    /// <summary>The most voters that a cluster has.</summary>
+    private const int NodesMax = 7;
+
+    /// <summary>The longest wait for the cluster. It is generous, because machines that run tests are often overloaded.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("wetware-test-");
+    private readonly List<WetwareOptions> _options = [];
+    private readonly List<WetwareNode> _nodes = [];
+    private readonly ILoggerFactory? _logs;
+    private WetwareClient? _client;
+
+    private TestCluster(ILoggerFactory? logs) => _logs = logs;
+
+    /// <summary>The nodes, including the stopped ones. A restarted node takes the place of its predecessor.</summary>
+    public IReadOnlyList<WetwareNode> Nodes => _nodes;
+
+    /// <summary>The addresses for clients of the code under test.</summary>
+    public IReadOnlyList<string> Addresses => [.. _nodes.Select(static node => node.Addresses[0].ToString())];
+
+    /// <summary>The options for such clients. They contain the namespace, which differs for each cluster.</summary>
+    public WetwareClientOptions ClientOptions { get; private set; } = WetwareClientOptions.Default;
+
+    /// <summary>The session of a client. It continues through another node when its own stops.</summary>
+    public WetwareSession Session => _client!.Session;
+
+    private IEnumerable<WetwareNode> Running => _nodes.Where(static node => !node.Completion.IsCompleted);
+
+    /// <summary>Starts a cluster, and waits until all nodes are ready and a majority of them can outlive the others.</summary>
+    /// <param name="nodes">From 1 to 7.</param>
+    /// <param name="configure">Changes the options of the node with the given index.</param>
+    /// <param name="logs">Receives the logs of all nodes.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="WetwareException">The cluster was not ready within a minute.</exception>
+    public static async Task<TestCluster> StartAsync(
+        int nodes = 1,
+        Func<WetwareOptions, int, WetwareOptions>? configure = null,
+        ILoggerFactory? logs = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(nodes, NodesMax);
+        var cluster = new TestCluster(logs);
+        try
+        {
+            await cluster.FormAsync(nodes, configure ?? (static (options, _) => options), cancellationToken).ConfigureAwait(false);
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Waits until a node leads, and returns it.</summary>
+    /// <exception cref="WetwareException">None did within a minute.</exception>
+    public async Task<WetwareNode> GetLeaderAsync(CancellationToken cancellationToken = default)
+    {
+        WetwareNode? leader = null;
+        await WaitAsync("a leader", () => (leader = Running.FirstOrDefault(Leads)) is not null, cancellationToken).ConfigureAwait(false);
+        return leader!;
+
+        static bool Leads(WetwareNode node) => node.Groups[0] is { IsLeader: true, IsReady: true };
+    }
+
+    /// <summary>Stops a node if it runs, and starts it with its data and its address. It may still be catching up on return.</summary>
+    /// <returns>The new node.</returns>
+    public async Task<WetwareNode> RestartAsync(WetwareNode node, CancellationToken cancellationToken = default)
+    {
+        var index = _nodes.FindIndex(one => one.Peer == node.Peer);
+        if (index < 0)
+        {
+            throw new ArgumentException("the node is not part of this cluster", nameof(node));
+        }
+
+        await _nodes[index].StopAsync(cancellationToken).ConfigureAwait(false);
+        return _nodes[index] = await WetwareNode.StartAsync(_options[index], _logs, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Moves the replicated clock forward, so that delays, leases, retention and times to live end without waiting. The clock keeps running
+    /// afterwards. Elections, gossip and timeouts stay in real time.
+    /// </summary>
+    /// <exception cref="WetwareException">The cluster has no quorum.</exception>
+    public async Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        var leader = await GetLeaderAsync(cancellationToken).ConfigureAwait(false);
+        var later = await RaiseClockAsync(leader, 0).ConfigureAwait(false) + (ulong)Math.Ceiling(time.TotalMilliseconds);
+        // All nodes, because another one may lead by the time of the command that replicates the clock.
+        await Task.WhenAll(Running.Select(node => RaiseClockAsync(node, later))).ConfigureAwait(false);
+        try
+        {
+            await Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.OutcomeUnknown)
+        {
+            // The jump has ended the client's command session during a change of the leader. A second tick does no harm.
+            await Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Stops the nodes, and removes their data.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _client, null) is { } client)
+        {
+            await client.DisposeAsync().ConfigureAwait(false);
+        }
+
+        // No node remains that could take over, so a graceful stop would only wait.
+        await Task.WhenAll(_nodes.Select(static node => node.StopAsync(new CancellationToken(canceled: true)))).ConfigureAwait(false);
+        if (Directory.Exists(_folder.FullName))
+        {
+            _folder.Delete(recursive: true);
+        }
+    }
+
+    private static Task<ulong> RaiseClockAsync(WetwareNode node, ulong floor)
+    {
+        var (loop, group) = (node.Consensus.Loop, node.Consensus.Group);
+        return loop.CallAsync(group.Id, () => group.ReadClock(loop.Now, floor));
+    }
+
+    private async Task FormAsync(int count, Func<WetwareOptions, int, WetwareOptions> configure, CancellationToken cancellationToken)
+    {
+        // Ports are reused, so only a name of its own keeps the clusters of parallel tests apart.
+        var common = WetwareOptions.Default with { Namespace = $"test-{Guid.NewGuid():N}", FoundAfter = TimeSpan.Zero };
+        for (var i = 0; i < count; i++)
+        {
+            var options = configure(
+                common with
+                {
+                    DataFolder = Path.Combine(_folder.FullName, $"{i}"),
+                    Listen = [$"/ip4/127.0.0.1/tcp/{Ports.Take()}"],
+                    Join = Addresses,
+                },
+                i
+            );
+            _nodes.Add(await WetwareNode.StartAsync(options, _logs, cancellationToken).ConfigureAwait(false));
+            _options.Add(options);
+        }
+
+        // With an even number of nodes, one may stay a learner.
+        var voters = (_options.Count(static options => options.Votes) - 1) | 1;
+        await WaitAsync($"{voters} voters", () => _nodes.TrueForAll(IsSettled), cancellationToken).ConfigureAwait(false);
+        ClientOptions = ClientOptions with { Namespace = _options[0].Namespace, Insecure = _options[0].Insecure };
+        _client = await WetwareClient.ConnectAsync(Addresses, ClientOptions, cancellationToken).ConfigureAwait(false);
+
+        bool IsSettled(WetwareNode node) => node.Groups[0] is { IsReady: true } group && group.Voters.Length >= voters;
+    }
+
+    private async Task WaitAsync(string what, Func<bool> holds, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(s_patience);
+        while (!limit.IsCancellationRequested && Running.Select(static node => node.GroupsChanged).ToArray() is [_, ..] changes)
+        {
+            if (holds())
+            {
+                return;
+            }
+
+            await ((Task)Task.WhenAny(changes)).WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        throw new WetwareException(FailureReason.TimedOut, $"waited in vain for {what}; {Running.Count()} of {_nodes.Count} nodes run");
+    }
+}

@@ -1,0 +1,39 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Wetware.Bench.Reports;
+
+/// <summary>The time or rate with which a cell of a table starts.</summary>
+/// <param name="Value">In seconds, per second, or in bytes per second.</param>
+/// <param name="Unit">"s", "/s" or "B/s". Only figures with the same unit can be compared.</param>
+internal sealed partial record Figure(double Value, string Unit)
+{
+    /// <summary>Reads "3.83 us", "816k/s", or a bare number below a heading such as "ns/op". Returns null for anything else.</summary>
+    public static Figure? Read(string cell, string heading)
+    {
+        var unit = heading.EndsWith("/s", StringComparison.Ordinal) && !heading.Contains('B') ? "/s" : heading;
+        var match = Pattern().Match($"{cell} {unit}");
+        if (!match.Success || !double.TryParse(match.Groups["number"].Value, CultureInfo.InvariantCulture, out var number) || number <= 0)
+        {
+            return null;
+        }
+
+        var scale = match.Groups["scale"].Value switch
+        {
+            "n" => 1e-9,
+            "u" or "μ" => 1e-6,
+            "m" => 1e-3,
+            "k" => 1e3,
+            "M" => 1e6,
+            "G" => 1e9,
+            _ => 1,
+        };
+        return new Figure(number * scale, match.Groups["unit"].Value);
+    }
+
+    /// <summary>How many times as fast as another figure this one is.</summary>
+    public double SpeedOver(Figure other) => Unit == "s" ? other.Value / Value : Value / other.Value;
+
+    [GeneratedRegex(@"^(p50 )?(?<number>[\d,.]+) ?(?<scale>[nuμmkMG]?) ?(?<unit>s|/s|B/s)\b", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex Pattern();
+}

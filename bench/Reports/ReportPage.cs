@@ -1,0 +1,108 @@
+using System.Text;
+using static System.Net.WebUtility;
+
+namespace Wetware.Bench.Reports;
+
+/// <summary>Turns the output of areas into one HTML file. Their Markdown tables get bars, and ratios to the last run.</summary>
+internal static class ReportPage
+{
+    /// <summary>The share of its earlier speed below which a figure is marked. Runs on a shared machine differ by less.</summary>
+    private const double SlowerBelow = 0.8;
+
+    private const string Head = """
+        <!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+        <title>Wetware benchmarks</title>
+        <style>
+        :root { color-scheme: light dark; font: 15px/1.5 Inter, system-ui, sans-serif }
+        body { max-width: 72rem; margin: 2rem auto; padding: 0 1rem }
+        h2 { margin: 2.5rem 0 0 } pre { white-space: pre-wrap } small { display: block; opacity: .8 }
+        table { width: 100%; margin: 1rem 0; border-collapse: collapse }
+        th, td { padding: .4rem .7rem; border-bottom: 1px solid #8884; text-align: left; vertical-align: top }
+        .bar { height: .5rem; border-radius: 2px; background: #18a394 } strong { color: light-dark(#b0231c, #ff958c) }
+        </style>
+        <h1>Wetware benchmarks</h1>
+        <p>Bars compare the times or rates of one row. "× last" is the speed relative to the last run in the history. If a rival that ran
+        beside has changed by the same factor, the machine is the cause. Goals and the figures of etcd/raft and go-memdb are constants.</p>
+        """;
+
+    public static string Render(List<AreaRun> runs, List<AreaRun> history)
+    {
+        var page = new StringBuilder(Head).Append($"<p>{HtmlEncode(runs[0].Machine)}<br>{HtmlEncode(runs[0].Versions)}</p>");
+        foreach (var run in runs)
+        {
+            var last = history.FindLast(one => one.Command == run.Command);
+            page.Append($"<h2>bench {HtmlEncode(run.Command)}</h2><small>{run.Began:u}, load average {HtmlEncode(run.Load)}");
+            page.Append(last is null ? "" : $"; last run {last.Began:u}{(last.Machine == run.Machine ? "" : " on another machine")}");
+            page.Append(run.ExitCode == 0 ? "</small>" : $"</small><strong>Failed with exit code {run.ExitCode}.</strong>");
+            var before = Blocks(last?.Output ?? []);
+            foreach (var block in Blocks(run.Output))
+            {
+                var old = before.Find(one => Cells(one[0]).SequenceEqual(Cells(block[0]))) ?? [];
+                before.Remove(old);
+                var text = $"<pre>{HtmlEncode(string.Join('\n', block))}</pre>";
+                page.AppendLine(
+                    IsRow(block[0]) ? Table(block, old)
+                    : block.Count > 40 ? $"<details>{text}</details>"
+                    : text
+                );
+            }
+        }
+
+        return page.ToString();
+    }
+
+    private static bool IsRow(string line) => line.StartsWith('|');
+
+    private static bool IsRule(string line) => IsRow(line) && line.All(static c => c is '|' or '-' or ':' or ' ');
+
+    private static string[] Cells(string line) => line.Trim().Trim('|').Split('|', StringSplitOptions.TrimEntries);
+
+    /// <summary>Splits output into tables and the text between them.</summary>
+    private static List<List<string>> Blocks(IReadOnlyList<string> lines)
+    {
+        var blocks = new List<List<string>>();
+        foreach (var (i, line) in lines.Index().Where(static line => !IsRule(line.Item)))
+        {
+            var isHeading = lines.ElementAtOrDefault(i + 1) is { } next && IsRule(next) && next.Contains('-');
+            if (blocks.Count == 0 || isHeading || IsRow(line) != IsRow(blocks[^1][0]))
+            {
+                blocks.Add([]);
+            }
+
+            blocks[^1].Add(line);
+        }
+
+        return blocks;
+    }
+
+    private static string Table(List<string> lines, List<string> old)
+    {
+        var headings = Cells(lines[0]);
+        var table = new StringBuilder("<table><tr>").AppendJoin("", headings.Select(static heading => $"<th>{HtmlEncode(heading)}"));
+        foreach (var (row, cells) in lines.Select(Cells).Index().Skip(1))
+        {
+            var figures = Figures(cells);
+            var before = old.Count == lines.Count && Cells(old[row])[0] == cells[0] ? Figures(Cells(old[row])) : [];
+            table.Append("<tr>");
+            foreach (var (i, figure) in figures.Index())
+            {
+                table.Append($"<td>{HtmlEncode(cells[i])}");
+                table.Append(figure is null ? "" : Bar(figure, figures) + Change(figure, before.ElementAtOrDefault(i)));
+            }
+        }
+
+        return table.Append("</table>").ToString();
+
+        Figure?[] Figures(string[] cells) => [.. cells.Select((cell, i) => Figure.Read(cell, headings.ElementAtOrDefault(i) ?? ""))];
+    }
+
+    private static string Bar(Figure figure, Figure?[] row) =>
+        row.Where(other => other?.Unit == figure.Unit).Select(static other => other!.Value).ToArray() is { Length: > 1 } values
+            ? $"<div class=bar style='width:{1 + (100 * figure.Value / values.Max()):0}px'></div>"
+            : "";
+
+    private static string Change(Figure figure, Figure? last) =>
+        last?.Unit != figure.Unit || last == figure ? ""
+        : figure.SpeedOver(last) is var speed && speed < SlowerBelow ? $"<small><strong>{speed:0.00} × last, slower</strong></small>"
+        : $"<small>{speed:0.00} × last</small>";
+}

@@ -1,0 +1,106 @@
+# A closed cluster of three nodes. docs/deploy.md shows how to create the secret ww-keys.
+apiVersion: v1
+kind: Service
+metadata: { name: ww-peers }
+spec:
+  clusterIP: None
+  # A node becomes ready only after it has found the others.
+  publishNotReadyAddresses: true
+  selector: { app.kubernetes.io/name: ww }
+  ports:
+    - { name: rpc, port: 8822, protocol: TCP }
+    - { name: gossip, port: 8822, protocol: UDP }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: ww }
+spec:
+  selector: { app.kubernetes.io/name: ww }
+  ports:
+    - { name: rpc, port: 8822 }
+    - { name: http, port: 8823 }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: ww }
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: ww }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: ww }
+spec:
+  serviceName: ww-peers
+  replicas: 3
+  # After a restart of all pods, the first one cannot become ready alone.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: { app.kubernetes.io/name: ww }
+  template:
+    metadata:
+      labels: { app.kubernetes.io/name: ww }
+    spec:
+      automountServiceAccountToken: false
+      # The variables of a service called ww would start with WW_, as options do.
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 1654
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: ww }
+      containers:
+        - name: ww
+          image: wetware:0.1.0
+          command:
+            - sh
+            - -ec
+            - |
+              # A node refuses a key that its group can read. The link lets it see a renewed certificate.
+              install -m 600 "/keys/$POD.pem" /tmp/identity.pem
+              ln -sf "/keys/$POD.cert" /tmp/identity.cert
+              # A pod joins through any ready node. Only ww-0 founds a cluster, and only if none is ready.
+              if [ "$POD" != ww-0 ] || ww health http://ww:8823 --timeout 3; then
+                export WW_JOIN=/dns4/ww/tcp/8822
+              fi
+              exec ww start --json
+          env:
+            - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+            - { name: WW_AUTHORITY, valueFrom: { secretKeyRef: { name: ww-keys, key: authority } } }
+            - { name: WW_ADVERTISE, value: "/dns4/$(POD).ww-peers.$(NAMESPACE).svc/tcp/8822" }
+            - { name: WW_DATA_FOLDER, value: /data/ww }
+            - { name: WW_IDENTITY_FILE, value: /tmp/identity.pem }
+          ports:
+            - { name: rpc, containerPort: 8822, protocol: TCP }
+            - { name: gossip, containerPort: 8822, protocol: UDP }
+            - { name: http, containerPort: 8823 }
+          livenessProbe: { httpGet: { path: /healthz, port: http }, timeoutSeconds: 5, failureThreshold: 6 }
+          readinessProbe: { httpGet: { path: /readyz, port: http }, timeoutSeconds: 3, periodSeconds: 3 }
+          resources:
+            requests: { cpu: 500m, memory: 1Gi }
+            limits: { memory: 2Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: keys, mountPath: /keys, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        - { name: keys, secret: { secretName: ww-keys } }
+        - { name: tmp, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }

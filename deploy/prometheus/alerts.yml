@@ -1,0 +1,42 @@
+# Every replica reports its queues, so rules take the maximum over the nodes, not the sum.
+groups:
+  - name: wetware
+    rules:
+      - alert: WetwareNodeDown
+        expr: up{job=~"wetware.*"} == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} does not answer. See 'ww member ls'." }
+      - alert: WetwareNoLeader
+        expr: sum by (job) (wetware_raft_leading) == 0
+        for: 30s
+        labels: { severity: critical }
+        annotations: { summary: "No node leads, so nothing can be written. See 'ww status'." }
+      - alert: WetwareLeaderFlaps
+        expr: max by (job) (increase(wetware_raft_leader_changes_total[15m])) > 5
+        labels: { severity: warning }
+        annotations: { summary: "The leader changes often. Check load, disks and network." }
+      - alert: WetwareDiskBlocked
+        expr: wetware_log_blocked > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} stores no commands: a disk is full, hangs or has failed." }
+      - alert: WetwareSlowDisk
+        expr: histogram_quantile(0.99, rate(wetware_log_sync_duration_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: { severity: warning }
+        annotations: { summary: "Syncs on {{ $labels.instance }} take more than 250 ms." }
+      - alert: WetwareUnreachable
+        expr: wetware_membership_unreachable > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations: { summary: "No member can connect to {{ $labels.instance }}. Check --advertise." }
+      - alert: WetwareSecondCluster
+        expr: increase(wetware_cluster_others_total[5m]) > 0
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} sees another cluster with the same name. Its log says what to do." }
+      - alert: WetwareDeadLetters
+        expr: max by (job, messaging_destination_name) (wetware_queue_messages{wetware_queue_state="dead"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "Queue {{ $labels.messaging_destination_name }} has dead letters. See 'ww queue dead ls'." }

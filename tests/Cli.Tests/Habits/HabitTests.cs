@@ -1,0 +1,73 @@
+using Wetware.Cli.Tests.Http;
+using Wetware.Cli.Tests.Programs;
+using Wetware.Core;
+
+namespace Wetware.Cli.Tests.Habits;
+
+/// <summary>What users expect of any command-line tool.</summary>
+public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
+{
+    private const string Nowhere = "/ip4/127.0.0.1/tcp/1";
+
+    [Fact]
+    public async Task A_node_has_one_name_everywhere()
+    {
+        var name = NodeName.Of(served.Session.Peer);
+        string[] texts =
+        [
+            (await RunAsync("ls", "WHERE", $"name={name}")).Output,
+            (await RunAsync("status")).Output,
+            (await RunAsync("member", "ls")).Output,
+            await ServedNode.ExpectAsync(200, served.Node, "GET /metrics"),
+            served.Node.Log.ToString(),
+        ];
+        Assert.All(texts, text => Assert.Matches($@"\b{name}\b", text));
+        (await RunAsync("anchor", "get", $"/{name}/absent")).Refused(4, "has no value");
+        (await RunAsync("ls", "WHERE", "zoen=a b")).Refused(4, "no node has the label 'zoen'; did you mean 'zone'?");
+    }
+
+    [Fact]
+    public async Task A_context_replaces_the_address_and_a_flag_replaces_the_context()
+    {
+        using var folder = new Folder();
+        (string, string)[] home = [("XDG_CONFIG_HOME", folder.FullPath)];
+        (await Ww.RunAsync(home, "context", "add", "lab", "--join", served.Node.Address)).Succeeded();
+        (await Ww.RunAsync(home, "context", "use", "../lab")).Refused(2, "the name of a context");
+        (await Ww.RunAsync([.. home, ("WW_JOIN", Nowhere)], "health", "--context", "lab")).Succeeded();
+        (await Ww.RunAsync(home, "context", "use", "lab")).Succeeded();
+        Assert.Equal("ready\n", (await Ww.RunAsync(home, "health")).Succeeded().Output);
+        Assert.Equal(3, (await Ww.RunAsync(home, "health", "--join", Nowhere)).Code);
+    }
+
+    [Fact]
+    public async Task A_missing_file_is_noticed_before_the_cluster_is_dialled() =>
+        (await Ww.RunAsync("queue", "pub", "a", "--file", "absent.bin", "--join", Nowhere)).Refused(4, "absent.bin does not exist");
+
+    [Fact]
+    public async Task A_watched_list_shows_a_change()
+    {
+        await served.Session.Keys.PutAsync("k", "one"u8.ToArray());
+        using var watch = new WwWatch("kv", "ls", "--watch", "--join", served.Node.Address);
+        await watch.SaysAsync("k", "one");
+        await served.Session.Keys.PutAsync("k", "two"u8.ToArray());
+        await watch.SaysAsync("k", "two");
+        Assert.Equal(0, await watch.InterruptAsync());
+    }
+
+    [Theory]
+    [InlineData("ww  help queue de", "dead\n")]
+    [InlineData("ww member ls --wa", "--watch\n")]
+    [InlineData("ww start --log W", "Warning\n")]
+    public async Task A_line_is_completed(string line, string words) =>
+        Assert.StartsWith(words, (await Ww.RunAsync("completion", "bash", "--line", line)).Succeeded().Output, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Man_pages_come_from_the_help()
+    {
+        using var folder = new Folder();
+        (await Ww.RunAsync("help", "--man", folder.FullPath)).Succeeded();
+        Assert.Contains(@"\-\-join", await File.ReadAllTextAsync(folder.File("ww-queue-dead-retry.1")), StringComparison.Ordinal);
+    }
+
+    private Task<Ended> RunAsync(params string[] words) => Ww.RunAsync([.. words, "--join", served.Node.Address]);
+}
