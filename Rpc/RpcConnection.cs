@@ -119,6 +119,12 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
                 await Task.Delay(Limits.DrainPauseMilliseconds, CancellationToken.None).ConfigureAwait(false);
             }
 
+            // A peer that has sent nothing, such as a check of the port, waits for no answer and would give none.
+            if (_core.Received == 0)
+            {
+                break;
+            }
+
             // Closing a socket can discard what it has not sent. The answer to a last question proves that all answers have arrived.
             using var last = Bootstrap();
             await Task.WhenAny(last.WhenSettledAsync(), Closed).ConfigureAwait(false);

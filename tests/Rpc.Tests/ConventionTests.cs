@@ -151,6 +151,13 @@ public sealed class ConventionTests
     }
 
     [Fact]
+    public async Task A_peer_that_never_spoke_does_not_delay_a_drain()
+    {
+        await using var connection = RpcConnection.Start(Transports.InMemory().One);
+        await connection.DrainAsync(CancellationToken.None).WaitAsync(s_patience);
+    }
+
+    [Fact]
     public async Task An_interceptor_can_refuse_and_delay_calls_but_not_reorder_them()
     {
         var (go, names) = (new TaskCompletionSource(), new ConcurrentQueue<string?>());
