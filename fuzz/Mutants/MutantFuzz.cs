@@ -21,7 +21,8 @@ internal static class MutantFuzz
     {
         var names = new Argument<string[]>("name")
         {
-            Description = "The bugs to plant: names from 'list', or 'smoke' for three that are found quickly; by default all.",
+            Description =
+                "The bugs to plant: names from 'list', by default all; 'smoke' for three quick ones; 'queues' for those of queues.",
         };
         var seed = new Option<ulong>("--seed") { Description = "The first seed.", DefaultValueFactory = _ => SeedDefault };
         var seeds = new CountOption("--seeds", SeedsDefault, "The maximum number of seeds for each bug.");
@@ -43,6 +44,7 @@ internal static class MutantFuzz
             return names.FirstOrDefault() switch
             {
                 "list" => List(),
+                "queues" => QueueMutants.Hunt(seed),
                 "smoke" => Hunt(
                     Catalogue.All.Where(mutant => mutant.Name is "ack-before-sync" or "no-sync" or "retry-counts-twice"),
                     seed,

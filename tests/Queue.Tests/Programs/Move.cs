@@ -119,7 +119,8 @@ internal sealed record OnKey(OperationKind Kind, string Key, int Length, int Tim
         {
             OperationKind.Put => QueueOperation.Put(key, new byte[Length], (ulong)TimeToLive),
             OperationKind.Delete => QueueOperation.Delete(key),
-            _ => QueueOperation.Expect(key, world.Model.Keys.RevisionOf(Key) + (IsWrong ? 1UL : 0)),
+            // A wrong revision is the next or the previous one.
+            _ => QueueOperation.Expect(key, world.Model.Keys.RevisionOf(Key) ^ (IsWrong ? 1UL : 0)),
         };
     }
 

@@ -72,7 +72,7 @@ internal sealed class QueuePrograms(Func<Model> model) : ModelMachine<ReplicaPai
         from key in Gen.Elements("a", "ab", "abc", "b", "ba", "c")
         from length in Gen.Choose(0, 40)
         from time in Gen.Frequency((3, Gen.Constant(0)), (1, Gen.Choose(1, 2_000)))
-        from isWrong in Gen.Frequency((5, Gen.Constant(false)), (1, Gen.Constant(true)))
+        from isWrong in Gen.Frequency((2, Gen.Constant(false)), (1, Gen.Constant(true)))
         select (Move)new OnKey(kind, key, length, time, isWrong);
 
     private static readonly Gen<Request> s_request = Gen.Frequency(
