@@ -11,7 +11,17 @@ namespace Wetware.Bench.Brokers;
 /// </summary>
 internal static class BrokerBench
 {
-    private static readonly Load[] s_loads = [new(1, 1, 256), new(1, 64, 256), new(4, 16, 256), new(8, 128, 256), new(1, 64, 10 << 10)];
+    private static readonly Load[] s_loads =
+    [
+        new(1, 1, 256),
+        new(1, 64, 256),
+        new(4, 16, 256),
+        new(8, 128, 256),
+        new(1, 64, 10 << 10),
+        new(4, 16, 256, ReadPercent: 0),
+        new(4, 16, 256, ReadPercent: 90),
+        new(4, 16, 256, ReadPercent: 100),
+    ];
 
     private static readonly Load s_warmUp = new(4, 16, 256);
 
@@ -33,12 +43,14 @@ internal static class BrokerBench
         chosen.AcceptOnlyFromAmong([.. s_systems.Select(static system => system.Name)]);
         var rounds = new CountOption("--rounds", 5, "How often each load is run.", min: 1);
         var seconds = new CountOption("--seconds", 5, "The duration of each load, after a warm-up of half of it.", min: 1);
+        var only = new Option<string>("--load") { Description = "Runs only the loads whose name contains this text, such as 'keys'." };
         var smoke = new SmokeOption();
-        var command = new Command("broker", "Published messages: three nodes, compared with etcd, NATS and RabbitMQ.")
+        var command = new Command("broker", "Published messages and keys: three nodes, compared with etcd, NATS and RabbitMQ.")
         {
             chosen,
             rounds,
             seconds,
+            only,
             smoke,
         };
         command.SetAction(
@@ -47,13 +59,20 @@ internal static class BrokerBench
                 var isSmoke = parsed.GetValue(smoke);
                 var names = isSmoke ? ["ww"] : parsed.GetValue(chosen)!;
                 var time = isSmoke ? TimeSpan.FromMilliseconds(200) : TimeSpan.FromSeconds(parsed.GetValue(seconds));
-                return RunAsync(names, isSmoke ? 1 : parsed.GetValue(rounds), time, cancellationToken);
+                var loads = s_loads.Where(load => load.Name.Contains(parsed.GetValue(only) ?? "", StringComparison.Ordinal));
+                return RunAsync(names, loads, isSmoke ? 1 : parsed.GetValue(rounds), time, cancellationToken);
             }
         );
         return command;
     }
 
-    private static async Task<int> RunAsync(string[] names, int rounds, TimeSpan time, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        string[] names,
+        IEnumerable<Load> loads,
+        int rounds,
+        TimeSpan time,
+        CancellationToken cancellationToken
+    )
     {
         using var folder = new TemporaryFolder();
         var brokers = new List<IBroker>();
@@ -75,7 +94,7 @@ internal static class BrokerBench
 
             Console.WriteLine($"| load | {string.Join(" | ", brokers.Select(static broker => broker.Name))} |");
             Console.WriteLine($"| --- |{string.Concat(brokers.Select(static _ => " --- |"))}");
-            foreach (var load in s_loads)
+            foreach (var load in loads)
             {
                 var cells = await CompareAsync(brokers, load, rounds, time, cancellationToken);
                 Console.WriteLine($"| {load.Name} | {string.Join(" | ", cells)} |");
@@ -108,17 +127,20 @@ internal static class BrokerBench
         {
             for (var i = 0; i < brokers.Count; i++)
             {
-                results[i].Add(await load.RunAsync(brokers[i], time / 2, time, cancellationToken));
+                var isAble = load.ReadPercent is null || brokers[i].HasKeys;
+                results[i].Add(isAble ? await load.RunAsync(brokers[i], time / 2, time, cancellationToken) : default);
             }
         }
 
         var medians = results.ConvertAll(static all => all.OrderBy(static run => run.PerSecond).ElementAt(all.Count / 2));
         return medians.Select(median =>
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{median.PerSecond:0}/s ({median.PerSecond / medians[0].PerSecond:0.00}) · {median.Median:0.00} ms"
-                    + $" · {median.Processor:0.000} ms"
-            )
+            median == default
+                ? "-"
+                : string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{median.PerSecond:0}/s ({median.PerSecond / medians[0].PerSecond:0.00}) · {median.Median:0.00} ms"
+                        + $" · {median.Processor:0.000} ms"
+                )
         );
     }
 }

@@ -36,6 +36,8 @@ internal sealed class EtcdBroker : IBroker
 
     public string Name => "etcd";
 
+    public bool HasKeys => true;
+
     public TimeSpan Processor => _servers.Processor;
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
@@ -63,7 +65,7 @@ internal sealed class EtcdBroker : IBroker
 
     private string Url(int port) => $"http://127.0.0.1:{_ports[port]}";
 
-    private sealed class Publisher(string url, int number) : IPublisher
+    private sealed class Publisher(string url, int number) : IPublisher, IKeyClient
     {
         private static readonly string s_run = Guid.NewGuid().ToString("N");
         private readonly EtcdClient _client = new(url, configureChannelOptions: options =>
@@ -72,13 +74,12 @@ internal sealed class EtcdBroker : IBroker
         private int _count;
 
         public Task PublishAsync(ReadOnlyMemory<byte> payload) =>
-            _client.PutAsync(
-                new PutRequest
-                {
-                    Key = ByteString.CopyFromUtf8($"m/{s_run}/{number}/{GetHashCode()}/{Interlocked.Increment(ref _count)}"),
-                    Value = UnsafeByteOperations.UnsafeWrap(payload),
-                }
-            );
+            PutAsync($"m/{s_run}/{number}/{GetHashCode()}/{Interlocked.Increment(ref _count)}", payload);
+
+        public Task PutAsync(string key, ReadOnlyMemory<byte> value) =>
+            _client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = UnsafeByteOperations.UnsafeWrap(value) });
+
+        public async Task<ReadOnlyMemory<byte>> GetAsync(string key) => (await _client.GetAsync(key)).Kvs[0].Value.Memory;
 
         public async Task<long?> CountAsync()
         {

@@ -9,6 +9,9 @@ internal interface IBroker : IAsyncDisposable
     /// <summary>The processor time of the servers.</summary>
     TimeSpan Processor { get; }
 
+    /// <summary>Whether its clients implement <see cref="IKeyClient"/>.</summary>
+    bool HasKeys => false;
+
     /// <summary>Connects a client. Clients are spread over the servers.</summary>
     /// <param name="number">The number of the client, from 0.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>

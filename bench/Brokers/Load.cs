@@ -6,10 +6,12 @@ namespace Wetware.Bench.Brokers;
 /// <param name="Clients">The number of connections.</param>
 /// <param name="InFlight">The callers of each. A caller publishes its next message when the previous one is acknowledged.</param>
 /// <param name="Bytes">The size of a message.</param>
-internal sealed record Load(int Clients, int InFlight, int Bytes)
+/// <param name="ReadPercent">For keys instead of messages: how many of a hundred calls read. Each caller has its own key.</param>
+internal sealed record Load(int Clients, int InFlight, int Bytes, int? ReadPercent = null)
 {
     public string Name =>
-        $"{(Clients == 1 ? "" : $"{Clients} x ")}{InFlight} in flight, {(Bytes < 1024 ? $"{Bytes} B" : $"{Bytes >> 10} KB")}";
+        (ReadPercent is null ? "" : $"keys, {ReadPercent} % reads, ")
+        + $"{(Clients == 1 ? "" : $"{Clients} x ")}{InFlight} in flight, {(Bytes < 1024 ? $"{Bytes} B" : $"{Bytes >> 10} KB")}";
 
     /// <summary>Publishes for a while.</summary>
     /// <exception cref="InvalidDataException">The system has not stored what it acknowledged.</exception>
@@ -31,7 +33,7 @@ internal sealed record Load(int Clients, int InFlight, int Bytes)
             var took = Stopwatch.GetElapsedTime(began);
             used = broker.Processor - used;
             var stored = await publishers[0].CountAsync() - before;
-            if (stored < warm + count)
+            if (ReadPercent is null && stored < warm + count)
             {
                 throw new InvalidDataException($"{broker.Name} acknowledged {warm + count} messages, but stored {stored}");
             }
@@ -59,16 +61,30 @@ internal sealed record Load(int Clients, int InFlight, int Bytes)
         {
             var payload = new byte[Bytes];
             Random.Shared.NextBytes(payload);
-            var mine = new List<double>();
+            var (mine, key) = (new List<double>(), $"k/{Guid.NewGuid():N}");
             for (var now = Stopwatch.GetTimestamp(); now < end; )
             {
-                await publisher.PublishAsync(payload);
+                await (ReadPercent is null ? publisher.PublishAsync(payload) : UseAsync((IKeyClient)publisher, key, payload, mine.Count));
                 var then = now;
                 now = Stopwatch.GetTimestamp();
                 mine.Add(Stopwatch.GetElapsedTime(then, now).TotalMilliseconds);
             }
 
             return mine;
+        }
+    }
+
+    /// <exception cref="InvalidDataException">A read has not returned the last written value.</exception>
+    private async Task UseAsync(IKeyClient client, string key, byte[] value, int call)
+    {
+        if (call == 0 || Random.Shared.Next(100) >= ReadPercent)
+        {
+            BitConverter.TryWriteBytes(value, call);
+            await client.PutAsync(key, value);
+        }
+        else if (!(await client.GetAsync(key)).Span.SequenceEqual(value))
+        {
+            throw new InvalidDataException($"the value of {key} is not the last one");
         }
     }
 

@@ -13,6 +13,8 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
 
     public string Name => "Wetware";
 
+    public bool HasKeys => true;
+
     public TimeSpan Processor => _nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Usage.Processor);
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
@@ -52,9 +54,13 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
         _addresses.Add(WwNode.AddressIn(await node.LineAsync(cancellationToken)));
     }
 
-    private sealed class Publisher(WetwareClient client, MessageQueue queue) : IPublisher
+    private sealed class Publisher(WetwareClient client, MessageQueue queue) : IPublisher, IKeyClient
     {
         public async Task PublishAsync(ReadOnlyMemory<byte> payload) => _ = await queue.PublishAsync(payload);
+
+        public Task PutAsync(string key, ReadOnlyMemory<byte> value) => client.Session.Keys.PutAsync(key, value);
+
+        public async Task<ReadOnlyMemory<byte>> GetAsync(string key) => (await client.Session.Keys.GetAsync(key))!.Value;
 
         public async Task<long?> CountAsync() => (long)(await queue.StatsAsync()).Accepted;
 
