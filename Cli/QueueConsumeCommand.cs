@@ -21,14 +21,14 @@ internal static class QueueConsumeCommand
             hex,
             json,
         };
-        return QueuesCommand.WithQueue(command, queue, async (parsed, queues, found, timeout, stop) =>
+        return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             var text = new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
             await ConsumeAsync(found, parsed.GetValue(count), text, stop).ConfigureAwait(false);
         });
     }
 
-    private static async Task ConsumeAsync(MessageQueue queue, ulong countMax, MessageText text, CancellationToken cancellationToken)
+    private static async Task ConsumeAsync(PartitionedQueue queue, ulong countMax, MessageText text, CancellationToken cancellationToken)
     {
         var options = ConsumeOptions.Default;
         if (countMax is > 0 and < 8)

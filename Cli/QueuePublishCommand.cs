@@ -9,8 +9,8 @@ namespace Wetware.Cli;
 /// <summary><c>ww queue pub</c>: publishes messages.</summary>
 internal static class QueuePublishCommand
 {
-    /// <summary>Payload bytes of a transaction, a quarter of what a command can have.</summary>
-    private const int BatchBytesMax = QueueLimits.CommandBytesMax / 4;
+    /// <summary>Payload bytes of a transaction, after which the largest message still fits in its command.</summary>
+    private const int BatchBytesMax = (QueueLimits.CommandBytesMax - QueueLimits.PayloadBytesMax) / 2;
 
     /// <summary>Messages of a transaction.</summary>
     private const int BatchCountMax = 1024;
@@ -42,7 +42,7 @@ internal static class QueuePublishCommand
             }
         });
         var settings = new PublishSettings(command);
-        return QueuesCommand.WithQueue(command, queue, async (parsed, queues, found, timeout, stop) =>
+        return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             var options = settings.Read(parsed);
             if (parsed.GetValue(message) is { } text)
@@ -63,7 +63,12 @@ internal static class QueuePublishCommand
     private static Task<byte[]> ReadAsync(string path, CancellationToken cancellationToken) =>
         path == "-" ? StandardInput.ReadAllAsync(cancellationToken) : File.ReadAllBytesAsync(path, cancellationToken);
 
-    private static async Task PublishAsync(MessageQueue queue, byte[] payload, PublishOptions options, CancellationToken cancellationToken)
+    private static async Task PublishAsync(
+        PartitionedQueue queue,
+        byte[] payload,
+        PublishOptions options,
+        CancellationToken cancellationToken
+    )
     {
         var result = await queue.PublishAsync(payload, options, cancellationToken).ConfigureAwait(false);
         Report(result.Outcome == PublishOutcome.Duplicate ? 1 : 0, result.Outcome == PublishOutcome.LimitReached ? 1 : 0);
@@ -74,7 +79,7 @@ internal static class QueuePublishCommand
     /// </summary>
     private static async Task PublishLinesAsync(
         QueueClient queues,
-        MessageQueue queue,
+        PartitionedQueue queue,
         PublishOptions options,
         CancellationToken cancellationToken
     )
@@ -92,7 +97,8 @@ internal static class QueuePublishCommand
                 var payload = Encoding.UTF8.GetBytes(line);
                 try
                 {
-                    batch.Publish(queue, payload, queue.Options.Dedupe ? options with { Key = payload } : options);
+                    var own = queue.Partitions[0].Options.Dedupe ? options with { Key = payload } : options;
+                    batch.Publish(queue.Choose(own), payload, own);
                 }
                 catch (WetwareException invalid)
                 {

@@ -33,10 +33,22 @@ internal static class QueuesCommand
         Command command,
         Argument<string> queue,
         Func<ParseResult, QueueClient, MessageQueue, TimeSpan, CancellationToken, Task> run
+    ) =>
+        WithPartitions(command, queue, (parsed, queues, found, timeout, stop) =>
+            found.Partitions is [var only]
+                ? run(parsed, queues, only, timeout, stop)
+                : throw new CommandException($"queue '{found.Name}' has partitions; name one of them, such as '{found.Partitions[0].Name}'")
+        );
+
+    /// <summary>Like <see cref="WithQueue"/>, for a queue with any number of partitions.</summary>
+    internal static Command WithPartitions(
+        Command command,
+        Argument<string> queue,
+        Func<ParseResult, QueueClient, PartitionedQueue, TimeSpan, CancellationToken, Task> run
     ) => WithQueues(command, async (parsed, queues, timeout, stop) =>
         {
             var name = parsed.GetValue(queue)!;
-            var found = await Answers.WithinAsync(timeout, limit => queues.FindAsync(name, limit), stop).ConfigureAwait(false);
+            var found = await Answers.WithinAsync(timeout, limit => queues.FindPartitionedAsync(name, limit), stop).ConfigureAwait(false);
             await run(parsed, queues, found, timeout, stop).ConfigureAwait(false);
         });
 
@@ -48,10 +60,19 @@ internal static class QueuesCommand
         var queue = new Argument<string>("queue") { Description = "Its name: 1 to 255 bytes of UTF-8." };
         var command = new Command("create", "Create a queue. If it exists with the same options, nothing happens.") { queue };
         var settings = new QueueSettings(command);
+        var partitions = new Option<int>("--partitions")
+        {
+            Description = "Divide it into this many queues, which its consumers share. Messages of a group stay together.",
+            HelpName = "number",
+            DefaultValueFactory = static _ => 1,
+        };
+        command.Add(partitions);
         return WithQueues(command, (parsed, queues, timeout, stop) =>
         {
             var name = parsed.GetValue(queue)!;
-            return Answers.WithinAsync(timeout, limit => queues.OpenAsync(name, settings.Read(parsed), limit), stop);
+            return parsed.GetValue(partitions) is > 0 and <= PartitionedQueue.PartitionsMax and var count
+                ? Answers.WithinAsync(timeout, limit => queues.OpenPartitionedAsync(name, count, settings.Read(parsed), limit), stop)
+                : throw new CommandException($"--partitions must be between 1 and {PartitionedQueue.PartitionsMax}");
         });
     }
 
@@ -87,12 +108,15 @@ internal static class QueuesCommand
     {
         var (queue, json) = (Queue(), SharedOptions.Json());
         var command = new Command("info", "Show the options and counts of a queue.") { queue, json };
-        return WithQueues(command, async (parsed, queues, timeout, stop) =>
+        return WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
-            var info = await Answers
-                .WithinAsync(timeout, limit => queues.DescribeAsync(parsed.GetValue(queue)!, limit), stop)
-                .ConfigureAwait(false);
-            Console.WriteLine(parsed.GetValue(json) ? QueueText.Json(info) : QueueText.Describe(info));
+            foreach (var partition in found.Partitions)
+            {
+                var info = await Answers
+                    .WithinAsync(timeout, limit => queues.DescribeAsync(partition.Name, limit), stop)
+                    .ConfigureAwait(false);
+                Console.WriteLine(parsed.GetValue(json) ? QueueText.Json(info) : QueueText.Describe(info));
+            }
         });
     }
 
@@ -100,10 +124,11 @@ internal static class QueuesCommand
     {
         var (queue, yes) = (Queue(), Yes());
         var command = new Command("purge", "Remove all messages that were published until now. Known keys stay known.") { queue, yes };
-        return WithQueue(command, queue, async (parsed, _, found, timeout, stop) =>
+        return WithPartitions(command, queue, async (parsed, _, found, timeout, stop) =>
         {
             await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false);
-            Console.WriteLine($"removed {await found.PurgeAsync(stop).ConfigureAwait(false)} messages");
+            var counts = await Task.WhenAll(found.Partitions.Select(partition => partition.PurgeAsync(stop))).ConfigureAwait(false);
+            Console.WriteLine($"removed {counts.Sum()} messages");
         });
     }
 
@@ -111,20 +136,20 @@ internal static class QueuesCommand
     {
         var (queue, yes) = (Queue(), Yes());
         var command = new Command("rm", "Delete a queue with its messages and keys.") { queue, yes };
-        return WithQueue(command, queue, async (parsed, queues, found, timeout, stop) =>
+        return WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false);
-            await queues.DeleteAsync(found.Name, stop).ConfigureAwait(false);
+            await Task.WhenAll(found.Partitions.Select(partition => queues.DeleteAsync(partition.Name, stop))).ConfigureAwait(false);
         });
     }
 
     private static Option<bool> Yes() => new("--yes", "-y") { Description = "Do it even if there are messages." };
 
     /// <exception cref="CommandException">Messages would be lost, and the user has not confirmed that.</exception>
-    private static async Task ConfirmAsync(MessageQueue queue, bool isConfirmed, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task ConfirmAsync(PartitionedQueue queue, bool isConfirmed, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var stats = await Answers.WithinAsync(timeout, queue.StatsAsync, cancellationToken).ConfigureAwait(false);
-        var messages = stats.Open + stats.Dead;
+        var asked = queue.Partitions.Select(partition => Answers.WithinAsync(timeout, partition.StatsAsync, cancellationToken));
+        var messages = (await Task.WhenAll(asked).ConfigureAwait(false)).Sum(static stats => (long)(stats.Open + stats.Dead));
         if (messages > 0 && !isConfirmed)
         {
             throw new CommandException($"queue '{queue.Name}' has {messages} messages, which would be lost; repeat the command with --yes");

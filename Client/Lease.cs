@@ -31,7 +31,7 @@ public sealed class Lease : IAsyncDisposable
     public ReadOnlyMemory<byte> Payload { get; }
 
     /// <summary>What its publisher said about it.</summary>
-    /// <exception cref="WetwareException">The publisher has sent malformed headers.</exception>
+    /// <exception cref="WetwareException">They are malformed. Only nodes of earlier versions have accepted such a message.</exception>
     public IReadOnlyDictionary<string, string> Headers => field ??= QueueFailures.Headers(_headers);
 
     /// <summary>The priority of the message.</summary>

@@ -30,7 +30,7 @@ public sealed class MessageQueue
     public QueueOptions Options { get; }
 
     /// <summary>Publishes a message. After this method has returned, the message survives the loss of a minority of the nodes.</summary>
-    /// <param name="payload">At most 256 KiB. Must not change until this method returns.</param>
+    /// <param name="payload">At most 8 MiB. Must not change until this method returns.</param>
     /// <param name="options">Its key, delay, time to live, priority and headers.</param>
     /// <param name="cancellationToken">Stops waiting. The message may have been published.</param>
     /// <exception cref="WetwareException">
@@ -219,7 +219,7 @@ public sealed class MessageQueue
     }
 
     /// <summary>Waits until the queue may have a message to lease.</summary>
-    private async ValueTask RestAsync(CancellationToken cancellationToken)
+    internal async ValueTask RestAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -239,7 +239,8 @@ public sealed class MessageQueue
         }
     }
 
-    private async ValueTask LeaseAsync(Queue<Lease> waiting, ConsumeOptions options, CancellationToken cancellationToken)
+    /// <summary>Leases the messages that are ready now, if there are some.</summary>
+    internal async ValueTask LeaseAsync(Queue<Lease> waiting, ConsumeOptions options, CancellationToken cancellationToken)
     {
         var visibility = QueueFailures.Milliseconds(options.Visibility, "a lease's visibility");
         var reply = await _commands

@@ -54,6 +54,50 @@ public sealed class QueueClient
         return new MessageQueue(Commands, queue.Name, queue.Id, queue.Options);
     }
 
+    /// <summary>Creates a queue with partitions, or finds an existing one. Its partitions are queues named like "jobs#1of4".</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="partitions">1 to <see cref="PartitionedQueue.PartitionsMax"/>. A single partition is an ordinary queue.</param>
+    /// <param name="options">The options of each partition.</param>
+    /// <param name="cancellationToken">Cancels the call. Another call creates the missing partitions.</param>
+    /// <inheritdoc cref="OpenAsync(string, QueueOptions, CancellationToken)"/>
+    public async Task<PartitionedQueue> OpenPartitionedAsync(
+        string name,
+        int partitions,
+        QueueOptions options = default,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(partitions);
+        QueueFailures.Require("the number of partitions", partitions, ExceededLimit.Of(PartitionedQueue.PartitionsMax));
+        var names = PartitionNames.Of(name, partitions);
+        QueueFailures.RequireName(names[^1]);
+        var queues = new List<MessageQueue>();
+        foreach (var partition in names)
+        {
+            // Checked again after the first partition, in case another client creates the queue at the same time. The older one counts.
+            var count = queues.Count < 2 ? PartitionNames.Count(name, await ListAsync(cancellationToken).ConfigureAwait(false)) : 0;
+            if (count > 0 && count != partitions)
+            {
+                throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists with another number of partitions: {count}");
+            }
+
+            queues.Add(await OpenAsync(partition, options, cancellationToken).ConfigureAwait(false));
+        }
+
+        return new PartitionedQueue(new KeyClient(Commands), name, queues);
+    }
+
+    /// <summary>Finds an existing queue with its partitions. An ordinary queue is its own only partition.</summary>
+    /// <exception cref="WetwareException">There is no such queue, a partition is missing, or no quorum answered.</exception>
+    public async Task<PartitionedQueue> FindPartitionedAsync(string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        var count = PartitionNames.Count(name, await ListAsync(cancellationToken).ConfigureAwait(false));
+        var found = PartitionNames.Of(name, Math.Max(1, count)).Select(partition => FindAsync(partition, cancellationToken));
+        return new PartitionedQueue(new KeyClient(Commands), name, await Task.WhenAll(found).ConfigureAwait(false));
+    }
+
     /// <summary>The options and counts of an existing queue.</summary>
     /// <inheritdoc cref="FindAsync"/>
     public async Task<QueueInfo> DescribeAsync(string name, CancellationToken cancellationToken = default)

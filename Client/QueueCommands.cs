@@ -30,7 +30,9 @@ public sealed class QueueCommands : IQueueCommands
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return _session.ExecuteAsync(command, cancellationToken);
+        return command.Kind == CommandKind.Lease
+            ? LeaseAsync(command, cancellationToken)
+            : _session.ExecuteAsync(command, cancellationToken);
     }
 
     /// <summary>Answers a query linearizably.</summary>
@@ -95,6 +97,38 @@ public sealed class QueueCommands : IQueueCommands
                 ),
             cancellationToken
         );
+    }
+
+    /// <summary>Leases messages, and reads those that are too large for the reply.</summary>
+    private async ValueTask<QueueReply> LeaseAsync(QueueCommand command, CancellationToken cancellationToken)
+    {
+        var reply = await _session.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+        if (!reply.Messages.Any(static message => message.IsLeftOut))
+        {
+            return reply;
+        }
+
+        var messages = new List<LeasedMessage>();
+        foreach (var message in reply.Messages)
+        {
+            if (!message.IsLeftOut)
+            {
+                messages.Add(message);
+                continue;
+            }
+
+            // If the message was removed in the meantime, its lease is lost.
+            var answer = await QueryAsync(QueueQuery.Scan(command.Queue, message.Token.Offset, 1), cancellationToken).ConfigureAwait(false);
+            if (answer.Entries is [var found] && found.Offset == message.Token.Offset)
+            {
+                messages.Add(message with { Payload = found.Payload, Headers = found.Headers, IsLeftOut = false });
+            }
+        }
+
+        return reply with
+        {
+            Messages = messages,
+        };
     }
 
     private Task<QueueAnswer> QueryAsync(ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>

@@ -9,7 +9,7 @@ public static class Limits
     /// <summary>Distinct links of one page. Links after these are ignored, so that the links of a page fit one queue command.</summary>
     public const int LinksPerPageMax = 8000;
 
-    /// <summary>Bytes of one page's links in a queue command, which holds 4 MiB. Links that do not fit are ignored.</summary>
+    /// <summary>Bytes of one page's links in a queue command, which holds 9 MiB. Links that do not fit are ignored.</summary>
     public const int LinkBytesPerPageMax = 3 << 20;
 
     /// <summary>

@@ -29,7 +29,7 @@ internal sealed class KeyOperations(QueueState state)
 
     public QueueStatus CheckPut(ReadOnlySpan<byte> key, int valueLength, ulong timeToLive)
     {
-        if (!IsKey(key) || valueLength > QueueLimits.PayloadBytesMax || timeToLive > QueueLimits.TimeToLiveMillisecondsMax)
+        if (!IsKey(key) || valueLength > QueueLimits.ValueBytesMax || timeToLive > QueueLimits.TimeToLiveMillisecondsMax)
         {
             return QueueStatus.Malformed;
         }

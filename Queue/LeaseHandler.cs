@@ -44,7 +44,9 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         {
             var slot = _leased[i];
             var priority = state.Messages.Read(slot).Priority;
-            reply.Message(i, state.Messages.OffsetOf(slot), state.Messages.Deliver(slot), state.ReadContent(slot), priority);
+            var isLarge = state.Messages.Read(slot).Payload.Length > QueueLimits.InlineBytesMax;
+            var content = isLarge ? default : state.ReadContent(slot);
+            reply.Message(i, state.Messages.OffsetOf(slot), state.Messages.Deliver(slot), content, priority, isLarge);
         }
 
         reply.Finish();

@@ -34,12 +34,12 @@ internal static class Limits
     {
         const int ReplyBytesPerMessage = 64;
         Core.Invariant.Check(
-            QueueLimits.LeaseBytesMax + QueueLimits.PayloadBytesMax + (QueueLimits.LeaseCountMax * ReplyBytesPerMessage)
+            QueueLimits.LeaseBytesMax + QueueLimits.InlineBytesMax + (QueueLimits.LeaseCountMax * ReplyBytesPerMessage)
                 < QueueLimits.ReplyBytesMax
         );
         Core.Invariant.Check(QueueLimits.OperationsMax * ReplyBytesPerMessage < QueueLimits.ReplyBytesMax);
-        Core.Invariant.Check(QueueLimits.PayloadBytesMax <= ArenaChunkBytes);
-        Core.Invariant.Check(PayloadRecord.Bytes(QueueLimits.PayloadBytesMax) <= PayloadChunkBytes);
+        Core.Invariant.Check(QueueLimits.ValueBytesMax <= ArenaChunkBytes);
+        Core.Invariant.Check(QueueLimits.PayloadBytesMax + QueueLimits.KeyBytesMax < QueueLimits.CommandBytesMax);
         Core.Invariant.Check(QueueLimits.ReplyBytesMax <= ArenaChunkBytes); // The arena stores a reply as one block.
         Core.Invariant.Check(QueueLimits.TimeMillisecondsMax < ulong.MaxValue - QueueLimits.DelayMillisecondsMax);
         Core.Invariant.Check(QueueLimits.SessionWindow <= 32); // A client keeps a bit for each place.

@@ -72,7 +72,7 @@ internal sealed class ReplyWriter : IDisposable
         _messages = reply.InitMessages(count);
     }
 
-    public void Message(int index, ulong offset, in Delivery delivery, in Content content, int priority)
+    public void Message(int index, ulong offset, in Delivery delivery, in Content content, int priority, bool isLarge)
     {
         var entry = _messages[index];
         entry.Offset = offset;
@@ -80,6 +80,7 @@ internal sealed class ReplyWriter : IDisposable
         entry.Attempts = delivery.Attempts;
         entry.Deadline = delivery.At;
         entry.Priority = (byte)priority;
+        entry.Large = isLarge;
         entry.SetPayload(content.Payload);
         if (!content.Headers.IsEmpty)
         {

@@ -298,7 +298,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         }
         else
         {
-            _builder.AddPayload(queue, slot, _reader.Bytes(QueueLimits.PayloadBytesMax));
+            _builder.AddPayload(queue, slot, _reader.Bytes(QueueLimits.InlineBytesMax));
         }
 
         SnapshotReader.Require(state.Payloads.BytesUsed <= QueueLimits.PayloadBytesTotalMax, "the snapshot exceeds a limit");
@@ -311,7 +311,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         for (var i = 0; i < count; i++)
         {
             var key = _reader.Bytes(QueueLimits.KeyNameBytesMax).ToArray();
-            var value = _reader.Bytes(QueueLimits.PayloadBytesMax).ToArray();
+            var value = _reader.Bytes(QueueLimits.ValueBytesMax).ToArray();
             var (revision, expires, account) = (_reader.UInt64(), _reader.UInt64(), ReadAccount());
             SnapshotReader.Require(
                 key.Length > 0 && revision > 0 && revision <= last && (expires == 0 || expires > state.Clock),

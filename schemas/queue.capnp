@@ -223,6 +223,8 @@ struct Reply {
     payload @4 :Data;
     headers @5 :Data;
     priority @6 :UInt8;
+    large @7 :Bool;
+    # Payload and headers are left out, because they have more than 256 KiB. A scan from the offset returns them.
   }
 }
 

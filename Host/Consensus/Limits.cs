@@ -29,7 +29,7 @@ internal static class Limits
     public const int TransferTicks = 600;
 
     /// <summary>Bytes of one replicated command. Store large values outside the log.</summary>
-    public const int CommandBytesMax = 4 << 20;
+    public const int CommandBytesMax = 9 << 20;
 
     /// <summary>
     /// Bytes of committed entries that one turn of the loop applies: about ten milliseconds of work. After a restart, the others follow in

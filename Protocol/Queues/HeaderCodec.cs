@@ -42,12 +42,13 @@ public static class HeaderCodec
         using var message = new MessageReader();
         message.Open(bytes);
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
-        var list = message.GetRoot<Generated.Headers.Reader>().List;
-        // A list of empty structs takes no memory in a message, so a small message can claim any length.
-        for (var i = 0; i < Math.Min(list.Count, bytes.Length); i++)
+        var left = (long)bytes.Length;
+        foreach (var header in message.GetRoot<Generated.Headers.Reader>().List)
         {
-            var header = list[i];
-            headers[header.Name.ToString()] = header.Value.ToString();
+            // Pointers can share a text, and empty structs take no room. So a small message could claim any size.
+            left -= sizeof(ulong) + header.Name.Utf8.Length + header.Value.Utf8.Length;
+            headers[header.Name.ToString()] =
+                left >= 0 ? header.Value.ToString() : throw new DecodeException("the headers are larger than their encoding");
         }
 
         return headers;

@@ -14,4 +14,8 @@ public readonly record struct LeasedMessage(
     ReadOnlyMemory<byte> Payload,
     ReadOnlyMemory<byte> Headers = default,
     byte Priority = 0
-);
+)
+{
+    /// <summary>Whether payload and headers are left out, because they exceed <see cref="QueueLimits.InlineBytesMax"/>.</summary>
+    public bool IsLeftOut { get; init; }
+}

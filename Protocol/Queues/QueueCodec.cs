@@ -288,7 +288,10 @@ public static class QueueCodec
                 wire.Payload.ToArray(),
                 wire.Headers.ToArray(),
                 wire.Priority
-            );
+            )
+            {
+                IsLeftOut = wire.Large,
+            };
         }
 
         return messages;

@@ -7,9 +7,9 @@ namespace Wetware.Protocol.Queues;
 public static class QueueLimits
 {
     /// <summary>
-    /// Bytes of a command, which is enough for the links of a crawled page. Larger commands are rejected as malformed.
+    /// Bytes of a command, which is enough for the largest message and other operations. Larger commands are rejected as malformed.
     /// </summary>
-    public const int CommandBytesMax = 4 << 20;
+    public const int CommandBytesMax = 9 << 20;
 
     /// <summary>
     /// Operations in a transaction, which is more than a crawled page needs. Larger transactions are rejected as malformed.
@@ -30,7 +30,16 @@ public static class QueueLimits
     /// <summary>
     /// Bytes of a message's payload and its headers. Larger messages are rejected. Store large data elsewhere and enqueue a reference.
     /// </summary>
-    public const int PayloadBytesMax = 256 << 10;
+    public const int PayloadBytesMax = 8 << 20;
+
+    /// <summary>
+    /// Bytes of a message that the reply to a lease contains, because command sessions keep replies in memory. The client reads a larger
+    /// message with a scan.
+    /// </summary>
+    public const int InlineBytesMax = 256 << 10;
+
+    /// <summary>Bytes of the value of a key, which is in memory. Larger values are rejected.</summary>
+    public const int ValueBytesMax = 256 << 10;
 
     /// <summary>Bytes of a dedupe key, which is enough for the crawler's longest URL. Longer keys are rejected as malformed.</summary>
     public const int KeyBytesMax = 8192;

@@ -138,7 +138,7 @@ public readonly record struct QueueOperation
 
     /// <summary>Sets the value of a key. If a transaction changes a key several times, the last change remains.</summary>
     /// <param name="key">1 to <see cref="QueueLimits.KeyNameBytesMax"/> bytes.</param>
-    /// <param name="value">At most <see cref="QueueLimits.PayloadBytesMax"/> bytes.</param>
+    /// <param name="value">At most <see cref="QueueLimits.ValueBytesMax"/> bytes.</param>
     /// <param name="timeToLiveMilliseconds">The time after which the key is deleted; 0 for never.</param>
     public static QueueOperation Put(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, ulong timeToLiveMilliseconds = 0) =>
         new()

@@ -165,7 +165,7 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
         if (_leases.Count == 0 || _prng.Chance(0.5))
         {
             var queue = AnyQueue();
-            var payload = new byte[_prng.Chance(0.01) ? _prng.Between(0, QueueLimits.PayloadBytesMax + 1) : _prng.Between(0, 300)];
+            var payload = new byte[_prng.Chance(0.01) ? _prng.Between(0, QueueLimits.InlineBytesMax * 5 / 4) : _prng.Between(0, 300)];
             var operation =
                 queue == _queues[1] || queue == _queues[2]
                     ? QueueOperation.Enqueue(queue, BitConverter.GetBytes(_prng.Below(400)), payload, (uint)_prng.Below(3) * 100)

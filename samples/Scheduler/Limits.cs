@@ -8,7 +8,7 @@ internal static class Limits
     /// <summary>Bytes of one program. One command stores it with its task and all runs.</summary>
     public const int ProgramBytesMax = 7 << 19;
 
-    /// <summary>Bytes of one part of a program: less than <see cref="QueueLimits.PayloadBytesMax"/>.</summary>
+    /// <summary>Bytes of one part of a program: less than <see cref="QueueLimits.ValueBytesMax"/>.</summary>
     public const int PieceBytes = 192 << 10;
 
     /// <summary>Bytes of a request without the program: input, fields and the form's boundaries.</summary>
@@ -61,10 +61,10 @@ internal static class Limits
             ((InputBytesMax + (RunsKept * (OutputBytesMax + ErrorBytesMax))) * 4 / 3)
             + (6 * (DescriptionCharsMax + ArgumentCharsMax + (RunsKept * 1024)))
             + (8 << 10);
-        Core.Invariant.Check(RecordBytesMax <= QueueLimits.PayloadBytesMax);
+        Core.Invariant.Check(RecordBytesMax <= QueueLimits.ValueBytesMax);
         const int TicketBytesMax = 256;
         Core.Invariant.Check(ProgramBytesMax + RecordBytesMax + (RepeatsMax * TicketBytesMax) < QueueLimits.CommandBytesMax);
-        Core.Invariant.Check(PieceBytes <= QueueLimits.PayloadBytesMax);
+        Core.Invariant.Check(PieceBytes <= QueueLimits.ValueBytesMax);
         Core.Invariant.Check((ulong)ScheduleSecondsMax * 1000 <= QueueLimits.DelayMillisecondsMax);
         Core.Invariant.Check(WorkersMax <= Host.Services.Processes.ProcessOptions.Default.SessionCountMax);
     }

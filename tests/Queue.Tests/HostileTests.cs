@@ -147,7 +147,7 @@ public class HostileTests
             var enqueue = operation.InitEnqueue();
             if (i == 0)
             {
-                enqueue.SetPayload(new byte[QueueLimits.PayloadBytesMax]);
+                enqueue.SetPayload(new byte[QueueLimits.InlineBytesMax]);
             }
         }
 

@@ -48,7 +48,7 @@ public class KeyTests
     [Fact]
     public void A_watcher_that_was_away_for_too_long_learns_it()
     {
-        var value = new byte[QueueLimits.PayloadBytesMax];
+        var value = new byte[QueueLimits.ValueBytesMax];
         for (var written = 0L; written <= QueueLimits.ChangeBytesMax; written += value.Length)
         {
             Put("k", value);

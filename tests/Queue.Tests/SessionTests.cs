@@ -120,7 +120,7 @@ public sealed class SessionTests : IDisposable
     {
         for (var i = 0; i < 2; i++)
         {
-            _queue.Do(QueueCommand.Transact(QueueOperation.Enqueue(_jobs, new byte[QueueLimits.PayloadBytesMax])));
+            _queue.Do(QueueCommand.Transact(QueueOperation.Enqueue(_jobs, new byte[QueueLimits.InlineBytesMax])));
         }
 
         var sessions = Enumerable.Range(0, 20).Select(_ => Open()).ToList();

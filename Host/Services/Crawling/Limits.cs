@@ -15,7 +15,7 @@ internal static class Limits
     public const int AccountCrawlsMax = QueueLimits.AccountQueuesMax / 2;
 
     /// <summary>Bytes of one part of a program: a message in a queue.</summary>
-    public const int CrawlRomPieceBytes = QueueLimits.PayloadBytesMax;
+    public const int CrawlRomPieceBytes = QueueLimits.ValueBytesMax;
 
     /// <summary>
     /// Pages that one node fetches at the same time for one crawl. Each takes a connection and a page in memory. Crawls that request more

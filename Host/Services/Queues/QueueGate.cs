@@ -211,6 +211,7 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
                     else
                     {
                         uses.Add((new QueueId(operation.Queue), ActionOf(operation.Which)));
+                        CheckHeaders(operation);
                     }
                 }
 
@@ -231,6 +232,15 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
         }
 
         return (uses, null, creates ? QueueCodec.ForAccount(command, _account) : null);
+    }
+
+    /// <summary>The machine does not read headers, so malformed ones would reach every consumer of the message.</summary>
+    private static void CheckHeaders(Wire.Operation.Reader operation)
+    {
+        if (operation.Which == Wire.Operation.Which.Enqueue)
+        {
+            _ = QueueFailures.Headers(operation.Enqueue.Headers.Memory);
+        }
     }
 
     private static string ActionOf(Wire.Operation.Which operation) =>

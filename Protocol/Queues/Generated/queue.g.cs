@@ -1859,6 +1859,9 @@ internal static class Reply
             /// <summary>The field priority.</summary>
             public byte Priority => _raw.GetUInt8(24);
 
+            /// <summary>Payload and headers are left out, because they have more than 256 KiB. A scan from the offset returns them.</summary>
+            public bool Large => _raw.GetBool(200);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1944,6 +1947,13 @@ internal static class Reply
             {
                 get => _raw.GetUInt8(24);
                 set => _raw.SetUInt8(24, value);
+            }
+
+            /// <summary>Payload and headers are left out, because they have more than 256 KiB. A scan from the offset returns them.</summary>
+            public bool Large
+            {
+                get => _raw.GetBool(200);
+                set => _raw.SetBool(200, value);
             }
 
             /// <summary>A reader of the current content.</summary>

@@ -182,19 +182,19 @@ public sealed partial class QueueVerbTests(QueueNode shared) : IClassFixture<Que
     {
         var queue = await Queues.OpenAsync("limits", cancellationToken: Limit);
         var large = new byte[QueueLimits.PayloadBytesMax + 1];
-        await ThrowsAsync(FailureReason.TooLarge, "PayloadBytesMax = 262144", () => queue.PublishAsync(large, default, Limit).AsTask());
+        await ThrowsAsync(FailureReason.TooLarge, "PayloadBytesMax = 8388608", () => queue.PublishAsync(large, default, Limit).AsTask());
         var late = new PublishOptions { Delay = TimeSpan.FromDays(36_501) };
         await ThrowsAsync(FailureReason.TooLarge, "TimeToLiveMillisecondsMax = 3153600000000", () =>
             queue.PublishAsync(Bytes(""), late, Limit).AsTask()
         );
         await ThrowsAsync(FailureReason.TooLarge, "QueueNameBytesMax = 255", () => Queues.OpenAsync(new string('x', 256), default, Limit));
         var whole = Queues.Transaction();
-        for (var i = 0; i < 17; i++)
+        for (var i = 0; i < 2; i++)
         {
             whole.Publish(queue, large.AsMemory(1));
         }
 
-        await ThrowsAsync(FailureReason.TooLarge, "CommandBytesMax = 4194304", () => whole.CommitAsync(Limit).AsTask());
+        await ThrowsAsync(FailureReason.TooLarge, "CommandBytesMax = 9437184", () => whole.CommitAsync(Limit).AsTask());
         Assert.Equal(0UL, (await queue.StatsAsync(Limit)).Accepted);
     }
 

@@ -34,7 +34,7 @@ public sealed class DiskUseTests : IDisposable
         var queues = node.Session.Queues;
         var options = QueueOptions.Default with { MessagesMax = 4 };
         var queue = (await queues.Commands.ExecuteAsync(QueueCommand.CreateQueue("t", options), Limit)).Queue;
-        var payload = new byte[QueueLimits.PayloadBytesMax];
+        var payload = new byte[QueueLimits.InlineBytesMax];
 
         // All commands except four are refused. They increase the log, but not the state.
         for (var i = 0; i < 1000; i++)
@@ -44,7 +44,7 @@ public sealed class DiskUseTests : IDisposable
             Assert.True(DiskBytes < 5 * SegmentBytes, $"{DiskBytes} bytes after {i} commands");
         }
 
-        await UntilDiskHoldsAsync((2 * SegmentBytes) + (5 * QueueLimits.PayloadBytesMax) + SmallFilesBytes);
+        await UntilDiskHoldsAsync((2 * SegmentBytes) + (5 * QueueLimits.InlineBytesMax) + SmallFilesBytes);
     }
 
     private Task<WetwareNode> StartAsync() =>

@@ -1,0 +1,119 @@
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// One consumer's membership among those of a partitioned queue. Each has a key that expires unless it is renewed, and watches the keys of
+/// all. For a moment, consumers can disagree about the members. That is harmless, because a message has one lease at a time.
+/// </summary>
+internal sealed class ConsumerGroup : IAsyncDisposable
+{
+    /// <summary>How long a consumer that stops tries to tell the others. Then its key expires by itself.</summary>
+    private static readonly TimeSpan s_leaveMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    private readonly KeyClient _keys;
+    private readonly string _prefix;
+    private readonly string _own;
+    private readonly Lock _gate = new();
+    private readonly SortedSet<string> _members = new(StringComparer.Ordinal);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _work;
+    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Joins the consumers of a queue.</summary>
+    public ConsumerGroup(KeyClient keys, string queue, TimeSpan timeToLive)
+    {
+        (_keys, _prefix) = (keys, $"consumers/{queue}/");
+        _own = _prefix + Guid.CreateVersion7().ToString("N");
+        _work = Task.WhenAll(ReportAsync(RenewAsync(timeToLive)), ReportAsync(WatchAsync()));
+    }
+
+    /// <summary>Reads the members.</summary>
+    /// <returns>
+    /// The place of this consumer among them, or -1; their number; and a task that ends with their next change, or fails with the reason
+    /// why the membership has ended.
+    /// </returns>
+    public (int Place, int Count, Task Changed) Read()
+    {
+        lock (_gate)
+        {
+            return (_members.ToList().IndexOf(_own), _members.Count, _changed.Task);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Dispose();
+        using var limit = new CancellationTokenSource(s_leaveMax);
+        Task leaving = _keys.DeleteAsync(_own, null, limit.Token);
+        await leaving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task ReportAsync(Task work)
+    {
+        try
+        {
+            await work.ConfigureAwait(false);
+        }
+        catch (Exception failure) when (!_stop.IsCancellationRequested)
+        {
+            lock (_gate)
+            {
+                _changed.TrySetException(failure);
+            }
+        }
+    }
+
+    private async Task RenewAsync(TimeSpan timeToLive)
+    {
+        while (true)
+        {
+            await _keys.PutAsync(_own, default, new PutOptions { TimeToLive = timeToLive }, _stop.Token).ConfigureAwait(false);
+            await Task.Delay(timeToLive / 3, _stop.Token).ConfigureAwait(false);
+        }
+    }
+
+    private async Task WatchAsync()
+    {
+        while (true)
+        {
+            try
+            {
+                await foreach (var change in _keys.WatchAsync(_prefix, 0, _stop.Token).ConfigureAwait(false))
+                {
+                    Apply(change);
+                }
+            }
+            catch (WetwareException failure) when (failure.IsTransient)
+            {
+                // The renewal reports it if there is no quorum for long.
+                await Task.Delay(s_pause, _stop.Token).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private void Apply(KeyChange change)
+    {
+        lock (_gate)
+        {
+            var before = _members.Count;
+            if (change.Kind == KeyChangeKind.Reset)
+            {
+                _members.Clear();
+            }
+            else if (change.Key.Length == _own.Length)
+            {
+                // Longer keys belong to queues whose name starts with this one and a slash.
+                _ = change.Kind == KeyChangeKind.Put ? _members.Add(change.Key) : _members.Remove(change.Key);
+            }
+
+            if (_members.Count != before && _changed.TrySetResult())
+            {
+                _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            }
+        }
+    }
+}

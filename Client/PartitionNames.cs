@@ -1,0 +1,22 @@
+using System.Globalization;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>The names of the partitions of a queue. Each says how many there are, so the cluster stores nothing else about them.</summary>
+internal static class PartitionNames
+{
+    public static string[] Of(string queue, int count) => [.. Enumerable.Range(1, count).Select(number => Of(queue, number, count))];
+
+    /// <summary>The number of partitions of a queue; 0 if it does not exist.</summary>
+    /// <param name="queue">Its name.</param>
+    /// <param name="all">All queues, the oldest first.</param>
+    public static int Count(string queue, IReadOnlyList<QueueInfo> all)
+    {
+        var firsts = Enumerable.Range(1, PartitionedQueue.PartitionsMax).ToDictionary(count => Of(queue, 1, count), StringComparer.Ordinal);
+        return all.Select(info => firsts.GetValueOrDefault(info.Name)).FirstOrDefault(static count => count > 0);
+    }
+
+    private static string Of(string queue, int number, int count) =>
+        count == 1 ? queue : string.Create(CultureInfo.InvariantCulture, $"{queue}#{number}of{count}");
+}
