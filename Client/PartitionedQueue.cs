@@ -58,7 +58,7 @@ public sealed class PartitionedQueue
             ? only.ConsumeAsync(options, cancellationToken)
             : ShareAsync(options ?? ConsumeOptions.Default, cancellationToken);
 
-    /// <summary>Leases from each partition in turn until the share has changed. That cancels no lease, which would cost an attempt.</summary>
+    /// <summary>Leases from each partition in turn until the share changes. It cancels no lease: that would cost an attempt.</summary>
     private static async IAsyncEnumerable<Lease> LeaseAsync(
         MessageQueue[] share,
         Task changed,
