@@ -58,7 +58,7 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
         command.Kind == CommandKind.Transact
         && command.Operations.Count is > 0 and < OperationsMax
         && command.Operations.All(static operation =>
-            operation.Kind is OperationKind.Enqueue or OperationKind.Ack or OperationKind.Nack or OperationKind.Extend
+            operation.Kind is OperationKind.Enqueue or OperationKind.Ack or OperationKind.Nack or OperationKind.Extend or OperationKind.Pace
         )
         && BytesOf(command) < PayloadBytesMax;
 

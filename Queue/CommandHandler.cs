@@ -108,7 +108,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
 
     private void CreateQueue(ReadOnlySpan<byte> name, in QueueOptions options, uint account)
     {
-        if (name.Length is 0 or > QueueLimits.QueueNameBytesMax || !System.Text.Unicode.Utf8.IsValid(name) || !AreValid(options))
+        if (name.Length is 0 or > QueueLimits.QueueNameBytesMax || !System.Text.Unicode.Utf8.IsValid(name) || !AreValid(options, account))
         {
             Refuse(QueueStatus.Malformed);
         }
@@ -143,9 +143,10 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
     private int PlaceKept(ReadOnlySpan<byte> kept, ReadOnlySpan<byte> name) =>
         name.SequenceEqual(kept) || state.Queues.Find(kept) is not null ? 0 : 1;
 
-    private static bool AreValid(in QueueOptions options) =>
+    private static bool AreValid(in QueueOptions options, uint account) =>
         options.RetentionMilliseconds <= QueueLimits.TimeToLiveMillisecondsMax
         && options.DedupeMilliseconds <= QueueLimits.TimeToLiveMillisecondsMax
+        && (options.Lanes is null || (account == 0 && options is { Dedupe: true, DedupeMilliseconds: 0, AttemptsMax: 0 }))
         && (options.Dedupe || options.DedupeMilliseconds == 0)
         && System.Text.Encoding.UTF8.GetByteCount(options.DeadLetters) <= QueueLimits.QueueNameBytesMax
         && (!options.DropsOldest || options.MessagesMax > 0 || options.BytesMax > 0);

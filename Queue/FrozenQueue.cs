@@ -27,6 +27,9 @@ internal sealed class FrozenQueue(LiveQueue queue)
         queue.Nacked,
     ];
 
+    /// <summary>Its lanes; null if it has none.</summary>
+    public readonly LaneRecord[]? Lanes = queue.Lanes?.All.Select(static lane => lane.Record).ToArray();
+
     public readonly uint Live = (uint)queue.Live;
 
     /// <summary>The newer and the older keys; empty if it does not detect duplicates.</summary>

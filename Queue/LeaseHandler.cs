@@ -28,9 +28,9 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         var bytesMax = command.LeaseBytes is 0 or > QueueLimits.LeaseBytesMax ? QueueLimits.LeaseBytesMax : (int)command.LeaseBytes;
         var count = 0;
         var bytes = 0;
-        while (count < command.LeaseCount && queue.Line.First != 0)
+        while (count < command.LeaseCount && queue.First != 0)
         {
-            bytes += state.Messages.Read(queue.Line.First).Payload.Length;
+            bytes += state.Messages.Read(queue.First).Payload.Length;
             if (count > 0 && bytes > bytesMax)
             {
                 break;

@@ -30,6 +30,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>The name of the queue for dead messages; empty if they stay.</summary>
     public readonly byte[] DeadLetters = System.Text.Encoding.UTF8.GetBytes(options.DeadLetters);
 
+    /// <summary>Its lanes, which take the place of <see cref="Line"/> and <see cref="Groups"/>; null if it has none.</summary>
+    public LaneSet? Lanes;
+
     public ulong NextOffset;
 
     /// <summary>The place of the next ready message. Places start at 1.</summary>
@@ -66,6 +69,15 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     // Every accepted message has an offset, and nothing else does.
     public ulong Accepted => NextOffset;
 
+    /// <summary>What counts towards the limit of accepted messages.</summary>
+    public ulong Counted => Lanes is null ? Accepted : (ulong)Keys!.Count;
+
+    /// <summary>The slot of the message that is leased next; 0 if there is none.</summary>
+    public int First => Lanes?.First ?? Line.First;
+
+    /// <summary>Ready messages that wait for their lanes.</summary>
+    private ulong Held => Lanes is null ? 0 : Ready - (ulong)Lanes.DueCount;
+
     public ulong Live => Ready + Delayed + Leased + Dead + Waiting;
 
     public ulong MessagesMax => Options.MessagesMax == 0 ? QueueLimits.MessagesMax : Options.MessagesMax;
@@ -78,7 +90,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public QueueStats Stats =>
         new()
         {
-            Ready = Ready,
+            Ready = Ready - Held,
             Delayed = Delayed,
             Leased = Leased,
             Dead = Dead,
@@ -89,7 +101,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
             Refused = Refused,
             Expired = Expired,
             Nacked = Nacked,
-            Waiting = Waiting,
+            Waiting = Waiting + Held,
             Bytes = Bytes,
             Oldest = Live == 0 ? 0 : Timeline.Spans[0].First,
         };
@@ -109,6 +121,19 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
             default:
                 Core.Invariant.Check(state == MessageState.Dead);
                 return ref Dead;
+        }
+    }
+
+    /// <summary>Appends a message that has become ready.</summary>
+    public void Append(int slot)
+    {
+        if (Lanes is null)
+        {
+            Line.Append(slot);
+        }
+        else
+        {
+            Lanes.Append(slot);
         }
     }
 
@@ -136,6 +161,8 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         hash = StateHash.Mix(hash ^ Expired, Nacked);
         hash = StateHash.Mix(hash, Keys?.Hash ?? 0);
         hash = RetentionCodec.IsNeeded(Options) ? StateHash.Mix(hash, HashOfRetention()) : hash;
+        hash += Lanes?.Hash ?? 0;
+        Lanes?.IsDirty = false;
         hash = IsRemoved ? 0 : hash;
         var moved = hash - _hash;
         _hash = hash;

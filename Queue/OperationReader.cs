@@ -41,6 +41,8 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
         }
     }
 
+    public Wire.Pace.Reader Pace => raw.Pace;
+
     public bool GivesBack => raw.Nack.GivesBack;
 
     public bool HasKey => raw.Enqueue.HasKey;

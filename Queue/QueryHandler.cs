@@ -35,6 +35,9 @@ internal sealed class QueryHandler : IDisposable
             case Wire.Query.Which.Queues:
                 Queues(state);
                 break;
+            case Wire.Query.Which.Lanes:
+                Lanes(state, query.Lanes);
+                break;
             case Wire.Query.Which.Get:
                 new KeyQueries(state, Begin(state)).Get(query.Get.Span);
                 _output.Finish();
@@ -124,6 +127,21 @@ internal sealed class QueryHandler : IDisposable
         }
 
         Fill(Begin(state).InitStats(), queue.Stats);
+        _output.Finish();
+    }
+
+    private void Lanes(QueueState state, Wire.Query.Lanes.Reader query)
+    {
+        if (state.Queues.Find(new QueueId(query.Queue)) is not { Lanes: { } lanes } queue)
+        {
+            Refuse(state, QueueStatus.QueueUnknown);
+            return;
+        }
+
+        var wire = Begin(state).InitLanes();
+        wire.Accepted = queue.Counted;
+        Fill(wire.InitStats(), queue.Stats);
+        LaneQueries.Fill(wire, lanes, query.Count);
         _output.Finish();
     }
 

@@ -64,7 +64,7 @@ internal static class QueueSnapshot
             + ((long)state.Keys.Count * KeyBytesMin);
         foreach (var queue in state.Queues.All)
         {
-            bytes += QueueBytesMin + (16L * (queue.Keys?.Count ?? 0));
+            bytes += QueueBytesMin + (16L * (queue.Keys?.Count ?? 0)) + (LaneSnapshot.LaneBytesMin * (queue.Lanes?.All.Count ?? 0));
         }
 
         return bytes + sessions.Bytes + ((long)sessions.Count * SessionBytesMin);
@@ -103,7 +103,7 @@ internal static class QueueSnapshot
         writer.UInt32((uint)queue.Number);
         writer.UInt32(queue.Account);
         writer.Bytes(queue.Name);
-        writer.Byte(queue.Options.Dedupe ? (byte)1 : (byte)0);
+        LaneSnapshot.SaveKind(ref writer, queue.Options);
         writer.UInt32(queue.Options.AttemptsMax);
         writer.UInt64(queue.Options.AcceptedMax);
         writer.UInt64(queue.Options.MessagesMax);
@@ -131,6 +131,7 @@ internal static class QueueSnapshot
             SaveKeys(ref writer, set < queue.Keys.Length ? queue.Keys[set] : null);
         }
 
+        LaneSnapshot.Save(ref writer, queue.Lanes);
         SaveMessages(ref writer, state, queue, chunks);
     }
 

@@ -30,6 +30,7 @@ internal sealed partial class QueueState
 
     private void EndLease(LiveQueue queue, int slot, ulong delay)
     {
+        queue.Lanes?.EndLease(slot);
         if (queue.Options.AttemptsMax > 0 && Messages.Deliver(slot).Attempts >= queue.Options.AttemptsMax)
         {
             Messages.EndWait(slot);
@@ -47,7 +48,7 @@ internal sealed partial class QueueState
     /// <summary>Makes a message ready, unless another one of its group comes first. It is not in the digest at the moment.</summary>
     private void Admit(LiveQueue queue, int slot, ulong delay)
     {
-        if (Messages.GroupOf(slot) is not 0 and var group && !queue.Groups.Enter(group, slot))
+        if (queue.Lanes is null && Messages.GroupOf(slot) is not 0 and var group && !queue.Groups.Enter(group, slot))
         {
             Stand(queue, slot, MessageState.Waiting);
         }
@@ -87,13 +88,21 @@ internal sealed partial class QueueState
         else
         {
             Stand(queue, slot, MessageState.Ready);
-            queue.Line.Append(slot);
+            queue.Append(slot);
         }
     }
 
     /// <summary>Gives a message a place in the queue, which it keeps until it expires.</summary>
     private void Stand(LiveQueue queue, int slot, MessageState state)
     {
+        var order = queue.NextOrder;
+        queue.NextOrder += queue.Lanes is null ? 1 : LaneSet.OrderStep;
+        if (queue.Lanes is not null)
+        {
+            order += Messages.GroupOf(slot);
+            Messages.Deliver(slot).Group = 0;
+        }
+
         Messages.EndWait(slot);
         var number = Messages.Read(slot).Delivery;
         var expires = number == 0 ? 0 : Messages.Deliveries.Read(number).Expires;
@@ -102,7 +111,7 @@ internal sealed partial class QueueState
             Messages.Deliver(slot).At = expires;
         }
 
-        Become(queue, slot, state);
+        Become(queue, slot, state, order);
         if (expires > 0)
         {
             Timers.Add(number);
@@ -140,7 +149,7 @@ internal sealed partial class QueueState
     {
         var state = Messages.Read(slot).State;
         Invariant.Check(state != MessageState.None);
-        if (state == MessageState.Ready)
+        if (state == MessageState.Ready && queue.Lanes is null)
         {
             queue.Line.Remove(slot);
         }
@@ -155,7 +164,7 @@ internal sealed partial class QueueState
     }
 
     /// <summary>Changes the state of a message, and adds it to the digest.</summary>
-    private void Become(LiveQueue queue, int slot, MessageState state)
+    private void Become(LiveQueue queue, int slot, MessageState state, ulong order = 0)
     {
         ref var message = ref Messages[slot];
         if (message.State != MessageState.None)
@@ -165,7 +174,7 @@ internal sealed partial class QueueState
 
         queue.CountOf(state)++;
         message.State = state;
-        message.Order = state is MessageState.Ready or MessageState.Waiting ? queue.NextOrder++ : 0;
+        message.Order = order;
         Messages.Seal(slot);
         Touch(queue);
     }
@@ -178,12 +187,13 @@ internal sealed partial class QueueState
             queue.Groups.Remove(group, slot);
         }
 
+        queue.Lanes?.Remove(slot);
         queue.CountOf(state)--;
         queue.Bytes -= (uint)payload.Length;
         Payloads.Free(payload);
         queue.Index.Remove(slot);
         Touch(queue);
-        if (state is not (MessageState.Dead or MessageState.Waiting))
+        if (queue.Lanes is null && state is not (MessageState.Dead or MessageState.Waiting))
         {
             Pass(queue, group);
         }

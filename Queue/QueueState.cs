@@ -13,6 +13,8 @@ internal sealed partial class QueueState
     public readonly PayloadStore Payloads;
     public readonly QueueTable Queues = new();
     private readonly List<LiveQueue> _dirty = [];
+    private readonly List<LiveQueue> _withLanes = [];
+    private readonly List<LaneSet> _lanes = [];
     private byte[] _scratch = [];
     private ulong _queueHash;
 
@@ -32,7 +34,19 @@ internal sealed partial class QueueState
     public List<QueueId> Changed { get; } = [];
 
     /// <summary>When the next message or key changes with time, in Unix milliseconds; 0 if there is none.</summary>
-    public ulong NextDue => Earliest(Timers.Count == 0 ? 0 : Timers.First.At, Keys.NextDue);
+    public ulong NextDue
+    {
+        get
+        {
+            var due = Earliest(Timers.Count == 0 ? 0 : Timers.First.At, Keys.NextDue);
+            foreach (var lanes in _lanes)
+            {
+                due = Earliest(due, lanes.NextDue);
+            }
+
+            return due;
+        }
+    }
 
     /// <summary>The replicated clock in Unix milliseconds: the latest time of any command.</summary>
     public ulong Clock { get; private set; }
@@ -61,6 +75,11 @@ internal sealed partial class QueueState
 
         Invariant.Check(milliseconds <= QueueLimits.TimeMillisecondsMax);
         Clock = milliseconds;
+        foreach (var lanes in _lanes)
+        {
+            lanes.Advance(Clock);
+        }
+
         while (Timers.Count > 0 && Timers.First.At <= Clock)
         {
             Due(Timers.First.Slot);
@@ -85,6 +104,14 @@ internal sealed partial class QueueState
     public void Seal()
     {
         Changed.Clear();
+        foreach (var queue in _withLanes)
+        {
+            if (queue.Lanes!.IsDirty)
+            {
+                Touch(queue);
+            }
+        }
+
         foreach (var queue in _dirty)
         {
             _queueHash += queue.Seal();
@@ -99,6 +126,14 @@ internal sealed partial class QueueState
     {
         Invariant.Check(Queues.Find(name) is null);
         var queue = new LiveQueue(number, name.ToArray(), options, account, Messages);
+        if (options.Lanes is { } lanes)
+        {
+            (queue.Lanes, queue.NextOrder) = (new LaneSet(lanes, Messages, _lanes), LaneSet.OrderStep);
+            queue.Lanes.Advance(Clock);
+            _lanes.Add(queue.Lanes);
+            _withLanes.Add(queue);
+        }
+
         Queues.Add(queue);
         Touch(queue);
         return queue;
@@ -108,6 +143,7 @@ internal sealed partial class QueueState
     public void RemoveQueue(LiveQueue queue)
     {
         Invariant.Check(queue.Live == 0);
+        Invariant.Check(queue.Lanes is null || (_lanes.Remove(queue.Lanes) && _withLanes.Remove(queue)));
         queue.IsRemoved = true;
         Touch(queue);
         Queues.Remove(queue);
@@ -123,10 +159,18 @@ internal sealed partial class QueueState
     /// <summary>Leases the first ready message, which must exist. Returns its slot.</summary>
     public int LeaseNext(LiveQueue queue, ulong visibility)
     {
-        var slot = queue.Line.First;
+        var slot = queue.First;
         Invariant.Check(slot != 0);
-        queue.Line.Remove(slot);
         Messages.Unseal(slot);
+        if (queue.Lanes?.Lease() is { } lane)
+        {
+            Messages.Deliver(slot).Group = lane;
+        }
+        else
+        {
+            queue.Line.Remove(slot);
+        }
+
         ref var delivery = ref Messages.Deliver(slot);
         delivery.Lease++;
         delivery.Attempts++;

@@ -9,10 +9,11 @@ namespace Wetware.Queue;
 /// Invariant: a bit of the mask is set if and only if the list of its priority has a message.
 /// </summary>
 /// <param name="messages">All messages.</param>
-internal sealed class ReadyList(MessageStore messages)
+/// <param name="prefersReturned">Whether messages that were leased before come first, whatever their priority.</param>
+internal sealed class ReadyList(MessageStore messages, bool prefersReturned = false)
 {
-    private readonly int[] _firsts = new int[QueueLimits.PriorityMax + 1];
-    private readonly int[] _lasts = new int[QueueLimits.PriorityMax + 1];
+    private readonly int[] _firsts = new int[QueueLimits.PriorityMax + 2];
+    private readonly int[] _lasts = new int[QueueLimits.PriorityMax + 2];
     private uint _mask;
 
     /// <summary>The slot of the message that is leased next; 0 if there is none.</summary>
@@ -20,7 +21,7 @@ internal sealed class ReadyList(MessageStore messages)
 
     public void Append(int slot)
     {
-        var priority = messages.Read(slot).Priority;
+        var priority = RankOf(slot);
         Invariant.Check(priority < _firsts.Length && messages.Read(slot) is { Next: 0, Previous: 0 });
         ref var last = ref _lasts[priority];
         if (last == 0)
@@ -40,7 +41,7 @@ internal sealed class ReadyList(MessageStore messages)
     public void Remove(int slot)
     {
         ref var message = ref messages[slot];
-        var (previous, next, priority) = (message.Previous, message.Next, message.Priority);
+        var (previous, next, priority) = (message.Previous, message.Next, RankOf(slot));
         (message.Previous, message.Next) = (0, 0);
         if (previous == 0)
         {
@@ -66,4 +67,9 @@ internal sealed class ReadyList(MessageStore messages)
             _mask &= ~(1u << priority);
         }
     }
+
+    private int RankOf(int slot) =>
+        prefersReturned && messages.Read(slot).Delivery is not 0 and var delivery && messages.Deliveries.Read(delivery).Lease > 0
+            ? QueueLimits.PriorityMax + 1
+            : messages.Read(slot).Priority;
 }

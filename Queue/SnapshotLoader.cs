@@ -126,10 +126,9 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
             name.Length > 0 && state.Queues.Find(name) is null,
             "the snapshot contains a queue without a name or with a duplicate one"
         );
-        var dedupe = _reader.Byte();
-        SnapshotReader.Require(dedupe <= 1, "the snapshot's queue options are unknown");
+        var (dedupe, lanes) = LaneSnapshot.LoadKind(_reader);
         var attemptsMax = _reader.UInt32();
-        var options = ReadRetention(new QueueOptions(dedupe == 1, _reader.UInt64(), attemptsMax, _reader.UInt64()));
+        var options = ReadRetention(new QueueOptions(dedupe, _reader.UInt64(), attemptsMax, _reader.UInt64()) { Lanes = lanes });
         var queue = state.AddQueue(number, name, options, account);
         queue.NextOffset = _reader.UInt64();
         queue.NextOrder = _reader.UInt64();
@@ -141,6 +140,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         queue.Nacked = _reader.UInt64();
         LoadTimeline(queue);
         LoadKeys(queue);
+        LaneSnapshot.Load(_reader, queue.Lanes);
         LoadMessages(queue);
     }
 

@@ -59,6 +59,11 @@ internal sealed class StateBuilder(QueueState state)
     /// <returns>Whether this fits its state: a message that waits for others does not lead its group, and others do.</returns>
     public bool TryAddToGroup(LiveQueue queue, int slot)
     {
+        if (queue.Lanes is { } lanes)
+        {
+            return lanes.TryRestore(slot);
+        }
+
         var group = state.Messages.GroupOf(slot);
         return group == 0 || queue.Groups.Enter(group, slot) == (state.Messages.Read(slot).State != MessageState.Waiting);
     }
@@ -67,6 +72,6 @@ internal sealed class StateBuilder(QueueState state)
     public void AddReady(LiveQueue queue, int slot)
     {
         Invariant.Check(state.Messages.Read(slot).State == MessageState.Ready);
-        queue.Line.Append(slot);
+        queue.Append(slot);
     }
 }

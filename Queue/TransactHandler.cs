@@ -82,8 +82,20 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             OperationKind.Expect => _keys.CheckExpect(operation.Key, operation.Revision),
             OperationKind.Put => _keys.CheckPut(operation.Key, operation.Value.Length, operation.TimeToLive),
             OperationKind.Delete => KeyOperations.CheckDelete(operation.Key),
+            OperationKind.Pace => CheckPace(operation),
             _ => QueueStatus.Malformed,
         };
+
+    private QueueStatus CheckPace(in OperationReader operation)
+    {
+        var pace = operation.Pace;
+        var isValid =
+            pace is { LeasesMax: <= int.MaxValue, Counts.Count: <= QueueLimits.LaneCounters }
+            && Math.Max(pace.Delay, pace.Rest) <= QueueLimits.DelayMillisecondsMax;
+        return state.Queues.Find(operation.Queue) is not { } queue ? QueueStatus.QueueUnknown
+            : isValid && queue.Lanes is not null ? QueueStatus.Ok
+            : QueueStatus.Malformed;
+    }
 
     private OperationOutcome Perform(in OperationReader operation, out ulong offset)
     {
@@ -91,7 +103,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         switch (operation.Kind)
         {
             case OperationKind.Enqueue:
-                return _transaction.Enqueue(operation.Queue, operation.Message, out offset);
+                return _transaction.Enqueue(operation.Queue, operation.HasKey, operation.Key, operation.Message, out offset);
             case OperationKind.Ack:
                 _transaction.Ack(operation.Queue, operation.Token);
                 break;
@@ -108,6 +120,9 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 return _keys.Put(operation.Key, operation.Value, operation.TimeToLive, out offset);
             case OperationKind.Delete:
                 return _keys.Delete(operation.Key, out offset);
+            case OperationKind.Pace:
+                state.Queues.Find(operation.Queue)!.Lanes!.Pace(operation.Pace);
+                break;
             case OperationKind.Expect:
                 break;
             default:

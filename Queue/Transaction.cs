@@ -51,7 +51,7 @@ internal sealed class Transaction(QueueState state)
             return QueueStatus.QueueUnknown;
         }
 
-        if (hasKey != queue.Options.Dedupe)
+        if (hasKey != queue.Options.Dedupe && queue.Lanes is null)
         {
             return QueueStatus.KeyMismatch;
         }
@@ -63,7 +63,7 @@ internal sealed class Transaction(QueueState state)
 
         var known = hasKey && queue.Keys!.Contains(Remember(KeySet.Fingerprint(key)));
         Touch(queue);
-        if (!known && !LimitReached(queue))
+        if (!known && !LimitReached(queue, hasKey, message.Group))
         {
             queue.PendingAdded++;
             _added++;
@@ -117,27 +117,33 @@ internal sealed class Transaction(QueueState state)
         return QueueStatus.Ok;
     }
 
-    public OperationOutcome Enqueue(QueueId id, in NewMessage message, out ulong offset)
+    public OperationOutcome Enqueue(QueueId id, bool hasKey, ReadOnlySpan<byte> label, in NewMessage message, out ulong offset)
     {
         var queue = state.Queues.Find(id)!;
         offset = 0;
-        var key = queue.Keys is null ? UInt128.Zero : _keys[_keyNext++];
-        if (queue.Keys is not null && queue.Keys.Contains(key))
+        var key = hasKey ? _keys[_keyNext++] : UInt128.Zero;
+        if (hasKey && queue.Keys!.Contains(key))
         {
             queue.Duplicates++;
             state.Touch(queue);
             return OperationOutcome.Duplicate;
         }
 
-        if (LimitReached(queue))
+        if (LimitReached(queue, hasKey, message.Group))
         {
             queue.Refused++;
             state.Touch(queue);
             return OperationOutcome.LimitReached;
         }
 
-        queue.Keys?.Add(key);
-        offset = state.Enqueue(queue, message);
+        if (hasKey)
+        {
+            queue.Keys!.Add(key);
+        }
+
+        offset = queue.Lanes is { } lanes
+            ? state.Enqueue(queue, message with { Group = lanes.Enter(message.Group, hasKey, label) })
+            : state.Enqueue(queue, message);
         return OperationOutcome.Done;
     }
 
@@ -171,7 +177,9 @@ internal sealed class Transaction(QueueState state)
         state.Drop(queue, queue.Index.Find(offset));
     }
 
-    private static bool LimitReached(LiveQueue queue) => queue.Options.AcceptedMax > 0 && queue.Accepted >= queue.Options.AcceptedMax;
+    private static bool LimitReached(LiveQueue queue, bool hasKey, ulong group) =>
+        (hasKey || queue.Lanes is null)
+        && ((queue.Options.AcceptedMax > 0 && queue.Counted >= queue.Options.AcceptedMax) || queue.Lanes?.Accepts(group) == false);
 
     private static QueueStatus CheckRoomOf(LiveQueue queue)
     {

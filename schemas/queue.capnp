@@ -83,6 +83,56 @@ struct Retention {
 
   dedupeMilliseconds @4 :UInt64;
   # After this time, the queue forgets a key, or after twice this time; 0 for never.
+
+  lanes @5 :LaneOptions;
+  # Null if the queue has no lanes. Only the cluster itself can create one with lanes.
+}
+
+struct LaneOptions {
+  # In a queue with lanes, the group of a message names its lane. Lanes take turns, and each has its own pace (decision 0520).
+
+  delay @0 :UInt32;
+  # The delay of a new lane.
+
+  acceptedMax @1 :UInt64;
+  # The number of keys that a lane accepts; 0 for no limit.
+}
+
+struct Pace {
+  lane @0 :UInt64;
+
+  leasesMax @1 :UInt32;
+  # Leases of the lane at a time. A higher limit is approached by one with each operation, and not while the lane rests.
+  # 0 keeps this limit and the delay.
+
+  delay @2 :UInt32;
+  # Milliseconds between the end of a lease and the next one.
+
+  rest @3 :UInt32;
+  # Milliseconds from now on without a new lease.
+
+  counts @4 :List(UInt64);
+  # Added to the lane's counters.
+}
+
+struct Lanes {
+  stats @0 :Stats;
+  count @1 :UInt32;
+  accepted @2 :UInt64;
+  counts @3 :List(UInt64);
+  # Sums over all lanes.
+
+  largest @4 :List(Lane);
+
+  struct Lane {
+    label @0 :Data;
+    accepted @1 :UInt64;
+    open @2 :UInt32;
+    leased @3 :UInt32;
+    delay @4 :UInt32;
+    restsUntil @5 :UInt64;
+    counts @6 :List(UInt64);
+  }
 }
 
 struct Operation {
@@ -157,6 +207,8 @@ struct Operation {
 
     delete @20 :Data;
     # The key is removed.
+
+    pace @26 :Pace;
   }
 }
 
@@ -288,6 +340,13 @@ struct Query {
       from @13 :UInt64;
       bytes @14 :UInt32;
     }
+
+    lanes :group {
+      # The sums of a queue's lanes, and the lanes with the most messages.
+
+      queue @17 :UInt32;
+      count @18 :UInt32;
+    }
   }
 }
 
@@ -328,6 +387,7 @@ struct Answer {
       isLast @10 :Bool;
       # Whether there are no more keys.
     }
+    lanes @11 :Lanes;
   }
 
   struct Entry {

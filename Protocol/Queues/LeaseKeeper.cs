@@ -50,7 +50,13 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         {
             while (true)
             {
-                await Task.Delay(_visibility / 3, _time, _stop.Token).ConfigureAwait(false);
+                // Most leases end during this wait, and an exception for each would cost more than the rest of the keeper.
+                await Task.Delay(_visibility / 3, _time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (_stop.IsCancellationRequested)
+                {
+                    return;
+                }
+
                 var asked = _time.GetTimestamp();
                 var status = await ExtendAsync(_visibility - _time.GetElapsedTime(held)).ConfigureAwait(false);
                 if (status == QueueStatus.Ok)

@@ -29,4 +29,7 @@ public enum OperationKind
 
     /// <summary>Removes a key.</summary>
     Delete = 8,
+
+    /// <summary>Sets the pace of a lane in a crawl's queue.</summary>
+    Pace = 9,
 }

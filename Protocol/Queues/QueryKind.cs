@@ -23,4 +23,7 @@ public enum QueryKind
 
     /// <summary>Returns the changes of keys with a prefix.</summary>
     Changes = 6,
+
+    /// <summary>Returns the lanes of a crawl's queue.</summary>
+    Lanes = 7,
 }

@@ -32,4 +32,7 @@ public sealed record QueueAnswer
 
     /// <summary>Whether List has no more keys.</summary>
     public bool IsLast { get; init; }
+
+    /// <summary>The lanes that Lanes returned, together with <see cref="Stats"/>.</summary>
+    internal LaneReport? Lanes { get; init; }
 }

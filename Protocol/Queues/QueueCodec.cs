@@ -89,6 +89,10 @@ public static class QueueCodec
             case QueryKind.Queues:
                 wire.SetQueues();
                 break;
+            case QueryKind.Lanes:
+                var lanes = wire.InitLanes();
+                (lanes.Queue, lanes.Count) = (query.Queue.Value, (uint)query.Count);
+                break;
             case QueryKind.Get:
                 wire.SetGet(query.Key.Span);
                 break;
@@ -157,6 +161,7 @@ public static class QueueCodec
             Generated.Answer.Which.Stats => answer with { Stats = Decode(wire.Stats) },
             Generated.Answer.Which.Entries => answer with { Entries = Decode(wire.Entries.List), Next = wire.Entries.Next },
             Generated.Answer.Which.Queues => answer with { Queues = Decode(wire.Queues) },
+            Generated.Answer.Which.Lanes => answer with { Stats = Decode(wire.Lanes.Stats), Lanes = LaneCodec.Read(wire.Lanes) },
             Generated.Answer.Which.Keys => answer with
             {
                 Keys = Decode(wire.Keys.List),
@@ -235,6 +240,9 @@ public static class QueueCodec
                 break;
             case OperationKind.Delete:
                 wire.SetDelete(operation.Key!.Value.Span);
+                break;
+            case OperationKind.Pace:
+                LaneCodec.Write(wire.InitPace(), operation.NewPace!);
                 break;
             case OperationKind.Revive:
                 wire.Revive = operation.Token.Offset;

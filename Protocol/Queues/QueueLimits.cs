@@ -153,4 +153,16 @@ public static class QueueLimits
     /// fails.
     /// </summary>
     public const ulong OffsetSpanMax = 1UL << 32;
+
+    /// <summary>Lanes of a queue, which take about 500 bytes of memory each. Messages with keys for further lanes are not accepted.</summary>
+    internal const int LanesMax = 250_000;
+
+    /// <summary>Counters of a lane, enough for the outcomes of a crawl. A pace with more is malformed.</summary>
+    internal const int LaneCounters = 8;
+
+    /// <summary>Bytes of a lane's label, enough for a scheme, a host and a port. The rest of its first key is not kept.</summary>
+    internal const int LaneLabelBytesMax = 272;
+
+    /// <summary>Lanes in an answer, which is more than people read. A query for more gets this many.</summary>
+    internal const int LaneAnswerCountMax = 1000;
 }

@@ -41,6 +41,9 @@ public readonly record struct QueueOperation
     /// <summary>The payload of a message, or the value of a key.</summary>
     public ReadOnlyMemory<byte> Payload { get; private init; }
 
+    /// <summary>The new pace of a lane.</summary>
+    internal LanePace? NewPace { get; private init; }
+
     /// <summary>Returns the operation with copies of its payload and key.</summary>
     internal QueueOperation Copy() =>
         // Null converts to an empty memory, not to no key.
@@ -151,4 +154,13 @@ public readonly record struct QueueOperation
 
     /// <summary>Removes a key, if it exists.</summary>
     public static QueueOperation Delete(ReadOnlyMemory<byte> key) => new() { Kind = OperationKind.Delete, Key = key };
+
+    /// <summary>Sets the pace of a lane, if it exists. It applies to the leases that end after this operation.</summary>
+    internal static QueueOperation Pace(QueueId queue, LanePace pace) =>
+        new()
+        {
+            Kind = OperationKind.Pace,
+            Queue = queue,
+            NewPace = pace,
+        };
 }

@@ -40,4 +40,7 @@ public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMa
         get => _deadLetters ?? "";
         init => _deadLetters = value.Length == 0 ? null : value;
     }
+
+    /// <summary>The options of its lanes; null if it has none.</summary>
+    internal LaneOptions? Lanes { get; init; }
 }

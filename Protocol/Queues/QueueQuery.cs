@@ -101,4 +101,7 @@ public sealed record QueueQuery
             From = from,
             BytesMax = bytesMax,
         };
+
+    /// <summary>Returns the counts of a queue with lanes, and some of its largest lanes.</summary>
+    internal static QueueQuery Lanes(QueueId queue, int count) => new(QueryKind.Lanes) { Queue = queue, Count = count };
 }

@@ -7,6 +7,7 @@ internal static class RetentionCodec
     public static bool IsNeeded(in QueueOptions options) =>
         options.BytesMax > 0
         || options.DropsOldest
+        || options.Lanes is not null
         || options.RetentionMilliseconds > 0
         || options.DedupeMilliseconds > 0
         || options.DeadLetters.Length > 0;
@@ -19,6 +20,11 @@ internal static class RetentionCodec
         wire.Milliseconds = options.RetentionMilliseconds;
         wire.DedupeMilliseconds = options.DedupeMilliseconds;
         wire.SetDeadLetters(options.DeadLetters);
+        if (options.Lanes is { } lanes)
+        {
+            var written = wire.InitLanes();
+            (written.Delay, written.AcceptedMax) = lanes;
+        }
     }
 
     /// <summary>Adds the options to others.</summary>
@@ -32,5 +38,6 @@ internal static class RetentionCodec
             RetentionMilliseconds = wire.Milliseconds,
             DedupeMilliseconds = wire.DedupeMilliseconds,
             DeadLetters = wire.DeadLetters.ToString(),
+            Lanes = wire.HasLanes ? new LaneOptions(wire.Lanes.Delay, wire.Lanes.AcceptedMax) : null,
         };
 }

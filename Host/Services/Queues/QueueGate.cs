@@ -277,6 +277,7 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
         {
             Wire.Query.Which.Find => (null, wire.Find.ToString(), false),
             Wire.Query.Which.Stats => (new QueueId(wire.Stats), null, false),
+            Wire.Query.Which.Lanes => (new QueueId(wire.Lanes.Queue), null, true),
             Wire.Query.Which.Scan => (new QueueId(wire.Scan.Queue), null, true),
             _ => (null, null, false),
         };

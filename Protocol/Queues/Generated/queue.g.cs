@@ -551,6 +551,12 @@ internal static class Retention
         /// <summary>After this time, the queue forgets a key, or after twice this time; 0 for never.</summary>
         public ulong DedupeMilliseconds => _raw.GetUInt64(3);
 
+        /// <summary>Whether lanes is set.</summary>
+        public bool HasLanes => _raw.HasPointer(1);
+
+        /// <summary>Null if the queue has no lanes. Only the cluster itself can create one with lanes.</summary>
+        public global::Wetware.Protocol.Queues.Generated.LaneOptions.Reader Lanes => _raw.GetPointer(1).Get<global::Wetware.Protocol.Queues.Generated.LaneOptions.Reader>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -613,14 +619,488 @@ internal static class Retention
             set => _raw.SetUInt64(3, value);
         }
 
+        /// <summary>Whether lanes is set.</summary>
+        public bool HasLanes => _raw.HasPointer(1);
+
+        /// <summary>Null if the queue has no lanes. Only the cluster itself can create one with lanes.</summary>
+        public global::Wetware.Protocol.Queues.Generated.LaneOptions.Builder Lanes => _raw.GetPointer(1).Get<global::Wetware.Protocol.Queues.Generated.LaneOptions.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetLanes(global::Wetware.Protocol.Queues.Generated.LaneOptions.Reader value) => _raw.GetPointer(1).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.LaneOptions.Builder InitLanes() => _raw.GetPointer(1).Init<global::Wetware.Protocol.Queues.Generated.LaneOptions.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptLanes(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownLanes() => _raw.GetPointer(1).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Retention.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 1);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 1)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 2)));
+    }
+}
+
+/// <summary>In a queue with lanes, the group of a message names its lane. Lanes take turns, and each has its own pace (decision 0520).</summary>
+internal static class LaneOptions
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xcf23aa7e655fe6d4UL;
+
+    /// <summary>Reads LaneOptions. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The delay of a new lane.</summary>
+        public uint Delay => _raw.GetUInt32(0);
+
+        /// <summary>The number of keys that a lane accepts; 0 for no limit.</summary>
+        public ulong AcceptedMax => _raw.GetUInt64(1);
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes LaneOptions. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>The delay of a new lane.</summary>
+        public uint Delay
+        {
+            get => _raw.GetUInt32(0);
+            set => _raw.SetUInt32(0, value);
+        }
+
+        /// <summary>The number of keys that a lane accepts; 0 for no limit.</summary>
+        public ulong AcceptedMax
+        {
+            get => _raw.GetUInt64(1);
+            set => _raw.SetUInt64(1, value);
+        }
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.LaneOptions.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 0)));
+    }
+}
+
+/// <summary>The struct Pace.</summary>
+internal static class Pace
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xf4f1668df2a2ff88UL;
+
+    /// <summary>Reads Pace. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The field lane.</summary>
+        public ulong Lane => _raw.GetUInt64(0);
+
+        /// <summary>
+        /// Leases of the lane at a time. A higher limit is approached by one with each operation, and not while the lane rests.
+        /// 0 keeps this limit and the delay.
+        /// </summary>
+        public uint LeasesMax => _raw.GetUInt32(2);
+
+        /// <summary>Milliseconds between the end of a lease and the next one.</summary>
+        public uint Delay => _raw.GetUInt32(3);
+
+        /// <summary>Milliseconds from now on without a new lease.</summary>
+        public uint Rest => _raw.GetUInt32(4);
+
+        /// <summary>Whether counts is set.</summary>
+        public bool HasCounts => _raw.HasPointer(0);
+
+        /// <summary>Added to the lane's counters.</summary>
+        public global::Wetware.Capnp.ScalarListReader<ulong> Counts => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Pace. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>The field lane.</summary>
+        public ulong Lane
+        {
+            get => _raw.GetUInt64(0);
+            set => _raw.SetUInt64(0, value);
+        }
+
+        /// <summary>
+        /// Leases of the lane at a time. A higher limit is approached by one with each operation, and not while the lane rests.
+        /// 0 keeps this limit and the delay.
+        /// </summary>
+        public uint LeasesMax
+        {
+            get => _raw.GetUInt32(2);
+            set => _raw.SetUInt32(2, value);
+        }
+
+        /// <summary>Milliseconds between the end of a lease and the next one.</summary>
+        public uint Delay
+        {
+            get => _raw.GetUInt32(3);
+            set => _raw.SetUInt32(3, value);
+        }
+
+        /// <summary>Milliseconds from now on without a new lease.</summary>
+        public uint Rest
+        {
+            get => _raw.GetUInt32(4);
+            set => _raw.SetUInt32(4, value);
+        }
+
+        /// <summary>Whether counts is set.</summary>
+        public bool HasCounts => _raw.HasPointer(0);
+
+        /// <summary>Added to the lane's counters.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ulong> Counts => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListBuilder<ulong>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetCounts(global::Wetware.Capnp.ScalarListReader<ulong> value) => _raw.GetPointer(0).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ulong> InitCounts(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.ScalarListBuilder<ulong>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptCounts(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownCounts() => _raw.GetPointer(0).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Pace.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 1)));
+    }
+}
+
+/// <summary>The struct Lanes.</summary>
+internal static class Lanes
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xc3b88ffe1d5ea560UL;
+
+    /// <summary>Reads Lanes. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>Whether stats is set.</summary>
+        public bool HasStats => _raw.HasPointer(0);
+
+        /// <summary>The field stats.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Stats.Reader Stats => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Stats.Reader>();
+
+        /// <summary>The field count.</summary>
+        public uint Count => _raw.GetUInt32(0);
+
+        /// <summary>The field accepted.</summary>
+        public ulong Accepted => _raw.GetUInt64(1);
+
+        /// <summary>Whether counts is set.</summary>
+        public bool HasCounts => _raw.HasPointer(1);
+
+        /// <summary>Sums over all lanes.</summary>
+        public global::Wetware.Capnp.ScalarListReader<ulong> Counts => _raw.GetPointer(1).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+        /// <summary>Whether largest is set.</summary>
+        public bool HasLargest => _raw.HasPointer(2);
+
+        /// <summary>The field largest.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Reader> Largest => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Reader>>();
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Lanes. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>Whether stats is set.</summary>
+        public bool HasStats => _raw.HasPointer(0);
+
+        /// <summary>The field stats.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Stats.Builder Stats => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Stats.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetStats(global::Wetware.Protocol.Queues.Generated.Stats.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Stats.Builder InitStats() => _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Stats.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptStats(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownStats() => _raw.GetPointer(0).Disown();
+
+        /// <summary>The field count.</summary>
+        public uint Count
+        {
+            get => _raw.GetUInt32(0);
+            set => _raw.SetUInt32(0, value);
+        }
+
+        /// <summary>The field accepted.</summary>
+        public ulong Accepted
+        {
+            get => _raw.GetUInt64(1);
+            set => _raw.SetUInt64(1, value);
+        }
+
+        /// <summary>Whether counts is set.</summary>
+        public bool HasCounts => _raw.HasPointer(1);
+
+        /// <summary>Sums over all lanes.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ulong> Counts => _raw.GetPointer(1).Get<global::Wetware.Capnp.ScalarListBuilder<ulong>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetCounts(global::Wetware.Capnp.ScalarListReader<ulong> value) => _raw.GetPointer(1).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ulong> InitCounts(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.ScalarListBuilder<ulong>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptCounts(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownCounts() => _raw.GetPointer(1).Disown();
+
+        /// <summary>Whether largest is set.</summary>
+        public bool HasLargest => _raw.HasPointer(2);
+
+        /// <summary>The field largest.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Builder> Largest => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetLargest(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Reader> value) => _raw.GetPointer(2).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Builder> InitLargest(int count) => _raw.GetPointer(2).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptLargest(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownLargest() => _raw.GetPointer(2).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Lanes.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 3)));
+    }
+
+    /// <summary>The struct Lane.</summary>
+    public static class Lane
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xb3c468fdb7924ee1UL;
+
+        /// <summary>Reads Lane. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether label is set.</summary>
+            public bool HasLabel => _raw.HasPointer(0);
+
+            /// <summary>The field label.</summary>
+            public global::Wetware.Capnp.DataReader Label => _raw.GetPointer(0).GetData();
+
+            /// <summary>The field accepted.</summary>
+            public ulong Accepted => _raw.GetUInt64(0);
+
+            /// <summary>The field open.</summary>
+            public uint Open => _raw.GetUInt32(2);
+
+            /// <summary>The field leased.</summary>
+            public uint Leased => _raw.GetUInt32(3);
+
+            /// <summary>The field delay.</summary>
+            public uint Delay => _raw.GetUInt32(4);
+
+            /// <summary>The field restsUntil.</summary>
+            public ulong RestsUntil => _raw.GetUInt64(3);
+
+            /// <summary>Whether counts is set.</summary>
+            public bool HasCounts => _raw.HasPointer(1);
+
+            /// <summary>The field counts.</summary>
+            public global::Wetware.Capnp.ScalarListReader<ulong> Counts => _raw.GetPointer(1).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Lane. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether label is set.</summary>
+            public bool HasLabel => _raw.HasPointer(0);
+
+            /// <summary>The field label.</summary>
+            public global::Wetware.Capnp.DataBuilder Label => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetLabel(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitLabel(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptLabel(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownLabel() => _raw.GetPointer(0).Disown();
+
+            /// <summary>The field accepted.</summary>
+            public ulong Accepted
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>The field open.</summary>
+            public uint Open
+            {
+                get => _raw.GetUInt32(2);
+                set => _raw.SetUInt32(2, value);
+            }
+
+            /// <summary>The field leased.</summary>
+            public uint Leased
+            {
+                get => _raw.GetUInt32(3);
+                set => _raw.SetUInt32(3, value);
+            }
+
+            /// <summary>The field delay.</summary>
+            public uint Delay
+            {
+                get => _raw.GetUInt32(4);
+                set => _raw.SetUInt32(4, value);
+            }
+
+            /// <summary>The field restsUntil.</summary>
+            public ulong RestsUntil
+            {
+                get => _raw.GetUInt64(3);
+                set => _raw.SetUInt64(3, value);
+            }
+
+            /// <summary>Whether counts is set.</summary>
+            public bool HasCounts => _raw.HasPointer(1);
+
+            /// <summary>The field counts.</summary>
+            public global::Wetware.Capnp.ScalarListBuilder<ulong> Counts => _raw.GetPointer(1).Get<global::Wetware.Capnp.ScalarListBuilder<ulong>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetCounts(global::Wetware.Capnp.ScalarListReader<ulong> value) => _raw.GetPointer(1).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.ScalarListBuilder<ulong> InitCounts(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.ScalarListBuilder<ulong>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptCounts(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownCounts() => _raw.GetPointer(1).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 2)));
+        }
     }
 }
 
@@ -659,6 +1139,9 @@ internal static class Operation
 
         /// <summary>The key is removed.</summary>
         Delete = 8,
+
+        /// <summary>The member pace.</summary>
+        Pace = 9,
     }
 
     /// <summary>Reads Operation. Valid while its message is open.</summary>
@@ -707,6 +1190,12 @@ internal static class Operation
 
         /// <summary>The key is removed.</summary>
         public global::Wetware.Capnp.DataReader Delete => _raw.GetPointer(0).GetData();
+
+        /// <summary>Whether pace is set.</summary>
+        public bool HasPace => _raw.GetUInt16(4) == 9 && _raw.HasPointer(0);
+
+        /// <summary>The field pace.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Pace.Reader Pace => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Pace.Reader>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -867,6 +1356,36 @@ internal static class Operation
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownDelete() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether pace is set.</summary>
+        public bool HasPace => _raw.GetUInt16(4) == 9 && _raw.HasPointer(0);
+
+        /// <summary>The field pace.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Pace.Builder Pace => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Pace.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetPace(global::Wetware.Protocol.Queues.Generated.Pace.Reader value)
+        {
+            _raw.SetUInt16(4, 9);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Pace.Builder InitPace()
+        {
+            _raw.SetUInt16(4, 9);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Pace.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptPace(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(4, 9);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownPace() => _raw.GetPointer(0).Disown();
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Operation.Reader AsReader() => new(_raw.AsReader());
@@ -2157,6 +2676,9 @@ internal static class Query
 
         /// <summary>The changes of keys with a prefix, from a revision on.</summary>
         Changes = 6,
+
+        /// <summary>The sums of a queue's lanes, and the lanes with the most messages.</summary>
+        Lanes = 7,
     }
 
     /// <summary>Reads Query. Valid while its message is open.</summary>
@@ -2196,6 +2718,9 @@ internal static class Query
 
         /// <summary>The changes of keys with a prefix, from a revision on.</summary>
         public global::Wetware.Protocol.Queues.Generated.Query.Changes.Reader Changes => new(_raw);
+
+        /// <summary>The sums of a queue's lanes, and the lanes with the most messages.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Query.Lanes.Reader Lanes => new(_raw);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2330,6 +2855,18 @@ internal static class Query
             _raw.ClearPointer(0);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt64(1, 0);
+            return new(_raw);
+        }
+
+        /// <summary>The sums of a queue's lanes, and the lanes with the most messages.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Query.Lanes.Builder Lanes => new(_raw);
+
+        /// <summary>The sums of a queue's lanes, and the lanes with the most messages.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Query.Lanes.Builder InitLanes()
+        {
+            _raw.SetUInt16(0, 7);
+            _raw.SetUInt32(1, 0);
+            _raw.SetUInt32(2, 0);
             return new(_raw);
         }
 
@@ -2652,6 +3189,70 @@ internal static class Query
             static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 2)));
         }
     }
+
+    /// <summary>The sums of a queue's lanes, and the lanes with the most messages.</summary>
+    public static class Lanes
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xe15334f1fcd92cb4UL;
+
+        /// <summary>Reads Lanes. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field queue.</summary>
+            public uint Queue => _raw.GetUInt32(1);
+
+            /// <summary>The field count.</summary>
+            public uint Count => _raw.GetUInt32(2);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Lanes. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field queue.</summary>
+            public uint Queue
+            {
+                get => _raw.GetUInt32(1);
+                set => _raw.SetUInt32(1, value);
+            }
+
+            /// <summary>The field count.</summary>
+            public uint Count
+            {
+                get => _raw.GetUInt32(2);
+                set => _raw.SetUInt32(2, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Query.Lanes.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 2)));
+        }
+    }
 }
 
 /// <summary>The struct KeyValue.</summary>
@@ -2802,6 +3403,9 @@ internal static class Answer
 
         /// <summary>The member keys.</summary>
         Keys = 5,
+
+        /// <summary>The member lanes.</summary>
+        Lanes = 6,
     }
 
     /// <summary>Reads Answer. Valid while its message is open.</summary>
@@ -2847,6 +3451,12 @@ internal static class Answer
 
         /// <summary>The group keys.</summary>
         public global::Wetware.Protocol.Queues.Generated.Answer.Keys.Reader Keys => new(_raw);
+
+        /// <summary>Whether lanes is set.</summary>
+        public bool HasLanes => _raw.GetUInt16(1) == 6 && _raw.HasPointer(0);
+
+        /// <summary>The field lanes.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Lanes.Reader Lanes => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Lanes.Reader>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2998,6 +3608,36 @@ internal static class Answer
             _raw.SetUInt64(2, 0);
             return new(_raw);
         }
+
+        /// <summary>Whether lanes is set.</summary>
+        public bool HasLanes => _raw.GetUInt16(1) == 6 && _raw.HasPointer(0);
+
+        /// <summary>The field lanes.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Lanes.Builder Lanes => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Lanes.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetLanes(global::Wetware.Protocol.Queues.Generated.Lanes.Reader value)
+        {
+            _raw.SetUInt16(1, 6);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Lanes.Builder InitLanes()
+        {
+            _raw.SetUInt16(1, 6);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Lanes.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptLanes(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(1, 6);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownLanes() => _raw.GetPointer(0).Disown();
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Answer.Reader AsReader() => new(_raw.AsReader());

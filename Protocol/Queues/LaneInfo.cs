@@ -1,0 +1,19 @@
+namespace Wetware.Protocol.Queues;
+
+/// <summary>The state of a lane.</summary>
+/// <param name="Label">The start of its first key; empty if it has none yet.</param>
+/// <param name="Accepted">The keys that it has accepted.</param>
+/// <param name="Open">Its messages in any state.</param>
+/// <param name="Leased">Its leased messages.</param>
+/// <param name="DelayMilliseconds">The time between two leases.</param>
+/// <param name="RestsUntil">The earliest time of the next lease, on the replicated clock.</param>
+/// <param name="Counts">Its counters.</param>
+internal sealed record LaneInfo(
+    byte[] Label,
+    ulong Accepted,
+    uint Open,
+    uint Leased,
+    uint DelayMilliseconds,
+    ulong RestsUntil,
+    ulong[] Counts
+);

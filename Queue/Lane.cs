@@ -1,0 +1,20 @@
+namespace Wetware.Queue;
+
+/// <summary>A lane of a queue. Only <see cref="LaneSet"/> changes it. Invariant: <see cref="Leased"/> is at most <see cref="Open"/>.</summary>
+internal sealed class Lane(int number, MessageStore messages)
+{
+    /// <summary>Counts the lanes of its queue from 1.</summary>
+    public readonly int Number = number;
+
+    /// <summary>Its ready messages.</summary>
+    public readonly ReadyList Line = new(messages, prefersReturned: true);
+    public LaneRecord Record;
+    public uint Open;
+    public uint Leased;
+
+    /// <summary>Its part of the digest.</summary>
+    public ulong Hash;
+
+    /// <summary>The set in which it waits for a lease; null if it has no message or no room for a lease.</summary>
+    public SortedSet<Lane>? Place;
+}

@@ -1,0 +1,77 @@
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue;
+
+/// <summary>The parts of a snapshot that say whether a queue has keys and lanes, and describe the lanes.</summary>
+internal static class LaneSnapshot
+{
+    public const int LaneBytesMin = 44 + (8 * QueueLimits.LaneCounters);
+    private const byte WithLanes = 2;
+
+    public static void SaveKind(ref SnapshotWriter writer, in QueueOptions options)
+    {
+        if (options.Lanes is not { } lanes)
+        {
+            writer.Byte(options.Dedupe ? (byte)1 : (byte)0);
+            return;
+        }
+
+        writer.Byte(WithLanes);
+        writer.UInt32(lanes.DelayMilliseconds);
+        writer.UInt64(lanes.AcceptedMax);
+    }
+
+    public static (bool Dedupe, LaneOptions? Lanes) LoadKind(SnapshotReader reader)
+    {
+        var kind = reader.Byte();
+        SnapshotReader.Require(kind <= WithLanes, "the snapshot's queue options are unknown");
+        return (kind > 0, kind == WithLanes ? new LaneOptions(reader.UInt32(), reader.UInt64()) : null);
+    }
+
+    public static void Save(ref SnapshotWriter writer, LaneRecord[]? lanes)
+    {
+        if (lanes is null)
+        {
+            return;
+        }
+
+        writer.UInt32((uint)lanes.Length);
+        foreach (var lane in lanes)
+        {
+            writer.UInt64(lane.Group);
+            writer.Bytes(lane.Label);
+            writer.UInt64(lane.Accepted);
+            writer.UInt64(lane.RestsUntil);
+            writer.UInt64(lane.Turn);
+            writer.UInt32(lane.LeasesMax);
+            writer.UInt32(lane.Delay);
+            foreach (var count in lane.Counts)
+            {
+                writer.UInt64(count);
+            }
+        }
+    }
+
+    public static void Load(SnapshotReader reader, LaneSet? lanes)
+    {
+        for (var left = lanes is null ? 0 : reader.Count(QueueLimits.LanesMax + 1, LaneBytesMin); left > 0; left--)
+        {
+            var lane = new LaneRecord
+            {
+                Group = reader.UInt64(),
+                Label = reader.Bytes(QueueLimits.LaneLabelBytesMax).ToArray(),
+                Accepted = reader.UInt64(),
+                RestsUntil = reader.UInt64(),
+                Turn = reader.UInt64(),
+                LeasesMax = reader.UInt32(),
+                Delay = reader.UInt32(),
+            };
+            foreach (ref var count in lane.Counts)
+            {
+                count = reader.UInt64();
+            }
+
+            SnapshotReader.Require(lanes!.TryAdd(lane), "the snapshot contains a lane twice");
+        }
+    }
+}

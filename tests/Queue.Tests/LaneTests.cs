@@ -1,0 +1,177 @@
+using FsCheck.Fluent;
+using Wetware.Protocol.Queues;
+using Wetware.Testing;
+
+namespace Wetware.Queue.Tests;
+
+/// <summary>Lanes take turns, and each keeps its pace.</summary>
+public sealed class LaneTests
+{
+    private readonly Replica _replica = new();
+
+    [Fact]
+    public void Lanes_take_turns_and_priorities_count_within_one()
+    {
+        var queue = _replica.Queue("q", Options(0));
+        Do(Add(queue, 1, 10), Add(queue, 1, 11), Add(queue, 1, 12) with { Priority = 5 }, Add(queue, 2, 20), Add(queue, 2, 21));
+        Assert.Equal([12, 20, 10, 21, 11], Enumerable.Range(0, 5).Select(_ => Take(queue)));
+    }
+
+    [Fact]
+    public void A_free_consumer_goes_to_the_lane_with_the_fewest_leases()
+    {
+        var queue = _replica.Queue("q", Options(0));
+        Do(Add(queue, 1, 10), Add(queue, 1, 11), QueueOperation.Pace(queue, new(1, 8, 0)));
+        Assert.Single(_replica.Lease(queue));
+        Do(Add(queue, 2, 20), Add(queue, 2, 21));
+        Assert.Equal([20, 21, 11], Enumerable.Range(0, 3).Select(_ => Take(queue)));
+    }
+
+    [Fact]
+    public void A_rest_holds_back_the_group_in_all_queues_and_nothing_else()
+    {
+        var (queue, other) = (_replica.Queue("q", Options(0)), _replica.Queue("r", Options(0)));
+        Do(Add(queue, 1, 10), Add(queue, 2, 20), QueueOperation.Pace(queue, new(1, 1, 0, 5000)), Add(other, 1, 10));
+        Assert.Equal((20, -1, -1), (Take(queue), Take(queue), Take(other)));
+        Assert.Equal(_replica.Now + 5001, _replica.Machine.NextDue);
+        _replica.Now += 5001;
+        Assert.Equal((10, 10), (Take(queue), Take(other)));
+    }
+
+    [Fact]
+    public void Limits_count_keys()
+    {
+        var queue = _replica.Queue("q", new QueueOptions(Dedupe: true, AcceptedMax: 3) { Lanes = new(0, AcceptedMax: 2) });
+        var keyless = QueueOperation.Enqueue(queue, new byte[1]) with { Group = 1 };
+        var reply = Do(Add(queue, 1, 1), keyless, Add(queue, 1, 2), Add(queue, 1, 3), Add(queue, 2, 4), Add(queue, 2, 5), keyless);
+        Assert.Equal([3, 5], reply.Outcomes.Index().Where(one => one.Item.Outcome != OperationOutcome.Done).Select(one => one.Index));
+    }
+
+    [Fact]
+    public void Clients_cannot_create_lanes() =>
+        Assert.Equal(
+            QueueStatus.Malformed,
+            _replica.Apply(QueueCodec.ForAccount(Replica.Encode(QueueCommand.CreateQueue("q", Options(0))), account: 7)).Status
+        );
+
+    [Fact]
+    public void Gaps_hold_and_nothing_is_lost_on_a_replica_that_is_restored_at_any_time() =>
+        Property.Check(Gen.Choose(0, 9).Zip(Gen.Choose(0, 255)), steps => new Run().Play(steps), cases: 60, steps: 200);
+
+    private static QueueOptions Options(uint delay) => new(Dedupe: true) { Lanes = new(delay, 0) };
+
+    private static QueueOperation Add(QueueId queue, ulong lane, byte key) =>
+        QueueOperation.Enqueue(queue, new[] { key }, new[] { key }) with
+        {
+            Group = lane,
+        };
+
+    private QueueReply Do(params QueueOperation[] operations) => _replica.Do(QueueCommand.Transact(operations));
+
+    private int Take(QueueId queue)
+    {
+        if (_replica.Lease(queue) is not [var message])
+        {
+            return -1;
+        }
+
+        Do(QueueOperation.Ack(queue, message.Token));
+        return message.Payload.Span[0];
+    }
+
+    /// <summary>Two queues with three lanes each. Lane 0 changes its pace, and the others keep their delay.</summary>
+    private sealed class Run
+    {
+        private const uint Delay = 20;
+        private readonly Replica _one = new();
+        private readonly Replica _restored = new();
+        private readonly List<(QueueId Queue, LeasedMessage Message)> _held = [];
+        private readonly ulong[] _ends = new ulong[3];
+
+        public void Play((int Kind, int Value)[] steps)
+        {
+            QueueId[] queues = [.. "qr".Select(name => Do(QueueCommand.CreateQueue($"{name}", Options(Delay))).Queue)];
+            foreach (var (kind, value) in steps)
+            {
+                var queue = queues[value % 2];
+                Step(queue, kind, value);
+                var answer = _restored.Ask(QueueQuery.Lanes(queue, 3));
+                Assert.Equal(_one.Stats(queue), answer.Stats);
+                Assert.Equal(answer.Lanes!.Accepted, answer.Stats.Acked + (ulong)answer.Lanes.Largest.Sum(lane => lane.Open));
+            }
+
+            Assert.Equal(QueueStatus.Ok, Do(QueueCommand.DeleteQueue(queues[0])).Status);
+            Array.Clear(_ends);
+            for (var turns = 0; _one.Stats(queues[1]).Open > 0; turns++)
+            {
+                Assert.True(turns < 1000, "a lane is stuck");
+                _one.Now = Math.Max(_one.Now, _one.Machine.NextDue);
+                _held.Clear();
+                Lease(queues[1], 1);
+                End(0, isDone: true);
+            }
+        }
+
+        private void Step(QueueId queue, int kind, int value)
+        {
+            switch (kind)
+            {
+                case 0 or 1:
+                    Do(QueueCommand.Transact(Add(queue, (ulong)value % 3, (byte)value) with { Priority = (byte)(value >> 5) }));
+                    break;
+                case 2 or 3:
+                    Lease(queue, 1 + (value >> 6));
+                    break;
+                case 4 or 5:
+                    End(value, isDone: kind == 4);
+                    break;
+                case 6:
+                    Do(QueueCommand.Transact(QueueOperation.Pace(queue, new(0, (uint)value % 5, (uint)value & 4, (uint)value & 8, [1]))));
+                    break;
+                case 7:
+                    _restored.Reincarnate();
+                    break;
+                default:
+                    _one.Now += (ulong)value / 8;
+                    break;
+            }
+        }
+
+        private void Lease(QueueId queue, int count)
+        {
+            foreach (var message in Do(QueueCommand.Lease(queue, count, 50)).Messages)
+            {
+                var lane = message.Payload.Span[0] % 3;
+                Assert.True(lane == 0 || _one.Now > _ends[lane] + Delay, "the gap is too short");
+                _ends[lane] = message.Deadline;
+                _held.Add((queue, message));
+            }
+        }
+
+        private void End(int value, bool isDone)
+        {
+            if (_held.Count == 0)
+            {
+                return;
+            }
+
+            var (queue, message) = _held[value % _held.Count];
+            _held.RemoveAt(value % _held.Count);
+            var end = isDone ? QueueOperation.Ack(queue, message.Token) : QueueOperation.Nack(queue, message.Token, (uint)value & 16);
+            if (Do(QueueCommand.Transact(end)).Status == QueueStatus.Ok)
+            {
+                _ends[message.Payload.Span[0] % 3] = _one.Now;
+            }
+        }
+
+        private QueueReply Do(QueueCommand command)
+        {
+            _restored.Now = _one.Now;
+            _restored.Do(command);
+            var reply = _one.Do(command);
+            Assert.Equal(_one.LastReply, _restored.LastReply);
+            Assert.Equal((_one.Machine.Digest, _one.Machine.NextDue), (_restored.Machine.Digest, _restored.Machine.NextDue));
+            return reply;
+        }
+    }
+}
