@@ -104,7 +104,6 @@ internal static class Commands
             VerifyCommand.Create(),
             CrawlCommand.Create(),
             ResultsCommand.Create(),
-            CancelCommand.Create(),
             RunCommand.Create(),
             ExecCommand.Create(),
             ProcessesCommand.Create(),

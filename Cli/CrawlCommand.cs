@@ -1,88 +1,72 @@
 using System.CommandLine;
 using System.Text.Json;
+using Wetware.Cli.Configuration;
 using Wetware.Core;
-using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli;
 
 /// <summary><c>ww crawl</c>: starts a crawl on the whole cluster and follows it to its end.</summary>
-internal static class CrawlCommand
+internal sealed class CrawlCommand
 {
+    private readonly CrawlOptions _what = new();
+    private readonly Option<string?> _list = new("--urls")
+    {
+        Description = "A file with a start URL in each line; - for standard input.",
+        HelpName = "file",
+    };
+    private readonly Option<bool> _detach = new("--detach")
+    {
+        Description = "Print the crawl's number and exit; follow the crawl with 'ww crawl show'.",
+    };
+    private readonly Option<bool> _watch = new("--watch") { Description = "Show the progress with a line for each host." };
+    private readonly Option<bool> _json = SharedOptions.Json();
+
     public static Command Create()
     {
-        var what = new CrawlOptions();
-        var detach = new Option<bool>("--detach")
+        var self = new CrawlCommand();
+        var command = new Command("crawl", "Crawl sites with every node of the cluster, and manage crawls.")
         {
-            Description = "Print the crawl's number and exit; follow the crawl with 'ww results'.",
+            Completion.SpecOption,
+            self._list,
         };
-        var json = SharedOptions.Json();
-        var command = new Command("crawl", "Crawl a site with every node of the cluster.");
-        what.AddTo(command);
-        command.Add(detach);
-        command.Add(json);
+        self._what.AddTo(command);
+        Array.ForEach([self._detach, self._watch, self._json], command.Options.Add);
         var connect = ConnectOptions.AddTo(command);
-        command.SetAction(
-            async (parsed, cancellationToken) =>
-                await RunAsync(
-                        await what.ReadAsync(parsed, cancellationToken).ConfigureAwait(false),
-                        connect.Read(parsed),
-                        parsed.GetValue(detach),
-                        parsed.GetValue(json),
-                        cancellationToken
-                    )
-                    .ConfigureAwait(false)
-        );
+        CrawlControls.AddTo(command);
+        command.SetAction((parsed, cancellationToken) => self.RunAsync(parsed, connect.Read(parsed), cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(
-        CrawlRequest request,
-        Connector connector,
-        bool detach,
-        bool json,
-        CancellationToken cancellationToken
-    )
+    private async Task<int> RunAsync(ParseResult parsed, Connector connector, CancellationToken cancellationToken)
     {
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        var id = await Answers
-            .WithinAsync(connector.Timeout, stop => client.Session.Crawls.StartAsync(request, stop), cancellationToken)
-            .ConfigureAwait(false);
-        if (detach)
+        var id = await StartAsync(parsed, connector, cancellationToken).ConfigureAwait(false);
+        var json = parsed.GetValue(_json);
+        if (parsed.GetValue(_detach))
         {
             Console.WriteLine(json ? JsonSerializer.Serialize(new { crawl = id }) : $"crawl {id}");
             return ExitCode.Success;
         }
 
-        using var progress = new ProgressLine();
-        CrawlStatus status;
-        try
+        return await CrawlWatch
+            .RunAsync(connector, id, parsed.GetValue(_watch) ? CrawlWatch.HostsShown : 0, json, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private async Task<ulong> StartAsync(ParseResult parsed, Connector connector, CancellationToken cancellationToken)
+    {
+        var request = await _what.ReadAsync(parsed, cancellationToken).ConfigureAwait(false);
+        var path = parsed.GetValue(_list);
+        if (request.Seeds.Count == 0 && path is null)
         {
-            status = await CrawlFollower.FollowAsync(connector, id, progress.Show, cancellationToken).ConfigureAwait(false);
-        }
-        catch (WetwareException failure)
-        {
-            throw new CommandException(
-                $"lost the connection to crawl {id}, which continues without this command (see 'ww results'): {failure.Message}"
-            );
+            throw new WetwareOptionsException("a crawl needs a start URL or --urls. Try 'ww crawl --help'.");
         }
 
-        progress.Clear();
-        Console.WriteLine(
-            json
-                ? JsonSerializer.Serialize(
-                    new
-                    {
-                        crawl = id,
-                        state = status.State.ToString(),
-                        found = status.Found,
-                        results = status.Results,
-                        retries = status.Retries,
-                        duplicates = status.Duplicates,
-                    }
-                )
-                : $"crawl {id} {status.State}: {status.Results} results of {status.Found} URLs, {status.Retries} retries, "
-                    + $"{status.Duplicates} known links refused"
-        );
-        return status.State == CrawlState.Done ? ExitCode.Success : ExitCode.Failure;
+        using var lines = path is null ? TextReader.Null : UrlList.Open(_list, path);
+        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        var crawls = client.Session.Crawls;
+        var start = path is null
+            ? Answers.WithinAsync(connector.Timeout, stop => crawls.StartAsync(request, stop), cancellationToken)
+            : crawls.StartWithAsync(request, UrlList.ReadAsync(lines, path, cancellationToken), cancellationToken);
+        return await start.ConfigureAwait(false);
     }
 }

@@ -15,6 +15,7 @@ internal static class CrawlFollower
     public static async Task<CrawlStatus> FollowAsync(
         Connector connector,
         ulong id,
+        uint hosts,
         Action<CrawlStatus, TimeSpan> show,
         CancellationToken cancellationToken
     )
@@ -31,16 +32,19 @@ internal static class CrawlFollower
                 {
                     client ??= await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
                     var status = await Answers
-                        .WithinAsync(connector.Timeout, stop => client.Session.Crawls.StatusAsync(id, stop), cancellationToken)
+                        .WithinAsync(connector.Timeout, stop => client.Session.Crawls.ShowAsync(id, hosts, stop), cancellationToken)
                         .ConfigureAwait(false);
                     answered = TimeProvider.System.GetTimestamp();
                     show(status, TimeProvider.System.GetElapsedTime(started));
-                    if (status.State != CrawlState.Running)
+                    if (status.HasEnded)
                     {
                         return status;
                     }
                 }
-                catch (WetwareException) when (TimeProvider.System.GetElapsedTime(answered) < connector.Timeout)
+                catch (WetwareException failure)
+                    when (failure.Reason is not (FailureReason.NotFound or FailureReason.Denied)
+                        && TimeProvider.System.GetElapsedTime(answered) < connector.Timeout
+                    )
                 {
                     // The crawl continues without this node. This node or another one may answer again.
                     if (client is not null)

@@ -26,9 +26,9 @@ internal static class DemoCommand
         };
         var delay = new Option<uint>("--delay")
         {
-            Description = "Milliseconds between two requests of one node to the site, so that the crawl can be observed.",
+            Description = "Milliseconds between two requests to the site, so that the crawl can be observed.",
             HelpName = "ms",
-            DefaultValueFactory = _ => 20,
+            DefaultValueFactory = _ => 5,
         };
         var insecure = SharedOptions.Insecure();
         var json = SharedOptions.Json();

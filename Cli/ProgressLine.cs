@@ -3,24 +3,28 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli;
 
-/// <summary>A line on standard error. On a terminal, it is updated in place. Otherwise, it is printed every few seconds.</summary>
+/// <summary>Progress on standard error. On a terminal, it is updated in place. Otherwise, it is printed every few seconds.</summary>
 internal sealed class ProgressLine : IDisposable
 {
     private static readonly TimeSpan s_quietInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_short = TimeSpan.FromSeconds(1);
     private readonly bool _isTerminal = !Console.IsErrorRedirected;
     private TimeSpan _printed = -s_quietInterval;
-    private int _width;
+    private int _lines;
+    private (ulong Results, TimeSpan Time)? _first;
 
-    public void Show(CrawlStatus status, TimeSpan elapsed) =>
-        Show(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{elapsed.TotalSeconds, 6:0.0} s  {status.Results} results  {status.Waiting} waiting  {status.Leased} in progress  "
-                    + $"{status.Results / Math.Max(elapsed.TotalSeconds, 0.1):0} pages/s  {status.Retries} retries"
-            ),
-            elapsed
+    public void Show(CrawlStatus status, TimeSpan elapsed)
+    {
+        var (results, since) = _first ??= (status.Results, elapsed);
+        var rate = ((double)status.Results - results) / Math.Max((elapsed - since).TotalSeconds, 0.1);
+        var line = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{elapsed.TotalSeconds, 6:0.0} s  {status.Results} results  {status.Waiting} waiting  {status.Leased} in progress  "
+                + $"{rate:0} pages/s  {status.Retries} retries"
         );
+        line += status.State == CrawlState.Paused ? $"\npaused  {status.Reason}" : "";
+        Show(string.Join('\n', CrawlText.Hosts(status).Prepend(line)), elapsed);
+    }
 
     /// <summary>Shows the progress of work on bytes, once it has taken some time.</summary>
     public void Show(string what, long done, long total, TimeSpan elapsed)
@@ -41,8 +45,9 @@ internal sealed class ProgressLine : IDisposable
     {
         if (_isTerminal)
         {
-            Console.Error.Write("\r" + line.PadRight(_width));
-            _width = line.Length;
+            // Lines do not wrap, so that their number is known when they are erased.
+            Console.Error.Write($"{Erase()}\e[?7l{line}\e[?7h");
+            _lines = 1 + line.AsSpan().Count('\n');
         }
         else if (elapsed - _printed >= s_quietInterval)
         {
@@ -54,12 +59,14 @@ internal sealed class ProgressLine : IDisposable
     /// <summary>Removes the line from a terminal.</summary>
     public void Clear()
     {
-        if (_isTerminal && _width > 0)
+        if (_isTerminal && _lines > 0)
         {
-            Console.Error.Write("\r" + new string(' ', _width) + "\r");
-            _width = 0;
+            Console.Error.Write(Erase());
+            _lines = 0;
         }
     }
 
     public void Dispose() => Clear();
+
+    private string Erase() => _lines > 1 ? $"\r\e[{_lines - 1}A\e[J" : "\r\e[J";
 }

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -9,56 +8,113 @@ using CrawlStatus = Wetware.Protocol.Crawls.CrawlStatus;
 namespace Wetware.Client;
 
 /// <summary>
-/// The distributed crawler. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call or is
-/// lost.
+/// The distributed crawler. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call.
+/// If the node is lost, calls continue through another one, except those that start or delete a crawl or read its results.
 /// </summary>
 public sealed class CrawlClient
 {
     /// <summary>The number of results that wait for a slow reader. Each may contain a page's text.</summary>
     private const int ItemsWaitingMax = 256;
 
-    private readonly Func<CrawlService.Client> _service;
+    private readonly ISessionSource _source;
 
-    /// <param name="service">Returns the service of the current node.</param>
-    internal CrawlClient(Func<CrawlService.Client> service) => _service = service;
+    /// <param name="source">Provides the node.</param>
+    internal CrawlClient(ISessionSource source) => _source = source;
 
     /// <summary>Starts a crawl on every node of the cluster.</summary>
     /// <returns>Its number.</returns>
-    public Task<ulong> StartAsync(CrawlRequest request, CancellationToken cancellationToken = default) =>
-        RpcFailures.TranslateAsync(
-            async () =>
+    public async Task<ulong> StartAsync(CrawlRequest request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (request.Seeds.Count <= CrawlSeed.BatchMax)
+        {
+            return await CreateAsync(request, isLoading: false, cancellationToken).ConfigureAwait(false);
+        }
+
+        return await StartWithAsync(request, AsyncEnumerable.Empty<CrawlSeed>(), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Starts a crawl with any number of start URLs besides those of the request. Fetching begins when all have arrived. If the list or a
+    /// call fails, the crawl is removed.
+    /// </summary>
+    /// <returns>Its number.</returns>
+    public async Task<ulong> StartWithAsync(
+        CrawlRequest request,
+        IAsyncEnumerable<CrawlSeed> seeds,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var id = await CreateAsync(request with { Seeds = [] }, isLoading: true, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            var all = request.Seeds.Select(static url => new CrawlSeed(url)).ToAsyncEnumerable().Concat(seeds);
+            await foreach (var batch in all.Chunk(CrawlSeed.BatchMax).WithCancellation(cancellationToken).ConfigureAwait(false))
             {
-                ArgumentNullException.ThrowIfNull(request);
-                var call = _service().StartRequest();
-                CrawlSpecCodec.Write(call.Params.InitSpec(), request);
-                call.Params.SetRom(request.Rom.Span);
-                using var answer = call.Send(cancellationToken);
-                return (await answer.ConfigureAwait(false)).Id;
+                await AddAsync(id, batch, cancellationToken).ConfigureAwait(false);
+            }
+
+            await ResumeAsync(id, cancellationToken).ConfigureAwait(false);
+            return id;
+        }
+        catch
+        {
+            // If this fails too, the cluster ends the crawl after a while.
+            using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(3));
+            await DeleteAsync(id, limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    /// <summary>How far a crawl is.</summary>
+    public Task<CrawlStatus> StatusAsync(ulong id, CancellationToken cancellationToken = default) => ShowAsync(id, 0, cancellationToken);
+
+    /// <summary>How far a crawl is, with its largest hosts: at most 1,000, or 100 after its end.</summary>
+    public Task<CrawlStatus> ShowAsync(ulong id, uint hostsMax, CancellationToken cancellationToken = default) =>
+        AskAsync(
+            async node =>
+            {
+                using var answer = node.Crawler.Status(id, hostsMax, cancellationToken);
+                return CrawlStatusCodec.Read((await answer.ConfigureAwait(false)).Status);
             },
             cancellationToken
         );
 
-    /// <summary>How far a crawl is.</summary>
-    public Task<CrawlStatus> StatusAsync(ulong id, CancellationToken cancellationToken = default) =>
-        RpcFailures.TranslateAsync(
-            async () =>
+    /// <summary>Stops fetching until the crawl is resumed. Requests under way are completed.</summary>
+    public Task PauseAsync(ulong id, CancellationToken cancellationToken = default) =>
+        AskAsync(
+            async node =>
             {
-                using var answer = _service().Status(id, cancellationToken);
-                return Read((await answer.ConfigureAwait(false)).Status);
+                using var answer = node.Crawler.Pause(id, cancellationToken);
+                await answer.ConfigureAwait(false);
+                return true;
+            },
+            cancellationToken
+        );
+
+    /// <summary>Continues a paused crawl.</summary>
+    public Task ResumeAsync(ulong id, CancellationToken cancellationToken = default) =>
+        AskAsync(
+            async node =>
+            {
+                using var answer = node.Crawler.Resume(id, cancellationToken);
+                await answer.ConfigureAwait(false);
+                return true;
             },
             cancellationToken
         );
 
     /// <summary>All crawls, including finished ones.</summary>
     public Task<IReadOnlyList<CrawlStatus>> ListAsync(CancellationToken cancellationToken = default) =>
-        RpcFailures.TranslateAsync(
-            async () =>
+        AskAsync(
+            async node =>
             {
-                using var answer = _service().List(cancellationToken);
+                using var answer = node.Crawler.List(cancellationToken);
                 var crawls = new List<CrawlStatus>();
                 foreach (var wire in (await answer.ConfigureAwait(false)).Crawls)
                 {
-                    crawls.Add(Read(wire));
+                    crawls.Add(CrawlStatusCodec.Read(wire));
                 }
 
                 return (IReadOnlyList<CrawlStatus>)crawls;
@@ -68,10 +124,10 @@ public sealed class CrawlClient
 
     /// <summary>Stops a crawl. Its results remain.</summary>
     public Task CancelAsync(ulong id, CancellationToken cancellationToken = default) =>
-        RpcFailures.TranslateAsync(
-            async () =>
+        AskAsync(
+            async node =>
             {
-                using var answer = _service().Cancel(id, cancellationToken);
+                using var answer = node.Crawler.Cancel(id, cancellationToken);
                 await answer.ConfigureAwait(false);
                 return true;
             },
@@ -83,7 +139,7 @@ public sealed class CrawlClient
         RpcFailures.TranslateAsync(
             async () =>
             {
-                using var answer = _service().Delete(id, cancellationToken);
+                using var answer = _source.Current.Crawler.Delete(id, cancellationToken);
                 await answer.ConfigureAwait(false);
                 return true;
             },
@@ -102,7 +158,7 @@ public sealed class CrawlClient
     {
         var items = new Inflow<(ulong, PageItem)>(ItemsWaitingMax);
         using var handler = CrawlService.Handler.Client.Serve(new ItemHandler(items));
-        var request = _service().ResultsRequest();
+        var request = _source.Current.Crawler.ResultsRequest();
         request.Params.Id = id;
         request.Params.From = from;
         request.Params.SetHandler(handler);
@@ -114,17 +170,49 @@ public sealed class CrawlClient
         }
     }
 
-    private static CrawlStatus Read(Protocol.Wire.CrawlStatus.Reader wire) =>
-        new(
-            wire.Id,
-            TextList.Read(wire.Seeds),
-            (CrawlState)wire.State,
-            wire.Waiting,
-            wire.Leased,
-            wire.Found,
-            wire.Results,
-            wire.Duplicates,
-            wire.Retries
+    private Task<T> AskAsync<T>(Func<HeldServices, Task<T>> ask, CancellationToken cancellationToken) =>
+        RpcFailures.TranslateAsync(() => _source.AskAsync(ask, cancellationToken), cancellationToken);
+
+    private Task<ulong> CreateAsync(CrawlRequest request, bool isLoading, CancellationToken cancellationToken) =>
+        RpcFailures.TranslateAsync(
+            async () =>
+            {
+                var call = _source.Current.Crawler.StartRequest();
+                CrawlSpecCodec.Write(call.Params.InitSpec(), request);
+                call.Params.SetRom(request.Rom.Span);
+                call.Params.IsLoading = isLoading;
+                var filters = call.Params.InitFilters(request.ItemFilters.Count);
+                for (var i = 0; i < request.ItemFilters.Count; i++)
+                {
+                    filters.SetData(i, request.ItemFilters[i].Span);
+                }
+
+                using var answer = call.Send(cancellationToken);
+                return (await answer.ConfigureAwait(false)).Id;
+            },
+            cancellationToken
+        );
+
+    private Task<bool> AddAsync(ulong id, CrawlSeed[] seeds, CancellationToken cancellationToken) =>
+        AskAsync(
+            async node =>
+            {
+                var call = node.Crawler.AddRequest();
+                call.Params.Id = id;
+                var list = call.Params.InitSeeds(seeds.Length);
+                for (var i = 0; i < seeds.Length; i++)
+                {
+                    var wire = list[i];
+                    wire.SetUrl(seeds[i].Url);
+                    wire.SetValidators(seeds[i].Validators);
+                    wire.Depth = seeds[i].Depth;
+                }
+
+                using var answer = call.Send(cancellationToken);
+                await answer.ConfigureAwait(false);
+                return true;
+            },
+            cancellationToken
         );
 
     private sealed class ItemHandler(Inflow<(ulong, PageItem)> items) : CrawlService.Handler.IServer

@@ -32,7 +32,7 @@ public sealed class WetwareSession
         _source = source;
         Queues = new QueueClient(source);
         Keys = new KeyClient(Queues.Commands);
-        Crawls = new CrawlClient(() => source.Current.Crawler);
+        Crawls = new CrawlClient(source);
         Processes = new ProcessClient(() => source.Current.Executor);
         Topics = new TopicClient(() => source.Current.PubSub);
         Anchors = new AnchorClient(() => source.Current.Anchor);

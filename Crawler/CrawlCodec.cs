@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Capnp;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wire = Wetware.Protocol.Crawls.Generated;
 
 namespace Wetware.Crawler;
@@ -18,6 +19,12 @@ public static class CrawlCodec
         wire.SetUrl(task.Url.Text);
         wire.Depth = task.Depth;
         wire.SetReferrer(task.Referrer);
+        if (task.Validators.Length > 0 || task.Hops.Count > 0)
+        {
+            wire.SetValidators(task.Validators);
+            TextList.Write(wire.InitHops(task.Hops.Count), [.. task.Hops.Select(static hop => hop.Text)]);
+        }
+
         return message.ToArray();
     }
 
@@ -36,7 +43,17 @@ public static class CrawlCodec
                 return false;
             }
 
-            task = new UrlTask(url, wire.Depth, wire.Referrer.ToString());
+            task = new UrlTask(url, wire.Depth, wire.Referrer.ToString()) { Validators = wire.Validators.ToString() };
+            foreach (var hop in TextList.Read(wire.Hops))
+            {
+                if (!CanonicalUrl.TryParse(hop, out var target))
+                {
+                    return false;
+                }
+
+                task = task with { Hops = [.. task.Hops, target] };
+            }
+
             return true;
         }
         catch (DecodeException)

@@ -3,12 +3,16 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>The change to the queue that follows from a visit.</summary>
-/// <param name="Command">The transaction to execute.</param>
-/// <param name="Item">The result that the transaction stores; null if the URL is retried.</param>
-/// <param name="Links">The number of links that the transaction enqueues. The queue rejects those that it has seen.</param>
-public sealed record CrawlDecision(QueueCommand Command, PageItem? Item, int Links)
+/// <summary>The change to the queues with which a lease ends.</summary>
+/// <param name="Command">The transaction that ends the lease.</param>
+internal sealed record CrawlDecision(QueueCommand Command)
 {
-    /// <summary>Whether the URL is retried.</summary>
-    public bool IsRetry => Item is null;
+    /// <summary>Transactions with the links that do not fit the last one. They come first, and repeating them does no harm.</summary>
+    public IReadOnlyList<QueueCommand> Before { get; init; } = [];
+
+    /// <summary>The result that is stored; null if the URL stays in the frontier.</summary>
+    public PageItem? Item { get; init; }
+
+    /// <summary>Whether a request has failed, and is repeated later.</summary>
+    public bool IsRetry { get; init; }
 }

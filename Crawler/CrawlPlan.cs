@@ -4,21 +4,24 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler;
 
 /// <summary>The settings that all workers of a crawl share.</summary>
-/// <param name="Urls">The queue of URLs to fetch. It deduplicates by canonical URL. Its limit of accepted messages is the crawl's page
-/// limit.</param>
-/// <param name="Results">The queue of results. It deduplicates by canonical URL, so a page that two workers fetched has one result.</param>
+/// <param name="Urls">The frontier.</param>
+/// <param name="Results">The queue of results. A result is added together with the ack of its URL, so each URL has one.</param>
+/// <param name="Keys">The start of the keys that are removed when the crawl ends.</param>
+/// <param name="Request">The options.</param>
 /// <param name="Scope">Which URLs may be fetched.</param>
 /// <param name="Retry">Which failures are retried.</param>
-/// <param name="Fetch">How each page is fetched and read.</param>
-public sealed record CrawlPlan(QueueId Urls, QueueId Results, CrawlScope Scope, RetryPolicy Retry, FetchSettings Fetch)
+internal sealed record CrawlPlan(QueueId Urls, QueueId Results, string Keys, CrawlRequest Request, CrawlScope Scope, RetryPolicy Retry)
 {
-    /// <summary>The options of a crawl's URL queue.</summary>
-    /// <param name="pagesMax">The largest number of distinct URLs to fetch; 0 for no limit. Later URLs are rejected.</param>
-    /// <param name="leasesMax">Leases of a URL that may end without a result because their workers died. After that, the URL is a dead
-    /// letter.</param>
-    public static QueueOptions UrlQueue(ulong pagesMax = 0, uint leasesMax = 20) =>
-        new(Dedupe: true, AcceptedMax: pagesMax, AttemptsMax: leasesMax);
+    /// <summary>The milliseconds between a response of a host and the next request.</summary>
+    /// <param name="rules">The robots.txt of the host.</param>
+    /// <param name="elapsed">The milliseconds that the response took.</param>
+    public uint DelayAfter(RobotsRules rules, uint elapsed)
+    {
+        var adaptive = Math.Min(Math.Ceiling(Request.DelayFactor * Math.Max(1, elapsed)), CrawlLimits.AdaptiveMillisecondsMax);
+        return Math.Max(rules.CrawlDelayMilliseconds, (uint)Math.Max(adaptive, Request.Delay.TotalMilliseconds));
+    }
 
-    /// <summary>The options of a crawl's results queue.</summary>
-    public static QueueOptions ResultsQueue => new(Dedupe: true);
+    /// <summary>Adds a start URL.</summary>
+    public QueueOperation Seed(UrlTask task) =>
+        Frontier.Add(Urls, Frontier.KeyOf(Request, task.Url), task, Frontier.LaneOf(task.Url), Scope.ScoreOf(task.Url));
 }

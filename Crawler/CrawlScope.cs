@@ -1,77 +1,124 @@
+using Wetware.Core;
+using Wetware.Protocol.Crawls;
+
 namespace Wetware.Crawler;
 
-/// <summary>
-/// Decides which URLs a crawl may fetch, by host, by distance from a seed, and by path prefixes.
-/// </summary>
-public sealed class CrawlScope
+/// <summary>The rules of a crawl: which URLs it fetches, and which first. Safe for concurrent use.</summary>
+internal sealed class CrawlScope
 {
-    private readonly HashSet<string> _authorities = new(StringComparer.Ordinal);
-    private readonly string[] _include;
-    private readonly string[] _exclude;
+    /// <summary>The score of a URL for which no rule gives one.</summary>
+    public const byte ScoreDefault = 3;
 
-    /// <summary>Makes the scope of a crawl.</summary>
-    /// <param name="seeds">The URLs that the crawl starts from. Their hosts and ports are in scope.</param>
-    /// <param name="hosts">More hosts in scope: "example.org" or "example.org:8080".</param>
-    /// <param name="depthMax">The largest number of links between a seed and a URL. URLs beyond it are not fetched.</param>
-    /// <param name="include">If there are any, only paths that start with one of these are fetched.</param>
-    /// <param name="exclude">Paths that start with one of these are not fetched.</param>
-    public CrawlScope(
-        IEnumerable<CanonicalUrl> seeds,
-        IEnumerable<string>? hosts = null,
-        uint depthMax = uint.MaxValue,
-        IEnumerable<string>? include = null,
-        IEnumerable<string>? exclude = null
-    )
+    private readonly CrawlRequest _request;
+    private readonly HashSet<string> _authorities;
+    private readonly HashSet<string> _names;
+    private readonly bool _isEveryHost;
+    private readonly UrlPattern[] _include;
+    private readonly UrlPattern[] _exclude;
+    private readonly (UrlPattern Pattern, byte Score)[] _scores;
+
+    /// <param name="request">The rules.</param>
+    /// <param name="authorities">The hosts and ports of the start URLs.</param>
+    /// <exception cref="FormatException">A rule is invalid.</exception>
+    public CrawlScope(CrawlRequest request, IEnumerable<string> authorities)
     {
-        ArgumentNullException.ThrowIfNull(seeds);
-        foreach (var seed in seeds)
+        if (request.Include.Count + request.Exclude.Count + request.Scores.Count > CrawlLimits.PatternsMax)
         {
-            _authorities.Add(seed.Authority);
+            throw new FormatException($"a crawl has at most {CrawlLimits.PatternsMax} patterns");
         }
 
-        foreach (var host in hosts ?? [])
+        if (request.Schemes.FirstOrDefault(static scheme => scheme is not ("http" or "https")) is { } unknown)
         {
-            if (!CanonicalUrl.TryParse("http://" + host, out var url) || url.PathAndQuery.Length != 1)
-            {
-                throw new ArgumentException($"'{host}' is not a host", nameof(hosts));
-            }
-
-            _authorities.Add(url.Authority);
+            throw new FormatException($"the scheme '{unknown}' is neither http nor https");
         }
 
-        DepthMax = depthMax;
-        _include = [.. include ?? []];
-        _exclude = [.. exclude ?? []];
+        _request = request;
+        _isEveryHost = request.Hosts.Contains("*", StringComparer.Ordinal);
+        _authorities = new(
+            authorities.Concat(request.Hosts.Where(static host => host != "*").SelectMany(ReadHost)),
+            StringComparer.Ordinal
+        );
+        _names = new(request.Ports.Count == 0 ? [] : _authorities.Select(WithoutPort), StringComparer.Ordinal);
+        _include = [.. request.Include.Select(static text => new UrlPattern(text))];
+        _exclude = [.. request.Exclude.Select(static text => new UrlPattern(text))];
+        _scores = [.. request.Scores.Select(ReadScore)];
     }
 
-    /// <summary>The largest number of links between a seed and a URL.</summary>
-    public uint DepthMax { get; }
+    /// <summary>Whether to follow a link or a redirect. The redirects of a start URL need not be included by a pattern.</summary>
+    public bool Contains(CanonicalUrl url, uint depth) =>
+        depth <= _request.DepthMax
+        && (_isEveryHost || Covers(_authorities, url.Authority) || (_request.Ports.Contains((ushort)url.Port) && Covers(_names, url.Host)))
+        && (_request.Schemes.Count == 0 || _request.Schemes.Contains(url.Scheme, StringComparer.Ordinal))
+        && !Matches(_exclude, url)
+        && (_include.Length == 0 || depth == 0 || Matches(_include, url));
 
-    /// <summary>Whether a URL may be fetched that is <paramref name="depth"/> links away from a seed.</summary>
-    public bool Contains(CanonicalUrl url, uint depth)
+    public byte ScoreOf(CanonicalUrl url)
     {
-        ArgumentNullException.ThrowIfNull(url);
-        return depth <= DepthMax && _authorities.Contains(url.Authority) && IsIncluded(url.PathAndQuery);
-    }
-
-    private bool IsIncluded(ReadOnlySpan<char> path)
-    {
-        foreach (var prefix in _exclude)
+        foreach (var (pattern, score) in _scores)
         {
-            if (path.StartsWith(prefix, StringComparison.Ordinal))
+            if (pattern.Matches(url))
             {
-                return false;
+                Invariant.Check(score <= Protocol.Queues.QueueLimits.PriorityMax);
+                return score;
             }
         }
 
-        foreach (var prefix in _include)
+        return ScoreDefault;
+    }
+
+    /// <summary>Whether one of a page's languages is wanted (basic filtering of RFC 4647). A page that declares none is.</summary>
+    public bool Wants(string languages) =>
+        _request.Languages.Count == 0
+        || languages.Length == 0
+        || languages
+            .Replace('_', '-')
+            .Split(',', StringSplitOptions.TrimEntries)
+            .Any(tag => _request.Languages.Any(wanted => (tag + "-").StartsWith(wanted + "-", StringComparison.OrdinalIgnoreCase)));
+
+    private static bool Matches(UrlPattern[] patterns, CanonicalUrl url)
+    {
+        foreach (var pattern in patterns)
         {
-            if (path.StartsWith(prefix, StringComparison.Ordinal))
+            if (pattern.Matches(url))
             {
                 return true;
             }
         }
 
-        return _include.Length == 0;
+        return false;
+    }
+
+    // An authority omits the default port of its scheme.
+    private static string[] ReadHost(string host) =>
+        !host.Contains('*', StringComparison.Ordinal)
+        && CanonicalUrl.TryParse("http://" + host, out var plain)
+        && CanonicalUrl.TryParse("https://" + host, out var secure)
+        && plain.PathAndQuery.Length == 1
+            ? [plain.Authority, secure.Authority]
+            : throw new FormatException($"'{host}' is not a host, such as example.org or example.org:8080");
+
+    private static (UrlPattern, byte) ReadScore(string rule) =>
+        rule is [.. var pattern, '=', >= '0' and <= '7' and var digit]
+            ? (new UrlPattern(pattern), (byte)(digit - '0'))
+            : throw new FormatException($"'{rule}' is not a pattern with a score from 0 to 7, such as '/news/*=7'");
+
+    private static string WithoutPort(string authority) =>
+        authority.LastIndexOf(':') is var colon && colon > authority.LastIndexOf(']') ? authority[..colon] : authority;
+
+    private bool Covers(HashSet<string> hosts, ReadOnlySpan<char> host)
+    {
+        var lookup = hosts.GetAlternateLookup<ReadOnlySpan<char>>();
+        while (!lookup.Contains(host))
+        {
+            var dot = _request.Subdomains ? host.IndexOf('.') : -1;
+            if (dot < 0)
+            {
+                return false;
+            }
+
+            host = host[(dot + 1)..];
+        }
+
+        return true;
     }
 }

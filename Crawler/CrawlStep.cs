@@ -6,102 +6,181 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// Turns a visit into one transaction on the queue. It either acks the URL, enqueues the page's links and stores the result, or returns the
-/// URL for a retry. The transaction is atomic: whenever a node dies, a URL is either still in the queue, or done with its links and its
-/// result.
+/// Turns what happened during a lease into one transaction. It ends the lease, sets the pace of the host, and stores links and result.
+/// So whenever a node dies, a URL is either still in the frontier, or done with its links and its result. Safe for concurrent use.
 /// </summary>
-public static class CrawlStep
+internal sealed class CrawlStep(CrawlPlan plan)
 {
-    static CrawlStep()
-    {
-        // The largest page fits one command: its links with the ack and the result, in number and in bytes; and each URL fits a key.
-        Invariant.Check(Limits.LinksPerPageMax + 2 <= QueueLimits.OperationsMax);
-        Invariant.Check(Limits.LinkBytesPerPageMax + (2 * Limits.ItemBytesMax) < QueueLimits.CommandBytesMax);
-        Invariant.Check(Limits.UrlCharactersMax <= QueueLimits.KeyBytesMax);
-    }
+    private readonly KnownUrls _known = new();
+    private readonly SimilarPages? _similar = plan.Request.SkipSimilar ? new() : null;
 
-    /// <summary>The command that starts a crawl: it enqueues the seeds that are in scope, at depth zero.</summary>
-    public static QueueCommand Seed(CrawlPlan plan, IEnumerable<CanonicalUrl> seeds)
+    /// <summary>The URL has a response, or its request has failed.</summary>
+    public CrawlDecision Decide(Turn turn, Visit visit, RobotsRules rules)
     {
-        ArgumentNullException.ThrowIfNull(plan);
-        ArgumentNullException.ThrowIfNull(seeds);
-        var operations = new List<QueueOperation>();
-        foreach (var seed in seeds.Distinct())
+        var pace = PaceAfter(turn, visit, rules);
+        if (plan.Retry.ShouldRetry(visit, turn.Lease.Attempts, turn.Task.Url, out var delay))
         {
-            if (plan.Scope.Contains(seed, depth: 0))
-            {
-                operations.Add(Enqueue(plan, new UrlTask(seed, Depth: 0, Referrer: "")));
-            }
+            return Retry(turn, pace, delay);
         }
 
-        return QueueCommand.Transact(operations);
-    }
-
-    /// <summary>The change to the queue after a visit.</summary>
-    /// <param name="plan">The crawl.</param>
-    /// <param name="lease">The leased message.</param>
-    /// <param name="task">The decoded message.</param>
-    /// <param name="visit">The outcome of the visit.</param>
-    public static CrawlDecision Decide(CrawlPlan plan, in LeasedMessage lease, UrlTask task, Visit visit)
-    {
-        ArgumentNullException.ThrowIfNull(plan);
-        ArgumentNullException.ThrowIfNull(task);
-        ArgumentNullException.ThrowIfNull(visit);
-        if (plan.Retry.ShouldRetry(visit, lease.Attempts, task.Url, out var delay))
+        var page = PageReader.Read(visit, plan.Request.Fetch);
+        var twin = visit.IsPage ? _similar?.FindOrAdd(visit.FinalUrl, visit.Body.Span) : null;
+        var refusal =
+            twin is not null ? $"trap: nearly the same as {twin}"
+            : plan.Scope.Wants(page.Language) ? null
+            : "language not wanted";
+        // A start page in another language leads to those in the right one.
+        var found = (visit.Extract.Links ?? []).Concat(page.Links.Select(static url => new ScoredLink(url, null)));
+        var (batches, links) = Choose(turn, refusal is null || turn.Task.Depth == 0 ? found : [], pace);
+        var item = PageReport.Describe(turn.Task, visit, page, turn.Lease.Attempts, links);
+        item = refusal is null ? item : item with { Outcome = PageOutcome.Refused, Error = refusal, Extracted = "" };
+        Count(pace, item, isTrap: twin is not null);
+        return new CrawlDecision(QueueCommand.Transact([Pace(pace), Ack(turn), .. batches[^1], Append(item)]))
         {
-            return new CrawlDecision(QueueCommand.Transact(QueueOperation.Nack(plan.Urls, lease.Token, delay)), Item: null, Links: 0);
-        }
-
-        var page = PageReader.Read(visit, plan.Fetch);
-        var wanted = page.Links.Where(link => !link.Equals(task.Url) && plan.Scope.Contains(link, task.Depth + 1)).ToList();
-        var links = Choose(task, wanted);
-        var item = PageReport.Describe(task, visit, page, lease.Attempts, links.Count, wanted.Count - links.Count);
-        var operations = new List<QueueOperation>(links.Count + 2) { QueueOperation.Ack(plan.Urls, lease.Token) };
-        operations.AddRange(links.Select(link => Enqueue(plan, new UrlTask(link, task.Depth + 1, task.Url.Text))));
-        operations.Add(Append(plan, item));
-        Invariant.Check(operations.Count == links.Count + 2);
-        return new CrawlDecision(QueueCommand.Transact(operations), item, links.Count);
+            Item = item,
+            Before = [.. batches.SkipLast(1).Select(static batch => QueueCommand.Transact(batch))],
+        };
     }
 
-    /// <summary>The change to the queue for a message that is not a URL task: it is acked, and its result says why.</summary>
-    public static CrawlDecision Discard(CrawlPlan plan, in LeasedMessage lease)
+    /// <summary>The URL gets its result without a request, so its host need not rest.</summary>
+    /// <param name="turn">The URL.</param>
+    /// <param name="visit">Says why.</param>
+    /// <param name="rules">The robots.txt of its host.</param>
+    /// <param name="trap">Why it looks like a trap; null if it has another problem.</param>
+    public CrawlDecision Skip(Turn turn, Visit visit, RobotsRules rules, string? trap = null)
     {
-        ArgumentNullException.ThrowIfNull(plan);
-        var name = string.Create(System.Globalization.CultureInfo.InvariantCulture, $"message {lease.Token.Offset}");
+        Invariant.Check(!visit.IsPage);
+        var item = PageReport.Describe(turn.Task, visit, PageLinks.None, turn.Lease.Attempts, 0);
+        item = trap is null ? item : item with { Outcome = PageOutcome.Refused, Error = trap };
+        var pace = PaceAfter(turn, visit, rules);
+        Count(pace, item, trap is not null);
+        var none = new LanePace(turn.Lane, pace.LeasesMax, DelayMilliseconds: 0);
+        return new CrawlDecision(QueueCommand.Transact(Pace(none), Ack(turn), Pace(pace), Append(item))) { Item = item };
+    }
+
+    /// <summary>A redirect must wait for the turn of its target.</summary>
+    public CrawlDecision Redirect(Turn turn, Visit visit, RobotsRules rules, UrlTask next)
+    {
+        Invariant.Check(next.Url.Equals(turn.Task.Url) && next.Hops.Count > turn.Task.Hops.Count);
+        return new(QueueCommand.Transact(Pace(PaceAfter(turn, visit, rules)), Ack(turn), Frontier.Continue(plan.Urls, next)));
+    }
+
+    /// <summary>The turn was used for the robots.txt. The URL gets the next one.</summary>
+    public CrawlDecision Yield(Turn turn, LanePace pace, params QueueOperation[] more) =>
+        new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.Urls, turn.Lease.Token, givesBack: true), .. more]));
+
+    /// <summary>A request has failed, and is repeated after a delay.</summary>
+    public CrawlDecision Retry(Turn turn, LanePace pace, uint delay, params QueueOperation[] more)
+    {
+        pace.Counts![(int)HostCounter.Retries]++;
+        return new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.Urls, turn.Lease.Token, delay), .. more]))
+        {
+            IsRetry = true,
+        };
+    }
+
+    /// <summary>A message cannot be worked on. Its result says why.</summary>
+    public CrawlDecision Discard(in LeasedMessage lease, UrlTask? task, string error)
+    {
+        var name = task?.Url.Text ?? string.Create(System.Globalization.CultureInfo.InvariantCulture, $"message {lease.Token.Offset}");
         var item = new PageItem
         {
             Url = name,
             FinalUrl = name,
-            Outcome = PageOutcome.Refused,
+            Outcome = PageOutcome.Failed,
             Attempts = lease.Attempts,
-            Error = PageReport.Explain(FetchProblem.TaskBroken),
+            Error = error,
         };
-        return new CrawlDecision(QueueCommand.Transact(QueueOperation.Ack(plan.Urls, lease.Token), Append(plan, item)), item, Links: 0);
+        var pace = new LanePace(task is null ? 0 : Frontier.LaneOf(task.Target), 0, 0, Counts: new ulong[QueueLimits.LaneCounters]);
+        Count(pace, item, isTrap: false);
+        return new(QueueCommand.Transact(Pace(pace), QueueOperation.Ack(plan.Urls, lease.Token), Append(item))) { Item = item };
     }
 
-    /// <summary>As many links as fit one command.</summary>
-    private static List<CanonicalUrl> Choose(UrlTask task, List<CanonicalUrl> found)
+    /// <summary>The pace of a host after a response. One that says it is overloaded rests, and then starts with one request.</summary>
+    public LanePace PaceAfter(Turn turn, Visit visit, RobotsRules rules)
     {
-        var links = new List<CanonicalUrl>(found.Count);
-        var room = Limits.LinkBytesPerPageMax;
-        foreach (var link in found)
+        var rest = visit switch
         {
-            // Canonical URLs are ASCII, so a character is a byte.
-            var bytes = (link.Text.Length * 2) + task.Url.Text.Length + Limits.LinkOverheadBytes;
-            if (bytes <= room && links.Count < Limits.LinksPerPageMax)
+            { Status: 429 or 503, RetryAfterMilliseconds: > 0 } => (uint)
+                Math.Min(visit.RetryAfterMilliseconds, CrawlLimits.WaitMillisecondsMax),
+            { Status: 429 } => plan.Retry.PauseAfter(turn.Lease.Attempts, turn.Task.Url),
+            _ => 0u,
+        };
+        var leases = rest > 0 || visit.Problem == FetchProblem.Timeout ? 1 : plan.Request.HostRequestsMax;
+        var delay = plan.DelayAfter(rules, visit.ElapsedMilliseconds);
+        Invariant.Check(leases > 0 && delay <= QueueLimits.DelayMillisecondsMax);
+        return new LanePace(turn.Lane, leases, delay, rest, new ulong[QueueLimits.LaneCounters]);
+    }
+
+    /// <summary>Remembers the links of a transaction that the frontier had seen before. Such links tend to come again.</summary>
+    public void Learn(QueueCommand command, QueueReply reply)
+    {
+        Invariant.Check(reply.Outcomes.Count == command.Operations.Count);
+        for (var i = 0; i < reply.Outcomes.Count; i++)
+        {
+            if (reply.Outcomes[i].Outcome == OperationOutcome.Duplicate)
             {
-                links.Add(link);
-                room -= bytes;
+                _known.Add(Encoding.UTF8.GetString(command.Operations[i].Key!.Value.Span));
             }
         }
-
-        Invariant.Check(room >= 0 && links.Count <= Limits.LinksPerPageMax);
-        return links;
     }
 
-    private static QueueOperation Enqueue(CrawlPlan plan, UrlTask task) =>
-        QueueOperation.Enqueue(plan.Urls, Encoding.UTF8.GetBytes(task.Url.Key(plan.Fetch.Normalize)), CrawlCodec.Encode(task));
+    private static void Count(LanePace pace, PageItem item, bool isTrap)
+    {
+        var counter = item.Outcome switch
+        {
+            PageOutcome.Refused => HostCounter.Refused,
+            PageOutcome.Failed => HostCounter.Failed,
+            _ => HostCounter.Pages,
+        };
+        Invariant.Check(!isTrap || counter == HostCounter.Refused);
+        pace.Counts![(int)counter]++;
+        pace.Counts[(int)HostCounter.Traps] += isTrap ? 1u : 0;
+        pace.Counts[(int)HostCounter.Bytes] += item.Length;
+    }
 
-    private static QueueOperation Append(CrawlPlan plan, PageItem item) =>
-        QueueOperation.Enqueue(plan.Results, Encoding.UTF8.GetBytes(item.Url), PageItemCodec.Encode(item));
+    /// <summary>The operations for the links that may be new, in batches that fit a command, and the number of links in scope.</summary>
+    private (List<List<QueueOperation>> Batches, int Links) Choose(Turn turn, IEnumerable<ScoredLink> found, LanePace pace)
+    {
+        List<List<QueueOperation>> batches =
+        [
+            [],
+        ];
+        var (task, links, bytes) = (turn.Task, 0, 0);
+        foreach (var (url, score) in found)
+        {
+            if (url.Equals(task.Url) || !plan.Scope.Contains(url, task.Depth + 1))
+            {
+                continue;
+            }
+
+            links++;
+            var key = Frontier.KeyOf(plan.Request, url);
+            if (_known.Contains(key))
+            {
+                pace.Counts![(int)HostCounter.Known]++;
+                continue;
+            }
+
+            if (batches[^1].Count == CrawlLimits.CommandLinksMax || bytes > CrawlLimits.CommandLinkBytesMax)
+            {
+                batches.Add([]);
+                bytes = 0;
+            }
+
+            var lane = url.Origin == task.Target.Origin ? turn.Lane : Frontier.LaneOf(url);
+            var add = Frontier.Add(plan.Urls, key, new UrlTask(url, task.Depth + 1, task.Url.Text), lane, score ?? plan.Scope.ScoreOf(url));
+            batches[^1].Add(add);
+            bytes += key.Length + add.Payload.Length;
+        }
+
+        Invariant.Check(bytes < QueueLimits.CommandBytesMax / 2);
+        return (batches, links);
+    }
+
+    private QueueOperation Pace(LanePace pace) => QueueOperation.Pace(plan.Urls, pace);
+
+    private QueueOperation Ack(Turn turn) => QueueOperation.Ack(plan.Urls, turn.Lease.Token);
+
+    private QueueOperation Append(PageItem item) => QueueOperation.Enqueue(plan.Results, PageItemCodec.Encode(item));
 }

@@ -7,4 +7,7 @@ public readonly record struct ItemExtract(string Item, string Error)
 {
     /// <summary>The page yields no item.</summary>
     public static ItemExtract None => new(string.Empty, string.Empty);
+
+    /// <summary>The links that the processor has found; null for none.</summary>
+    internal IReadOnlyList<ScoredLink>? Links { get; init; }
 }

@@ -6,17 +6,6 @@ public static class Limits
     /// <summary>Characters of a URL. Longer links are ignored: most of them are traps, and servers reject them.</summary>
     public const int UrlCharactersMax = 4096;
 
-    /// <summary>Distinct links of one page. Links after these are ignored, so that the links of a page fit one queue command.</summary>
-    public const int LinksPerPageMax = 8000;
-
-    /// <summary>Bytes of one page's links in a queue command, which holds 9 MiB. Links that do not fit are ignored.</summary>
-    public const int LinkBytesPerPageMax = 3 << 20;
-
-    /// <summary>
-    /// Bytes of one link in a command in addition to its URL, which occurs twice (as key and in the task), and its referrer.
-    /// </summary>
-    internal const int LinkOverheadBytes = 160;
-
     /// <summary>Characters of a title, which is more than people read. Longer titles are truncated.</summary>
     public const int TitleCharactersMax = 512;
 
@@ -45,11 +34,8 @@ public static class Limits
     /// <summary>Milliseconds after which an unreachable robots.txt is fetched again.</summary>
     public const ulong RobotsRetryMilliseconds = 60_000;
 
-    /// <summary>Milliseconds of a Crawl-delay. A longer delay is reduced to this, because it would outlast the lease of a URL.</summary>
-    public const uint CrawlDelayMillisecondsMax = 30_000;
-
-    /// <summary>Hosts whose rules and request times are remembered. Beyond these, the host that was unused longest is forgotten.</summary>
-    public const int HostsMax = 10_000;
+    /// <summary>Milliseconds of a Crawl-delay. A longer delay is reduced to this, so that a crawl ends.</summary>
+    public const uint CrawlDelayMillisecondsMax = CrawlLimits.WaitMillisecondsMax;
 
     /// <summary>
     /// Bytes at the start of a page for the prescan (WHATWG HTML, section 13.2.3.2). After them, only real meta elements name a charset.

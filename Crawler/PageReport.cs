@@ -14,10 +14,9 @@ public static class PageReport
     /// <param name="page">What <see cref="PageReader"/> found.</param>
     /// <param name="attempts">The number of visits.</param>
     /// <param name="links">The number of the page's links that the crawl follows.</param>
-    /// <param name="linksCut">The number of further links for which the crawl had no room.</param>
-    public static PageItem Describe(UrlTask task, Visit visit, PageLinks page, uint attempts, int links, int linksCut)
+    public static PageItem Describe(UrlTask task, Visit visit, PageLinks page, uint attempts, int links)
     {
-        Invariant.Check(links >= 0 && linksCut >= 0);
+        Invariant.Check(links >= 0);
         var outcome = OutcomeOf(visit);
         return new PageItem
         {
@@ -44,7 +43,7 @@ public static class PageReport
             NoFollow = page.NoFollow,
             NoArchive = page.NoArchive,
             IsBodyCut = visit.IsCut,
-            LinksCut = (uint)(page.LinksCut + linksCut),
+            LinksCut = (uint)page.LinksCut,
             Canonical = page.Canonical,
             Language = page.Language,
             Charset = page.Charset,

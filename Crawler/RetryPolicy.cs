@@ -37,12 +37,17 @@ public sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 
             return false;
         }
 
+        delayMilliseconds = (uint)Math.Min(Math.Max(PauseAfter(attempts, url), visit.RetryAfterMilliseconds), PauseMillisecondsMax);
+        return true;
+    }
+
+    /// <summary>The milliseconds after a failed attempt.</summary>
+    internal uint PauseAfter(uint attempts, CanonicalUrl url)
+    {
         var pause = Math.Min((ulong)PauseMilliseconds << (int)Math.Min(attempts - 1, 20), PauseMillisecondsMax);
         var spread = Spread(url.Text, attempts);
         Invariant.Check(spread < 100);
-        pause -= pause * spread / 400;
-        delayMilliseconds = (uint)Math.Min(Math.Max(pause, visit.RetryAfterMilliseconds), PauseMillisecondsMax);
-        return true;
+        return (uint)(pause - (pause * spread / 400));
     }
 
     // From 0 to 99, and the same on every machine. It shortens the pause by up to a quarter.

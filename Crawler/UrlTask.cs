@@ -1,7 +1,17 @@
 namespace Wetware.Crawler;
 
-/// <summary>A message of the URL queue: a URL to fetch.</summary>
-/// <param name="Url">The URL, which is also the message's dedupe key.</param>
+/// <summary>A message of the frontier: a URL to fetch.</summary>
+/// <param name="Url">The URL.</param>
 /// <param name="Depth">The number of links between a seed and this URL.</param>
 /// <param name="Referrer">The page that contains the link; empty for a seed.</param>
-public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer);
+public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
+{
+    /// <summary>What an earlier result says about the version of the page; empty for nothing.</summary>
+    public string Validators { get; init; } = "";
+
+    /// <summary>The targets of the redirects so far.</summary>
+    public IReadOnlyList<CanonicalUrl> Hops { get; init; } = [];
+
+    /// <summary>The URL that is requested next.</summary>
+    public CanonicalUrl Target => Hops.Count == 0 ? Url : Hops[^1];
+}

@@ -107,14 +107,14 @@ internal sealed class ServiceStack : IAsyncDisposable
         proposer.EndProposalsWithLeadership();
         Queues = () => proposer.ReadQueues(consensus.Machine);
         var queues = new CommandSender(proposer.ProposeAsync, TimeProvider.System);
-        var book = new CrawlBook(queues, ReadAsync);
         Revocations = new RevocationBook(queues, ReadAsync, _admission.Authorities, peer, _logger);
+        var queueService = new QueuesService(proposer, consensus.Machine, consensus.Loop, consensus.Group);
+        var book = new CrawlBook(new CrawlStore(queues, ReadAsync, queueService.Ready));
         Policies = new PolicyBook(queues, ReadAsync);
         _crawls = new CrawlRunner(
             book,
             () => consensus.Group.Changed,
-            queues,
-            new RomLoader(book, _bytecode, _processes, _options.Processes.ItemTimeMax),
+            new RomLoader(book.Store, _bytecode, _processes, _options.Processes.ItemTimeMax),
             _logger
         );
         var known = new KnownSenders(consensus.Loop, TimeProvider.System);
@@ -124,7 +124,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             new LocalNode(peer, server, _options.Namespace, Dns.GetHostName()),
             [
                 new ViewService(membership.Gossip.Table),
-                new QueuesService(proposer, consensus.Machine, consensus.Loop, consensus.Group),
+                queueService,
                 new CrawlsService(book, _bytecode),
                 NewMemberAdmin(desk, consensus),
                 new ProcessesService(_processes, _bytecode),

@@ -1,6 +1,8 @@
 namespace Wetware.Queue;
 
-/// <summary>A lane of a queue. Only <see cref="LaneSet"/> changes it. Invariant: <see cref="Leased"/> is at most <see cref="Open"/>.</summary>
+/// <summary>
+/// A lane of a queue. Only <see cref="LaneSet"/> changes it. Invariant: <see cref="Leased"/> is at most <see cref="Open"/>.
+/// </summary>
 internal sealed class Lane(int number, MessageStore messages)
 {
     /// <summary>Counts the lanes of its queue from 1.</summary>

@@ -11,6 +11,7 @@ Area[] areas =
     new(Wetware.Bench.Brokers.BrokerBench.Command(), "--smoke"),
     new(Wetware.Bench.Queue.QueueBench.Command(), "--smoke"),
     new(Wetware.Bench.Rpc.Driver.Command(), "smoke") { Full = "compare" },
+    new(Wetware.Bench.Crawls.CrawlBench.Command(), "--pages 200 --runs 1"),
     new(Wetware.Bench.Log.LogBench.Command(), "--smoke"),
     new(Wetware.Bench.Checker.CheckerBench.Command(), "--smoke"),
     new(Wetware.Bench.Wasm.WasmBench.Command(), "--smoke"),

@@ -10,6 +10,12 @@ struct UrlTask {
 
   referrer @2 :Text;
   # The page that contained the link; empty for a seed.
+
+  validators @3 :Text;
+  # For a conditional request.
+
+  hops @4 :List(Text);
+  # The targets of the redirects so far. The last one is requested next.
 }
 
 struct PageItem {

@@ -23,10 +23,11 @@ interface QueueService {
 }
 
 interface CrawlService {
-  start @0 (spec :CrawlSpec, rom :Data) -> (id :UInt64);
+  start @0 (spec :CrawlSpec, rom :Data, filters :List(Data), isLoading :Bool) -> (id :UInt64);
   # Starts a crawl on every node of the cluster. `rom` is a program that creates an item from each page; empty for none.
+  # Each of `filters` gets the item of the program before it. A crawl that is loading fetches nothing until it is resumed.
 
-  status @1 (id :UInt64) -> (status :CrawlStatus);
+  status @1 (id :UInt64, hostsMax :UInt32) -> (status :CrawlStatus);
 
   results @2 (id :UInt64, from :UInt64, handler :Handler) -> (next :UInt64);
   # Streams the results with an offset of at least `from`, and returns the offset after the last.
@@ -38,6 +39,18 @@ interface CrawlService {
 
   delete @5 (id :UInt64) -> ();
   # Stops fetching, and removes the results and everything else that the crawl has stored.
+
+  pause @6 (id :UInt64) -> ();
+  resume @7 (id :UInt64) -> ();
+
+  add @8 (id :UInt64, seeds :List(Seed)) -> ();
+  # Adds start URLs to a crawl that is loading.
+
+  struct Seed {
+    url @0 :Text;
+    depth @1 :UInt32;
+    validators @2 :Text;
+  }
 
   interface Handler {
     recv @0 (offset :UInt64, page :Data) -> stream;
@@ -57,19 +70,37 @@ struct CrawlSpec {
   workersPerNode @4 :UInt32;
   ignoreRobots @5 :Bool;
   delayMilliseconds @6 :UInt32;
-  # The pause between two requests to one host, per node.
+  # The pause between two requests to one host, whatever nodes send them.
 
   rom @7 :Data;
-  # The content id of the program that creates items from pages. Set by the service.
+  # Not used any more.
 
   romKeys @8 :Text;
-  # The start of the keys that contain the program, until the crawl has ended. Set by the service.
+  # Not used any more.
 
   account @9 :UInt32;
   # Who started the crawl, as in commands for the queues. Set by the service.
 
   fetch @10 :import "fetch.capnp".FetchSpec;
   # Null for the defaults.
+
+  hostRequestsMax @11 :UInt32;
+  hostPagesMax @12 :UInt64;
+  delayFactor @13 :Float64;
+  include @14 :List(Text);
+  exclude @15 :List(Text);
+  scores @16 :List(Text);
+  schemes @17 :List(Text);
+  ports @18 :List(UInt16);
+  languages @19 :List(Text);
+  subdomains @20 :Bool;
+  allowTraps @21 :Bool;
+  skipSimilar @22 :Bool;
+  itemSchema @23 :Text;
+  # See docs/crawler.md.
+
+  programLimits @24 :List(Text);
+  # The limits for the programs of the account, as in policies. Set by the service.
 }
 
 struct CrawlStatus {
@@ -86,5 +117,32 @@ struct CrawlStatus {
 
   retries @7 :UInt64;
   state @8 :State;
-  enum State { running @0; done @1; cancelled @2; }
+  enum State { running @0; done @1; cancelled @2; paused @3; failed @4; loading @5; }
+
+  reason @9 :Text;
+  # Why the crawl failed or paused by itself.
+
+  pages @10 :UInt64;
+  refused @11 :UInt64;
+  failed @12 :UInt64;
+  traps @13 :UInt64;
+  bytes @14 :UInt64;
+  overBudget @15 :UInt64;
+  hostCount @16 :UInt32;
+  hosts @17 :List(Host);
+
+  account @18 :UInt32;
+  # Who started the crawl. Only in the replicated state.
+
+  struct Host {
+    name @0 :Text;
+    waiting @1 :UInt64;
+    leased @2 :UInt64;
+    pages @3 :UInt64;
+    refused @4 :UInt64;
+    failed @5 :UInt64;
+    retries @6 :UInt64;
+    delayMilliseconds @7 :UInt32;
+    restMilliseconds @8 :UInt32;
+  }
 }

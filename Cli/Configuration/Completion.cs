@@ -32,6 +32,14 @@ internal sealed class Completion
             Recursive = true,
         };
 
+    /// <summary>A file with any options and the argument of its command.</summary>
+    public static Option<string?> SpecOption { get; } =
+        new("--spec")
+        {
+            Description = "File with these options in TOML, such as url = [\"https://example.org/\"] and depth = 3. Flags have precedence.",
+            HelpName = "crawl.toml",
+        };
+
     /// <summary>Completes a command line.</summary>
     /// <param name="arguments">The arguments from the user.</param>
     /// <param name="parsed">The result of parsing them.</param>
@@ -47,10 +55,11 @@ internal sealed class Completion
         var file = string.IsNullOrEmpty(path) ? [] : ConfigurationFile.Read(path, known);
         var origins = new Dictionary<string, string>(StringComparer.Ordinal);
         var added = new List<string>();
+        AddSpec(parsed, origins, added);
         foreach (var option in parsed.CommandResult.Command.Options)
         {
             var name = Name(option);
-            if (known.Contains(name) && parsed.GetResult(option) is not { Implicit: false })
+            if (known.Contains(name) && !origins.ContainsKey(name) && parsed.GetResult(option) is not { Implicit: false })
             {
                 var variable = isChosen && name != "timeout" ? null : FromEnvironment(option);
                 if ((variable ?? file.FirstOrDefault(value => value.Name == name)) is { Texts.Count: > 0 } value)
@@ -93,6 +102,30 @@ internal sealed class Completion
         parsed.CommandResult.Command.Options.Contains(Contexts.Option)
             ? parsed.GetValue(Contexts.Option) ?? FromEnvironment(Contexts.Option)?.Texts[0] ?? Contexts.Current
             : null;
+
+    private static void AddSpec(ParseResult parsed, Dictionary<string, string> origins, List<string> added)
+    {
+        var command = parsed.CommandResult.Command;
+        if (!command.Options.Contains(SpecOption) || parsed.GetValue(SpecOption) is not { } path)
+        {
+            return;
+        }
+
+        var options = command.Options.Except([SpecOption, Contexts.Option]).ToDictionary(Name, StringComparer.Ordinal);
+        var argument = command.Arguments[0];
+        foreach (var value in ConfigurationFile.Read(path, [.. options.Keys, argument.Name], SpecOption.Name))
+        {
+            if (!options.TryGetValue(value.Name, out var option))
+            {
+                added.AddRange(parsed.GetResult(argument) is { Tokens.Count: > 0 } ? [] : value.Texts);
+            }
+            else if (parsed.GetResult(option) is not { Implicit: false })
+            {
+                origins[value.Name] = value.Where;
+                added.AddRange(value.Texts.Select(text => $"{option.Name}={text}"));
+            }
+        }
+    }
 
     private static GivenValue? FromEnvironment(Option option)
     {

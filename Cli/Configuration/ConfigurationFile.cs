@@ -22,10 +22,11 @@ internal sealed class ConfigurationFile
     /// <summary>Reads a file whole.</summary>
     /// <param name="path">The path of the file.</param>
     /// <param name="known">The known options.</param>
+    /// <param name="option">The option that names the file.</param>
     /// <exception cref="WetwareOptionsException">
     /// The file cannot be read, or a line is invalid. The message names the first one.
     /// </exception>
-    public static IReadOnlyList<GivenValue> Read(string path, IReadOnlyCollection<string> known)
+    public static IReadOnlyList<GivenValue> Read(string path, IReadOnlyCollection<string> known, string option = "--config")
     {
         var file = new ConfigurationFile(path, known);
         try
@@ -45,7 +46,7 @@ internal sealed class ConfigurationFile
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new WetwareOptionsException($"--config {path}: {failure.Message}");
+            throw new WetwareOptionsException($"{option} {path}: {failure.Message}");
         }
         catch (TomlException failure)
         {

@@ -96,6 +96,7 @@ internal static class DemoRun
             .FollowAsync(
                 cluster.NewConnector(s_timeout),
                 id,
+                hosts: 0,
                 (current, elapsed) =>
                 {
                     progress.Show(current, elapsed);
@@ -124,6 +125,7 @@ internal static class DemoRun
             Fetch = SiteWalk.Settings,
             PagesMax = pages,
             WorkersPerNode = 4,
+            AllowTraps = true,
             Delay = TimeSpan.FromMilliseconds(delay),
         };
         return await client.Session.Crawls.StartAsync(request, cancellationToken).ConfigureAwait(false);

@@ -1,7 +1,6 @@
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Demo;
 
@@ -19,17 +18,19 @@ internal static class SiteWalk
         var seed = CanonicalUrl.TryParse(root.AbsoluteUri, out var url)
             ? url
             : throw new DemoException($"{root} is not an http or https URL");
-        var options = new FetcherOptions { Settings = Settings };
-        var plan = new CrawlPlan(new QueueId(1), new QueueId(2), new CrawlScope([seed]), RetryPolicy.Default, options.Settings);
-        using var fetcher = new HttpFetcher(options);
-        var visitor = new Visitor(fetcher, options);
+        using var fetcher = new HttpFetcher(new FetcherOptions { Settings = Settings });
         var known = new HashSet<string>(StringComparer.Ordinal) { seed.Text };
-        var waiting = new Queue<UrlTask>([new UrlTask(seed, 0, "")]);
-        while (waiting.TryDequeue(out var task))
+        var waiting = new Queue<CanonicalUrl>([seed]);
+        var file = CanonicalUrl.TryResolve(seed, "/robots.txt", out var place)
+            ? await VisitAsync(fetcher, place, RobotsRules.AllowAll, cancellationToken)
+            : null;
+        var rules = file is { IsPage: true } ? RobotsParser.Parse(file.Body.Span, Settings.ProductToken) : RobotsRules.AllowAll;
+        while (waiting.TryDequeue(out var next))
         {
-            foreach (var found in await FollowAsync(plan, visitor, task, cancellationToken))
+            var visit = await VisitAsync(fetcher, next, rules, cancellationToken);
+            foreach (var found in visit is null ? [] : PageReader.Read(visit, Settings).Links)
             {
-                if ((ulong)known.Count < pages && known.Add(found.Url.Text))
+                if (found.Authority == seed.Authority && (ulong)known.Count < pages && known.Add(found.Text))
                 {
                     waiting.Enqueue(found);
                 }
@@ -39,37 +40,30 @@ internal static class SiteWalk
         return known;
     }
 
-    /// <summary>Visits a URL until it succeeds, and returns its links.</summary>
-    private static async Task<IReadOnlyList<UrlTask>> FollowAsync(
-        CrawlPlan plan,
-        Visitor visitor,
-        UrlTask task,
+    /// <summary>Follows redirects within the site, and repeats temporary failures. Returns null if that leads to no response.</summary>
+    private static async Task<Visit?> VisitAsync(
+        HttpFetcher fetcher,
+        CanonicalUrl url,
+        RobotsRules rules,
         CancellationToken cancellationToken
     )
     {
-        for (uint attempt = 1; ; attempt++)
+        var (redirects, attempts) = (0, 0);
+        while (redirects <= FetcherOptions.Default.RedirectsMax && rules.Allows(url.PathAndQuery))
         {
-            var visit = await visitor.VisitAsync(task, plan.Scope, cancellationToken);
-            var decision = CrawlStep.Decide(plan, new LeasedMessage { Attempts = attempt }, task, visit);
-            if (decision.Item is null)
+            await Task.Delay((int)rules.CrawlDelayMilliseconds, cancellationToken);
+            var response = await fetcher.FetchAsync(url, FetchPurpose.Page, cancellationToken);
+            var visit = Visit.Of(url, response, redirects);
+            if (response.IsRedirect && CanonicalUrl.TryResolve(url, response.Location, out var next) && next.Authority == url.Authority)
             {
-                continue;
+                (url, redirects) = (next, redirects + 1);
             }
-
-            var found = new List<UrlTask>();
-            foreach (var operation in decision.Command.Operations)
+            else if (!RetryPolicy.MayPass(visit) || ++attempts == RetryPolicy.Default.AttemptsMax)
             {
-                if (
-                    operation.Kind == OperationKind.Enqueue
-                    && operation.Queue == plan.Urls
-                    && CrawlCodec.TryDecodeTask(operation.Payload, out var next)
-                )
-                {
-                    found.Add(next);
-                }
+                return visit;
             }
-
-            return found;
         }
+
+        return null;
     }
 }

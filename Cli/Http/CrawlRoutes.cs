@@ -14,10 +14,25 @@ internal static class CrawlRoutes
         );
         api.View("/api/crawls/{id}", async (call, stop) =>
         {
-            var crawl = await call.Session.Crawls.StatusAsync(call.Number<ulong>("id"), stop);
+            var crawl = await call.Session.Crawls.ShowAsync(call.Number<ulong>("id"), CrawlWatch.HostsShown, stop);
             var from = crawl.Results - Math.Min(crawl.Results, LatestResults);
             var latest = await call.Session.Crawls.ResultsAsync(crawl.Id, from, stop).Take(LatestResults + 1).ToListAsync(stop);
-            return new { crawl = Describe(crawl), results = Rows.Of(latest.Select(static result => Describe(result.Item)).Reverse()) };
+            return new
+            {
+                crawl = Describe(crawl),
+                hosts = Rows.Of(crawl.Hosts.Select(Describe)),
+                results = Rows.Of(latest.Select(static result => Describe(result.Item)).Reverse()),
+            };
+        });
+        api.Action("/api/crawls/{id}/pause", async (call, stop) =>
+        {
+            await call.Session.Crawls.PauseAsync(call.Number<ulong>("id"), stop);
+            return $"crawl {call.Text("id")} is paused";
+        });
+        api.Action("/api/crawls/{id}/resume", async (call, stop) =>
+        {
+            await call.Session.Crawls.ResumeAsync(call.Number<ulong>("id"), stop);
+            return $"crawl {call.Text("id")} is resumed";
         });
         api.Action("/api/crawls/{id}/cancel", async (call, stop) =>
         {
@@ -26,12 +41,24 @@ internal static class CrawlRoutes
         });
     }
 
+    private static object Describe(CrawlHost host) =>
+        new
+        {
+            host.Name,
+            host.Waiting,
+            host.Leased,
+            host.Pages,
+            host.Failed,
+            delayMilliseconds = host.Delay.TotalMilliseconds,
+        };
+
     private static object Describe(CrawlStatus crawl) =>
         new
         {
             crawl.Id,
             seeds = crawl.Seeds.Take(3),
             state = crawl.State.ToString().ToLowerInvariant(),
+            crawl.Reason,
             crawl.Found,
             crawl.Results,
             crawl.Waiting,

@@ -5,247 +5,167 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Works on a crawl until it is cancelled: leases URLs, visits them, and stores the outcome in the queue. All state is in the queue: when a
-/// worker dies, its leases expire and other workers visit the URLs.
+/// Works on a crawl: leases URLs, visits them, and stores the outcome. The frontier leases a URL only when its host may be asked, so a
+/// worker does not wait for a host. When a worker dies, its leases expire and other workers visit the URLs.
 /// </summary>
-public sealed class CrawlWorker
+internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor visitor, CrawlWorkerOptions options, ICrawlObserver observer)
 {
-    private readonly CrawlPlan _plan;
-    private readonly IQueueCommands _queue;
-    private readonly Visitor _visitor;
-    private readonly CrawlWorkerOptions _options;
-    private readonly ICrawlObserver? _observer;
-    private readonly IItemProcessor? _processor;
-    private readonly TimeProvider _time;
-    private readonly uint _visibility;
+    private static readonly TimeSpan s_unavailable = TimeSpan.FromMilliseconds(100);
+    private readonly TimeProvider _time = TimeProvider.System;
 
-    /// <summary>Makes a worker. It starts with <see cref="RunAsync"/>.</summary>
-    public CrawlWorker(
-        CrawlPlan plan,
-        IQueueCommands queue,
-        Visitor visitor,
-        CrawlWorkerOptions options,
-        ICrawlObserver? observer = null,
-        TimeProvider? time = null,
-        IItemProcessor? processor = null
-    )
+    /// <summary>Runs until it is told to stop or the frontier is removed, and then until the active visits have ended.</summary>
+    /// <param name="drain">Stops new visits. It must be cancelled with the other token at the latest.</param>
+    /// <param name="abort">Stops the active visits too.</param>
+    public async Task RunAsync(CancellationToken drain, CancellationToken abort)
     {
-        ArgumentNullException.ThrowIfNull(options);
-        options.Validate();
-        _plan = plan;
-        _queue = queue;
-        _visitor = visitor;
-        _options = options;
-        _observer = observer;
-        _processor = processor;
-        _time = time ?? TimeProvider.System;
-        _visibility = (uint)options.Visibility.TotalMilliseconds;
-    }
-
-    /// <summary>Runs until the token is cancelled, then waits until the active visits have stopped.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        var visits = new HashSet<Task>();
-        var pause = _options.IdlePause;
+        Invariant.Check(options.Parallelism is > 0 and <= QueueLimits.LeaseCountMax);
+        var visits = new List<Task>();
         try
         {
-            while (true)
+            do
             {
-                cancellationToken.ThrowIfCancellationRequested();
-                visits.RemoveWhere(visit => visit.IsCompletedSuccessfully);
-                var leased = await LeaseAsync(_options.Parallelism - visits.Count, cancellationToken).ConfigureAwait(false);
-                foreach (var message in leased)
+                if (visits.Count == options.Parallelism)
                 {
-                    visits.Add(HandleAsync(message, cancellationToken));
+                    await Task.WhenAny(visits).ConfigureAwait(false);
                 }
 
-                pause = leased.Count > 0 ? _options.IdlePause : Longer(pause);
-                await WaitAsync(visits, pause, cancellationToken).ConfigureAwait(false);
-            }
+                await store.WhenReadyAsync(plan.Urls, drain).ConfigureAwait(false);
+                visits.RemoveAll(static visit => visit.IsCompletedSuccessfully);
+                drain.ThrowIfCancellationRequested();
+            } while (!visits.Exists(static visit => visit.IsFaulted) && await LeaseAsync(visits, abort).ConfigureAwait(false));
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (drain.IsCancellationRequested || abort.IsCancellationRequested)
         {
-            // The active visits were cancelled by the same token.
+            // The worker was told to stop.
         }
-
-        foreach (var visit in visits)
+        finally
         {
-            await visit.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (visit.IsFaulted)
-            {
-                await visit.ConfigureAwait(false);
-            }
+            await Task.WhenAll(visits).ConfigureAwait(false);
         }
     }
 
-    private TimeSpan Longer(TimeSpan pause)
+    /// <summary>Starts as many visits as there is room for. Returns false if the frontier is removed.</summary>
+    private async ValueTask<bool> LeaseAsync(List<Task> visits, CancellationToken abort)
     {
-        var longer = pause * 2 < _options.IdlePauseMax ? pause * 2 : _options.IdlePauseMax;
-        Invariant.Check(longer >= pause && longer <= _options.IdlePauseMax);
-        return longer;
-    }
-
-    /// <summary>Waits until a visit ends. If more visits may run, waits at most for the pause.</summary>
-    private async ValueTask WaitAsync(HashSet<Task> visits, TimeSpan pause, CancellationToken cancellationToken)
-    {
-        if (visits.Count >= _options.Parallelism)
-        {
-            await (await Task.WhenAny(visits).ConfigureAwait(false)).ConfigureAwait(false);
-            return;
-        }
-
-        using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var delay = Task.Delay(pause, _time, enough.Token);
-        var first = await Task.WhenAny(visits.Append(delay)).ConfigureAwait(false);
-        await enough.CancelAsync().ConfigureAwait(false);
-        if (first != delay)
-        {
-            // Rethrows the exception of a visit that failed unexpectedly.
-            await first.ConfigureAwait(false);
-        }
-    }
-
-    private async ValueTask<IReadOnlyList<LeasedMessage>> LeaseAsync(int count, CancellationToken cancellationToken)
-    {
-        if (count <= 0)
-        {
-            return [];
-        }
-
+        Invariant.Check(visits.Count < options.Parallelism);
         try
         {
-            var reply = await _queue
-                .ExecuteAsync(QueueCommand.Lease(_plan.Urls, count, _visibility), cancellationToken)
-                .ConfigureAwait(false);
-            Require(reply, QueueStatus.Ok);
-            return reply.Messages;
+            var asked = _time.GetTimestamp();
+            var lease = QueueCommand.Lease(plan.Urls, options.Parallelism - visits.Count, options.VisibilityMilliseconds);
+            var reply = await store.ExecuteAsync(lease, abort).ConfigureAwait(false);
+            foreach (var message in reply.Messages)
+            {
+                visits.Add(Task.Run(() => HandleAsync(message, reply.Clock, asked, abort), CancellationToken.None));
+            }
+
+            return reply.Status != QueueStatus.QueueUnknown;
         }
         catch (WetwareException problem)
         {
-            _observer?.QueueUnavailable(problem.Message);
-            return [];
+            observer.QueueUnavailable(problem.Message);
+            await Task.Delay(s_unavailable, _time, abort).ConfigureAwait(false);
+            return true;
         }
     }
 
-    private async Task HandleAsync(LeasedMessage message, CancellationToken cancellationToken)
+    private async Task HandleAsync(LeasedMessage message, ulong now, long asked, CancellationToken abort)
+    {
+        using var span = WetwareTelemetry.Activities.StartActivity("crawl.visit", ActivityKind.Consumer);
+        try
+        {
+            // After an election or a frozen process, the lease may be over, and another node may have the host's turn.
+            if (_time.GetElapsedTime(asked).TotalMilliseconds > options.VisibilityMilliseconds / 2)
+            {
+                var extend = QueueOperation.Extend(plan.Urls, message.Token, options.VisibilityMilliseconds);
+                if (!await CommitAsync(QueueCommand.Transact(extend), abort).ConfigureAwait(false))
+                {
+                    return;
+                }
+            }
+
+            if (
+                await DecideAsync(message, now, span, abort).ConfigureAwait(false) is { } decision
+                && await CommitAsync(decision.Command, abort).ConfigureAwait(false)
+            )
+            {
+                Report(decision);
+            }
+        }
+        catch (WetwareException problem)
+        {
+            // If the last command was not executed, the lease expires and the URL is visited again.
+            observer.QueueUnavailable(problem.Message);
+        }
+        catch (OperationCanceledException)
+        {
+            if (!abort.IsCancellationRequested)
+            {
+                observer.LeaseLost();
+            }
+        }
+    }
+
+    /// <summary>Does all but the last command, and extends the lease meanwhile. Returns null if a command failed.</summary>
+    private async ValueTask<CrawlDecision?> DecideAsync(LeasedMessage message, ulong now, Activity? span, CancellationToken abort)
     {
         if (!CrawlCodec.TryDecodeTask(message.Payload, out var task))
         {
-            var discard = CrawlStep.Discard(_plan, message);
-            if (await TryExecuteAsync(discard.Command, cancellationToken).ConfigureAwait(false) is { Status: QueueStatus.Ok })
-            {
-                _observer?.Completed(discard.Item!, linksNew: 0);
-            }
-
-            return;
+            return visitor.Step.Discard(message, task: null, PageReport.Explain(FetchProblem.TaskBroken));
         }
 
-        using var span = WetwareTelemetry.Activities.StartActivity("crawl.visit", ActivityKind.Consumer);
+        if (message.Attempts > CrawlLimits.LeasesMax)
+        {
+            return visitor.Step.Discard(message, task, $"no node finished it in {CrawlLimits.LeasesMax} attempts");
+        }
+
         span?.SetTag("url.full", task.Url.Text);
         span?.SetTag("wetware.crawl.depth", (long)task.Depth);
-        if (await VisitAsync(message, task, cancellationToken).ConfigureAwait(false) is { } visit)
-        {
-            await ConcludeAsync(message, task, visit, cancellationToken).ConfigureAwait(false);
-        }
-        else if (!cancellationToken.IsCancellationRequested)
-        {
-            _observer?.LeaseLost(task);
-        }
-    }
-
-    /// <summary>Visits a URL and extends its lease meanwhile. Returns null if the lease was lost or the worker must stop.</summary>
-    private async ValueTask<Visit?> VisitAsync(LeasedMessage message, UrlTask task, CancellationToken cancellationToken)
-    {
-        var keeper = new LeaseKeeper(_queue, _plan.Urls, message.Token, _visibility, _time);
+        var keeper = new LeaseKeeper(store, plan.Urls, message.Token, options.VisibilityMilliseconds, _time);
         await using var kept = keeper.ConfigureAwait(false);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, keeper.Lost);
-        try
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(abort, keeper.Lost);
+        var decision = await visitor.VisitAsync(new Turn(message, task), now, stop.Token).ConfigureAwait(false);
+        foreach (var command in decision.Before)
         {
-            return await VisitAndProcessAsync(task, stop.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            return null;
-        }
-    }
-
-    private async Task<Visit> VisitAndProcessAsync(UrlTask task, CancellationToken cancellationToken)
-    {
-        var visit = await _visitor.VisitAsync(task, _plan.Scope, cancellationToken).ConfigureAwait(false);
-        return _processor is not null && visit.IsPage
-            ? visit with
+            if (!await CommitAsync(command, stop.Token).ConfigureAwait(false))
             {
-                Extract = await _processor.ProcessAsync(task, visit, cancellationToken).ConfigureAwait(false),
+                return null;
             }
-            : visit;
-    }
-
-    private async ValueTask ConcludeAsync(LeasedMessage message, UrlTask task, Visit visit, CancellationToken cancellationToken)
-    {
-        var decision = CrawlStep.Decide(_plan, message, task, visit);
-        var reply = await TryExecuteAsync(decision.Command, cancellationToken).ConfigureAwait(false);
-        if (reply is null)
-        {
-            // The outcome is unknown. If the command was not executed, the lease expires and the URL is visited again. The results queue
-            // accepts one result per URL.
-            return;
         }
 
-        Require(reply, QueueStatus.Ok, QueueStatus.LeaseLost, QueueStatus.Full, QueueStatus.QueueKeysFull);
+        return decision;
+    }
+
+    private async ValueTask<bool> CommitAsync(QueueCommand command, CancellationToken cancellationToken)
+    {
+        var reply = await store.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
         switch (reply.Status)
         {
+            case QueueStatus.Ok:
+                visitor.Step.Learn(command, reply);
+                return true;
             case QueueStatus.LeaseLost:
-                _observer?.LeaseLost(task);
-                break;
-            case QueueStatus.Full or QueueStatus.QueueKeysFull:
-                await BackOffAsync(message, cancellationToken).ConfigureAwait(false);
-                break;
+                observer.LeaseLost();
+                return false;
+            case QueueStatus.Full or QueueStatus.QueueKeysFull or QueueStatus.QueueMessagesFull or QueueStatus.QueueSpanFull:
+                observer.QueueFull();
+                return false;
+            case QueueStatus.QueueUnknown:
+                return false;
             default:
-                if (decision.Item is { } item)
-                {
-                    _observer?.Completed(item, reply.Outcomes.Count(result => result.Outcome == OperationOutcome.Done) - 2);
-                }
-                else
-                {
-                    _observer?.Retried(task, visit);
-                }
-
-                break;
+                throw new InvalidOperationException($"the queues answered {reply.Status} to operation {reply.Failed} of a crawl");
         }
     }
 
-    /// <summary>
-    /// The queue has no room for the page's links. The URL is returned for a later visit, and this visit does not count as an attempt.
-    /// </summary>
-    private async ValueTask BackOffAsync(LeasedMessage message, CancellationToken cancellationToken)
+    private void Report(CrawlDecision decision)
     {
-        _observer?.QueueUnavailable("the queue is full");
-        var back = QueueCommand.Transact(QueueOperation.Nack(_plan.Urls, message.Token, _visibility, givesBack: true));
-        await TryExecuteAsync(back, cancellationToken).ConfigureAwait(false);
-    }
-
-    private async ValueTask<QueueReply?> TryExecuteAsync(QueueCommand command, CancellationToken cancellationToken)
-    {
-        try
+        if (decision.Item is { } item)
         {
-            return await _queue.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+            Invariant.Check(!decision.IsRetry);
+            observer.Completed(item);
         }
-        catch (WetwareException problem)
+        else if (decision.IsRetry)
         {
-            _observer?.QueueUnavailable(problem.Message);
-            return null;
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return null;
-        }
-    }
-
-    private static void Require(QueueReply reply, params ReadOnlySpan<QueueStatus> expected)
-    {
-        if (!expected.Contains(reply.Status))
-        {
-            throw new InvalidOperationException($"the queue answered {reply.Status} to a crawl; its queues are not those of the plan");
+            observer.Retried();
         }
     }
 }

@@ -17,15 +17,6 @@ public sealed record FetcherOptions
     /// <summary>Redirects that are followed for one URL. A URL with more of them is refused.</summary>
     public int RedirectsMax { get; init; } = 10;
 
-    /// <summary>Whether to ignore robots.txt. Use it for your own sites only.</summary>
-    public bool IgnoreRobots { get; init; }
-
-    /// <summary>The pause between the starts of two requests to one host, in milliseconds.</summary>
-    public uint DelayMilliseconds { get; init; }
-
-    /// <summary>Concurrent requests to one host. Further requests wait.</summary>
-    public int ConcurrencyPerHostMax { get; init; } = 4;
-
     /// <summary>Validates the options.</summary>
     /// <exception cref="ArgumentException">An option is out of range; the message names it.</exception>
     public void Validate()
@@ -34,7 +25,6 @@ public sealed record FetcherOptions
         Require(reason is null, nameof(Settings), reason);
         Require(ConnectTimeout > TimeSpan.Zero, nameof(ConnectTimeout));
         Require(RedirectsMax >= 0, nameof(RedirectsMax));
-        Require(ConcurrencyPerHostMax > 0, nameof(ConcurrencyPerHostMax));
     }
 
     private static void Require(bool condition, string name, string? reason = null)

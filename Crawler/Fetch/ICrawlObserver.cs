@@ -2,22 +2,21 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>
-/// Receives a worker's events, for progress and metrics. Any thread may call it. It must return quickly and must not throw.
-/// </summary>
-public interface ICrawlObserver
+/// <summary>Receives a worker's events. Any thread may call it. It must return quickly and must not throw.</summary>
+internal interface ICrawlObserver
 {
-    /// <summary>A URL is done, and its result is in the queue.</summary>
-    /// <param name="item">The result.</param>
-    /// <param name="linksNew">The number of its links that were new to the crawl.</param>
-    void Completed(PageItem item, int linksNew);
+    /// <summary>A URL is done, and its result is stored.</summary>
+    void Completed(PageItem item);
 
-    /// <summary>A visit failed for a reason that may be temporary, and the URL will be retried.</summary>
-    void Retried(UrlTask task, Visit visit);
+    /// <summary>A request failed for a reason that may be temporary, and will be repeated.</summary>
+    void Retried();
 
-    /// <summary>The lease expired before the visit was done. Another worker visits the URL.</summary>
-    void LeaseLost(UrlTask task);
+    /// <summary>A lease expired before its visit was done. Another worker visits the URL.</summary>
+    void LeaseLost();
 
-    /// <summary>The queue was unavailable or full.</summary>
+    /// <summary>The queues did not answer.</summary>
     void QueueUnavailable(string reason);
+
+    /// <summary>The cluster has no room for what a visit has found. The URL is visited again.</summary>
+    void QueueFull();
 }

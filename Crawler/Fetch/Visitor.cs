@@ -3,98 +3,100 @@ using Wetware.Core;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Visits a URL: checks robots.txt, waits until the host may be asked, fetches, and does the same for each redirect. Redirects must stay in
-/// scope. Safe for concurrent use; the workers of a node share one visitor.
+/// Uses the turn of a URL: checks robots.txt and traps, fetches, and follows the redirects that need not wait. Safe for concurrent use.
 /// </summary>
-public sealed class Visitor
+internal sealed class Visitor
 {
+    private readonly CrawlPlan _plan;
     private readonly IFetcher _fetcher;
-    private readonly FetcherOptions _options;
-    private readonly TimeProvider _time;
-    private readonly HostGate _hosts;
-    private readonly RobotsGate _robots;
+    private readonly int _redirectsMax;
+    private readonly IItemProcessor? _processor;
+    private readonly TimeProvider _time = TimeProvider.System;
+    private readonly SharedRobots _robots;
 
-    /// <summary>Makes a visitor with its own robots cache and politeness.</summary>
-    public Visitor(IFetcher fetcher, FetcherOptions options, TimeProvider? time = null)
+    public Visitor(CrawlPlan plan, ICrawlStore store, IFetcher fetcher, FetcherOptions options, IItemProcessor? processor = null)
     {
-        ArgumentNullException.ThrowIfNull(options);
-        options.Validate();
-        _fetcher = fetcher;
-        _options = options;
-        _time = time ?? TimeProvider.System;
-        _hosts = new HostGate(options, _time);
-        _robots = new RobotsGate(fetcher, options, _hosts, _time);
+        (_plan, _fetcher, _redirectsMax, _processor) = (plan, fetcher, options.RedirectsMax, processor);
+        Step = new CrawlStep(plan);
+        _robots = new SharedRobots(plan, Step, store, fetcher, _time);
     }
 
-    /// <summary>Visits the URL of a task.</summary>
-    /// <returns>The outcome. A failure is a <see cref="FetchProblem"/>, not an exception.</returns>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<Visit> VisitAsync(UrlTask task, CrawlScope scope, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(task);
-        ArgumentNullException.ThrowIfNull(scope);
-        var at = (ulong)_time.GetUtcNow().ToUnixTimeMilliseconds();
-        var started = _time.GetTimestamp();
-        var visit = await FollowAsync(task, scope, cancellationToken).ConfigureAwait(false);
-        return visit with { FetchedAt = at, ElapsedMilliseconds = (uint)_time.GetElapsedTime(started).TotalMilliseconds };
-    }
+    public CrawlStep Step { get; }
 
-    private async ValueTask<Visit> FollowAsync(UrlTask task, CrawlScope scope, CancellationToken cancellationToken)
+    /// <summary>Visits a URL, and says how its lease ends.</summary>
+    /// <param name="turn">The URL.</param>
+    /// <param name="now">The replicated clock at the start of the lease.</param>
+    /// <param name="cancellationToken">Cancels the visit.</param>
+    /// <exception cref="WetwareException">The queues did not answer.</exception>
+    public async ValueTask<CrawlDecision> VisitAsync(Turn turn, ulong now, CancellationToken cancellationToken)
     {
-        var url = task.Url;
-        HashSet<CanonicalUrl>? visited = null;
-        for (var redirects = 0; ; redirects++)
+        var (site, instead) = await _robots.FindAsync(turn, now, cancellationToken).ConfigureAwait(false);
+        if (site is null)
         {
-            var response = await HopAsync(url, cancellationToken).ConfigureAwait(false);
-            var visit = Visit.Of(url, response, redirects);
+            return instead!;
+        }
+
+        var (task, today, started) = (turn.Task, _time.GetUtcNow(), _time.GetTimestamp());
+        var at = (ulong)today.ToUnixTimeMilliseconds();
+        var problem = site.Rules.Allows(task.Target.PathAndQuery) ? site.Problem : FetchProblem.RobotsDisallow;
+        var trap = _plan.Request.AllowTraps ? null : Traps.Find(task, today.Year);
+        if (problem != FetchProblem.None || trap is not null)
+        {
+            var none = new Visit
+            {
+                FinalUrl = task.Target,
+                Problem = problem,
+                Redirects = task.Hops.Count,
+                FetchedAt = at,
+            };
+            return Step.Skip(turn, none, site.Rules, trap);
+        }
+
+        var (visit, next) = await FollowAsync(task, site.Rules, cancellationToken).ConfigureAwait(false);
+        visit = visit with { FetchedAt = at, ElapsedMilliseconds = (uint)_time.GetElapsedTime(started).TotalMilliseconds };
+        if (next is not null)
+        {
+            return Step.Redirect(turn, visit, site.Rules, next);
+        }
+
+        if (_processor is not null && visit.IsPage)
+        {
+            visit = visit with { Extract = await _processor.ProcessAsync(task, visit, cancellationToken).ConfigureAwait(false) };
+        }
+
+        return Step.Decide(turn, visit, site.Rules);
+    }
+
+    /// <summary>Returns the last response, and the rest of the task if a redirect needs another turn.</summary>
+    private async ValueTask<(Visit Visit, UrlTask? Next)> FollowAsync(UrlTask task, RobotsRules rules, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var url = task.Target;
+            var response = await _fetcher.FetchAsync(url, FetchPurpose.Page, cancellationToken).ConfigureAwait(false);
+            var visit = Visit.Of(url, response, task.Hops.Count);
             if (!response.IsRedirect)
             {
-                return visit;
-            }
-
-            visited ??= [];
-            var isNew = visited.Add(url);
-            Invariant.Check(isNew && redirects <= _options.RedirectsMax);
-            if (!CanonicalUrl.TryResolve(url, response.Location, out var next))
-            {
-                return visit with { Problem = FetchProblem.RedirectBroken };
-            }
-
-            if (response.ChangedCookies)
-            {
-                visited.Clear();
+                return (visit, null);
             }
 
             var problem =
-                visited.Contains(next) ? FetchProblem.RedirectLoop
-                : redirects == _options.RedirectsMax ? FetchProblem.RedirectsTooMany
-                : !scope.Contains(next, task.Depth) ? FetchProblem.OutOfScope
+                !CanonicalUrl.TryResolve(url, response.Location, out var next) ? FetchProblem.RedirectBroken
+                : (next.Equals(task.Url) || task.Hops.Contains(next)) && !response.ChangedCookies ? FetchProblem.RedirectLoop
+                : task.Hops.Count >= _redirectsMax ? FetchProblem.RedirectsTooMany
+                : !_plan.Scope.Contains(next, task.Depth) ? FetchProblem.OutOfScope
                 : FetchProblem.None;
             if (problem != FetchProblem.None)
             {
-                return visit with { Problem = problem };
+                return (visit with { Problem = problem }, null);
             }
 
-            url = next;
-        }
-    }
-
-    private async ValueTask<FetchResponse> HopAsync(CanonicalUrl url, CancellationToken cancellationToken)
-    {
-        var rules = await _robots.RulesAsync(url, cancellationToken).ConfigureAwait(false);
-        if (!rules.Allows(url.PathAndQuery))
-        {
-            return new FetchResponse { Problem = rules.Refusal };
-        }
-
-        await _hosts.EnterAsync(url.Authority, rules.CrawlDelayMilliseconds, cancellationToken).ConfigureAwait(false);
-        try
-        {
-            return await _fetcher.FetchAsync(url, FetchPurpose.Page, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            _hosts.Leave(url.Authority);
+            Invariant.Check(next is not null);
+            task = task with { Hops = [.. task.Hops, next] };
+            if (next.Origin != url.Origin || _plan.DelayAfter(rules, 0) > 0 || !rules.Allows(next.PathAndQuery))
+            {
+                return (visit, task);
+            }
         }
     }
 }

@@ -1,12 +1,10 @@
-using Wetware.Core.Multiformats;
-
 namespace Wetware.Protocol.Crawls;
 
 /// <summary>A request for a crawl.</summary>
 /// <param name="Seeds">The URLs to start from. Their hosts are in scope.</param>
 public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
 {
-    /// <summary>More hosts in scope.</summary>
+    /// <summary>More hosts in scope, such as "example.org:8080"; "*" for all.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
     /// <summary>The largest number of links between a seed and a page. Pages beyond it are not fetched.</summary>
@@ -16,7 +14,7 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     public ulong PagesMax { get; init; }
 
     /// <summary>The number of pages that each node fetches concurrently; at least 1.</summary>
-    public uint WorkersPerNode { get; init; } = 8;
+    public uint WorkersPerNode { get; init; } = 32;
 
     /// <summary>Whether to ignore robots.txt. Use it for your own sites only.</summary>
     public bool IgnoreRobots { get; init; }
@@ -30,15 +28,54 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>How each page is fetched and read.</summary>
     public FetchSettings Fetch { get; init; } = FetchSettings.Default;
 
-    /// <summary>The content id under which the cluster stores the program.</summary>
-    internal Cid RomId { get; init; }
-
-    /// <summary>The start of the keys that contain the program; empty for no program.</summary>
-    internal string RomKeys { get; init; } = "";
-
     /// <summary>The number of the account that started the crawl.</summary>
     internal uint Account { get; init; }
 
-    /// <summary>The pause between two requests of a node to the same host, unless robots.txt asks for a longer one.</summary>
+    /// <summary>The pause between a response of a host and the next request of any node, unless robots.txt asks for more.</summary>
     public TimeSpan Delay { get; init; }
+
+    /// <summary>Makes the pause at least this many times as long as the last response of the host took; 0 for a fixed pause.</summary>
+    public double DelayFactor { get; init; }
+
+    /// <summary>Requests of the whole cluster to one host at a time. A host with a pause gets one.</summary>
+    public uint HostRequestsMax { get; init; } = 16;
+
+    /// <summary>The largest number of distinct URLs of one host; 0 for no limit.</summary>
+    public ulong HostPagesMax { get; init; }
+
+    /// <summary>Whether the subdomains of the hosts are in scope.</summary>
+    public bool Subdomains { get; init; }
+
+    /// <summary>More ports at which the hosts are in scope.</summary>
+    public IReadOnlyList<ushort> Ports { get; init; } = [];
+
+    /// <summary>If there are any, only links with these schemes are followed.</summary>
+    public IReadOnlyList<string> Schemes { get; init; } = [];
+
+    /// <summary>If there are any, only links that match one of these patterns are followed (see docs/crawler.md).</summary>
+    public IReadOnlyList<string> Include { get; init; } = [];
+
+    /// <summary>Links that match one of these patterns are not followed.</summary>
+    public IReadOnlyList<string> Exclude { get; init; } = [];
+
+    /// <summary>Rules such as "/news/*=7". The first match gives a URL its score, 0 to 7; others have 3. The highest goes first.</summary>
+    public IReadOnlyList<string> Scores { get; init; } = [];
+
+    /// <summary>If there are any, pages that declare another language are refused. "en" includes "en-GB".</summary>
+    public IReadOnlyList<string> Languages { get; init; } = [];
+
+    /// <summary>Whether to fetch URLs that look like traps: repeating paths, endless calendars, session ids.</summary>
+    public bool AllowTraps { get; init; }
+
+    /// <summary>Whether to refuse pages whose text is nearly that of a recent page of their host, and to ignore their links.</summary>
+    public bool SkipSimilar { get; init; }
+
+    /// <summary>Programs that follow <see cref="Rom"/>. Each gets the item of the one before it, and changes or drops it.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> ItemFilters { get; init; } = [];
+
+    /// <summary>A JSON Schema that items must satisfy; empty for none.</summary>
+    public string ItemSchema { get; init; } = "";
+
+    /// <summary>The limits for the programs of the account, as in policies.</summary>
+    internal IReadOnlyList<string> ProgramLimits { get; init; } = [];
 }

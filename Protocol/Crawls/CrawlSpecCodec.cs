@@ -1,9 +1,8 @@
 using Wetware.Capnp;
-using Wetware.Core.Multiformats;
 
 namespace Wetware.Protocol.Crawls;
 
-/// <summary>Encodes and decodes requests for crawls, for RPC and for the queue of crawls.</summary>
+/// <summary>Encodes and decodes requests for crawls, for RPC and for the replicated state.</summary>
 internal static class CrawlSpecCodec
 {
     public static byte[] Encode(CrawlRequest request)
@@ -38,8 +37,25 @@ internal static class CrawlSpecCodec
         wire.IgnoreRobots = request.IgnoreRobots;
         wire.DelayMilliseconds = (uint)request.Delay.TotalMilliseconds;
         FetchSpecCodec.Write(wire.InitFetch(), request.Fetch);
-        wire.SetRom(request.RomId.Span);
-        wire.SetRomKeys(request.RomKeys);
+        TextList.Write(wire.InitInclude(request.Include.Count), request.Include);
+        TextList.Write(wire.InitExclude(request.Exclude.Count), request.Exclude);
+        TextList.Write(wire.InitScores(request.Scores.Count), request.Scores);
+        TextList.Write(wire.InitSchemes(request.Schemes.Count), request.Schemes);
+        TextList.Write(wire.InitLanguages(request.Languages.Count), request.Languages);
+        wire.HostRequestsMax = request.HostRequestsMax;
+        wire.HostPagesMax = request.HostPagesMax;
+        wire.DelayFactor = request.DelayFactor;
+        wire.Subdomains = request.Subdomains;
+        wire.AllowTraps = request.AllowTraps;
+        wire.SkipSimilar = request.SkipSimilar;
+        TextList.Write(wire.InitProgramLimits(request.ProgramLimits.Count), request.ProgramLimits);
+        wire.SetItemSchema(request.ItemSchema);
+        var ports = wire.InitPorts(request.Ports.Count);
+        for (var i = 0; i < request.Ports.Count; i++)
+        {
+            ports[i] = request.Ports[i];
+        }
+
         wire.Account = request.Account;
     }
 
@@ -53,8 +69,20 @@ internal static class CrawlSpecCodec
             IgnoreRobots = wire.IgnoreRobots,
             Delay = TimeSpan.FromMilliseconds(wire.DelayMilliseconds),
             Fetch = wire.HasFetch ? FetchSpecCodec.Read(wire.Fetch) : FetchSettings.Default,
-            RomId = Cid.TryFromBytes(wire.Rom.Span, out var rom) ? rom : default,
-            RomKeys = wire.RomKeys.ToString(),
+            Include = TextList.Read(wire.Include),
+            Exclude = TextList.Read(wire.Exclude),
+            Scores = TextList.Read(wire.Scores),
+            Schemes = TextList.Read(wire.Schemes),
+            Languages = TextList.Read(wire.Languages),
+            HostRequestsMax = wire.HostRequestsMax,
+            HostPagesMax = wire.HostPagesMax,
+            DelayFactor = wire.DelayFactor,
+            Subdomains = wire.Subdomains,
+            AllowTraps = wire.AllowTraps,
+            SkipSimilar = wire.SkipSimilar,
+            ProgramLimits = TextList.Read(wire.ProgramLimits),
+            ItemSchema = wire.ItemSchema.ToString(),
+            Ports = [.. wire.Ports],
             Account = wire.Account,
         };
 }

@@ -11,4 +11,13 @@ public enum CrawlState
 
     /// <summary>The crawl was cancelled.</summary>
     Cancelled = 2,
+
+    /// <summary>The crawl keeps its URLs, and fetches none until it is resumed.</summary>
+    Paused = 3,
+
+    /// <summary>The crawl has ended without a page.</summary>
+    Failed = 4,
+
+    /// <summary>The crawl still receives its start URLs.</summary>
+    Loading = 5,
 }

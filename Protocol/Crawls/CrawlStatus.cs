@@ -2,7 +2,7 @@ namespace Wetware.Protocol.Crawls;
 
 /// <summary>The progress of a crawl.</summary>
 /// <param name="Id">The number of the crawl.</param>
-/// <param name="Seeds">The URLs that it started from.</param>
+/// <param name="Seeds">The first few URLs that it started from.</param>
 /// <param name="State">The state.</param>
 /// <param name="Waiting">URLs that wait to be fetched.</param>
 /// <param name="Leased">URLs that are being fetched.</param>
@@ -20,4 +20,38 @@ public sealed record CrawlStatus(
     ulong Results,
     ulong Duplicates,
     ulong Retries
-);
+)
+{
+    /// <summary>Why the crawl has failed or has paused by itself; otherwise empty.</summary>
+    public string Reason { get; init; } = "";
+
+    /// <summary>Results that are pages.</summary>
+    public ulong Pages { get; init; }
+
+    /// <summary>Results for URLs that robots.txt, a rule or a limit forbids.</summary>
+    public ulong Refused { get; init; }
+
+    /// <summary>Results for URLs whose server failed.</summary>
+    public ulong Failed { get; init; }
+
+    /// <summary>Those of the refused URLs that look like traps.</summary>
+    public ulong Traps { get; init; }
+
+    /// <summary>Bytes of the decompressed bodies.</summary>
+    public ulong Bytes { get; init; }
+
+    /// <summary>Links that were not followed because the crawl or their host had reached its limit of pages.</summary>
+    public ulong OverBudget { get; init; }
+
+    /// <summary>The number of hosts.</summary>
+    public uint HostCount { get; init; }
+
+    /// <summary>The hosts with the most waiting URLs, if they were asked for.</summary>
+    public IReadOnlyList<CrawlHost> Hosts { get; init; } = [];
+
+    /// <summary>Whether the crawl will never fetch again.</summary>
+    public bool HasEnded => State is CrawlState.Done or CrawlState.Cancelled or CrawlState.Failed;
+
+    /// <summary>The number of the account that started the crawl.</summary>
+    internal uint Account { get; init; }
+}

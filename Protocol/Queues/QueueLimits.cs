@@ -154,7 +154,9 @@ public static class QueueLimits
     /// </summary>
     public const ulong OffsetSpanMax = 1UL << 32;
 
-    /// <summary>Lanes of a queue, which take about 500 bytes of memory each. Messages with keys for further lanes are not accepted.</summary>
+    /// <summary>
+    /// Lanes of a queue, which take about 500 bytes of memory each. Messages with keys for further lanes are not accepted.
+    /// </summary>
     internal const int LanesMax = 250_000;
 
     /// <summary>Counters of a lane, enough for the outcomes of a crawl. A pace with more is malformed.</summary>

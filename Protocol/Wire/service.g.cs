@@ -2,7 +2,7 @@
 #nullable enable
 
 [assembly: global::Wetware.Rpc.RpcInterface(0xb24e35151d2d5a38UL, "QueueService", "propose", "query", "awaitReady", "awaitChanges", "awaitOffset")]
-[assembly: global::Wetware.Rpc.RpcInterface(0x9e40a415be73fad8UL, "CrawlService", "start", "status", "results", "list", "cancel", "delete")]
+[assembly: global::Wetware.Rpc.RpcInterface(0x9e40a415be73fad8UL, "CrawlService", "start", "status", "results", "list", "cancel", "delete", "pause", "resume", "add")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xdc2c169a3b955597UL, "CrawlService.Handler", "recv", Streaming = new ushort[] { 0 })]
 
 namespace Wetware.Protocol.Wire;
@@ -826,17 +826,21 @@ public static class CrawlService
         /// <summary>Creates a client of a local object. The object is disposed with its last reference.</summary>
         public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
-        /// <summary>Starts a crawl on every node of the cluster. `rom` is a program that creates an item from each page; empty for none.</summary>
+        /// <summary>
+        /// Starts a crawl on every node of the cluster. `rom` is a program that creates an item from each page; empty for none.
+        /// Each of `filters` gets the item of the program before it. A crawl that is loading fetches nothing until it is resumed.
+        /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.CrawlService.StartParams.Builder, global::Wetware.Protocol.Wire.CrawlService.StartResults.Reader, global::Wetware.Rpc.NoPipeline> StartRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>Starts a request of status. Fill it in and send it.</summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.CrawlService.StatusParams.Builder, global::Wetware.Protocol.Wire.CrawlService.StatusResults.Reader, global::Wetware.Rpc.NoPipeline> StatusRequest() => new(Capability.NewRequest(TypeId, 1));
 
         /// <summary>Calls status.</summary>
-        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.CrawlService.StatusResults.Reader, global::Wetware.Rpc.NoPipeline> Status(ulong id, global::System.Threading.CancellationToken cancellationToken = default)
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.CrawlService.StatusResults.Reader, global::Wetware.Rpc.NoPipeline> Status(ulong id, uint hostsMax, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = StatusRequest();
             request.Params.Id = id;
+            request.Params.HostsMax = hostsMax;
             return request.Send(cancellationToken);
         }
 
@@ -881,6 +885,31 @@ public static class CrawlService
             return request.Send(cancellationToken);
         }
 
+        /// <summary>Starts a request of pause. Fill it in and send it.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.CrawlService.PauseParams.Builder, global::Wetware.Protocol.Wire.CrawlService.PauseResults.Reader, global::Wetware.Rpc.NoPipeline> PauseRequest() => new(Capability.NewRequest(TypeId, 6));
+
+        /// <summary>Calls pause.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.CrawlService.PauseResults.Reader, global::Wetware.Rpc.NoPipeline> Pause(ulong id, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = PauseRequest();
+            request.Params.Id = id;
+            return request.Send(cancellationToken);
+        }
+
+        /// <summary>Starts a request of resume. Fill it in and send it.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.CrawlService.ResumeParams.Builder, global::Wetware.Protocol.Wire.CrawlService.ResumeResults.Reader, global::Wetware.Rpc.NoPipeline> ResumeRequest() => new(Capability.NewRequest(TypeId, 7));
+
+        /// <summary>Calls resume.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.CrawlService.ResumeResults.Reader, global::Wetware.Rpc.NoPipeline> Resume(ulong id, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = ResumeRequest();
+            request.Params.Id = id;
+            return request.Send(cancellationToken);
+        }
+
+        /// <summary>Adds start URLs to a crawl that is loading.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.CrawlService.AddParams.Builder, global::Wetware.Protocol.Wire.CrawlService.AddResults.Reader, global::Wetware.Rpc.NoPipeline> AddRequest() => new(Capability.NewRequest(TypeId, 8));
+
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());
 
@@ -895,7 +924,10 @@ public static class CrawlService
     /// <summary>Implement this to serve CrawlService. Calls of methods that are not implemented fail as unimplemented.</summary>
     public interface IServer : global::Wetware.Rpc.ICapabilityServer
     {
-        /// <summary>Starts a crawl on every node of the cluster. `rom` is a program that creates an item from each page; empty for none.</summary>
+        /// <summary>
+        /// Starts a crawl on every node of the cluster. `rom` is a program that creates an item from each page; empty for none.
+        /// Each of `filters` gets the item of the program before it. A crawl that is loading fetches nothing until it is resumed.
+        /// </summary>
         global::System.Threading.Tasks.ValueTask StartAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.CrawlService.StartParams.Reader, global::Wetware.Protocol.Wire.CrawlService.StartResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers status.</summary>
@@ -913,6 +945,15 @@ public static class CrawlService
         /// <summary>Stops fetching, and removes the results and everything else that the crawl has stored.</summary>
         global::System.Threading.Tasks.ValueTask DeleteAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.CrawlService.DeleteParams.Reader, global::Wetware.Protocol.Wire.CrawlService.DeleteResults.Builder> call) => call.UnimplementedAsync();
 
+        /// <summary>Answers pause.</summary>
+        global::System.Threading.Tasks.ValueTask PauseAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.CrawlService.PauseParams.Reader, global::Wetware.Protocol.Wire.CrawlService.PauseResults.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>Answers resume.</summary>
+        global::System.Threading.Tasks.ValueTask ResumeAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.CrawlService.ResumeParams.Reader, global::Wetware.Protocol.Wire.CrawlService.ResumeResults.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>Adds start URLs to a crawl that is loading.</summary>
+        global::System.Threading.Tasks.ValueTask AddAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.CrawlService.AddParams.Reader, global::Wetware.Protocol.Wire.CrawlService.AddResults.Builder> call) => call.UnimplementedAsync();
+
         global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
         {
             TypeId => DispatchAsync(this, methodId, call),
@@ -928,8 +969,113 @@ public static class CrawlService
             3 => server.ListAsync(new(call)),
             4 => server.CancelAsync(new(call)),
             5 => server.DeleteAsync(new(call)),
+            6 => server.PauseAsync(new(call)),
+            7 => server.ResumeAsync(new(call)),
+            8 => server.AddAsync(new(call)),
             _ => call.UnimplementedAsync(),
         };
+    }
+
+    /// <summary>The struct Seed.</summary>
+    public static class Seed
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x8b07ee648da2dcf9UL;
+
+        /// <summary>Reads Seed. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether url is set.</summary>
+            public bool HasUrl => _raw.HasPointer(0);
+
+            /// <summary>The field url.</summary>
+            public global::Wetware.Capnp.TextReader Url => _raw.GetPointer(0).GetText();
+
+            /// <summary>The field depth.</summary>
+            public uint Depth => _raw.GetUInt32(0);
+
+            /// <summary>Whether validators is set.</summary>
+            public bool HasValidators => _raw.HasPointer(1);
+
+            /// <summary>The field validators.</summary>
+            public global::Wetware.Capnp.TextReader Validators => _raw.GetPointer(1).GetText();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Seed. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether url is set.</summary>
+            public bool HasUrl => _raw.HasPointer(0);
+
+            /// <summary>The field url.</summary>
+            public global::Wetware.Capnp.TextBuilder Url => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetUrl(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetUrl(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptUrl(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownUrl() => _raw.GetPointer(0).Disown();
+
+            /// <summary>The field depth.</summary>
+            public uint Depth
+            {
+                get => _raw.GetUInt32(0);
+                set => _raw.SetUInt32(0, value);
+            }
+
+            /// <summary>Whether validators is set.</summary>
+            public bool HasValidators => _raw.HasPointer(1);
+
+            /// <summary>The field validators.</summary>
+            public global::Wetware.Capnp.TextBuilder Validators => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetValidators(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetValidators(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptValidators(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownValidators() => _raw.GetPointer(1).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.CrawlService.Seed.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+        }
     }
 
     /// <summary>The interface Handler.</summary>
@@ -1107,6 +1253,15 @@ public static class CrawlService
             /// <summary>The field rom.</summary>
             public global::Wetware.Capnp.DataReader Rom => _raw.GetPointer(1).GetData();
 
+            /// <summary>Whether filters is set.</summary>
+            public bool HasFilters => _raw.HasPointer(2);
+
+            /// <summary>The field filters.</summary>
+            public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Filters => _raw.GetPointer(2).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
+            /// <summary>The field isLoading.</summary>
+            public bool IsLoading => _raw.GetBool(0);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1159,14 +1314,39 @@ public static class CrawlService
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownRom() => _raw.GetPointer(1).Disown();
 
+            /// <summary>Whether filters is set.</summary>
+            public bool HasFilters => _raw.HasPointer(2);
+
+            /// <summary>The field filters.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder> Filters => _raw.GetPointer(2).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetFilters(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> value) => _raw.GetPointer(2).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder> InitFilters(int count) => _raw.GetPointer(2).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptFilters(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownFilters() => _raw.GetPointer(2).Disown();
+
+            /// <summary>The field isLoading.</summary>
+            public bool IsLoading
+            {
+                get => _raw.GetBool(0);
+                set => _raw.SetBool(0, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.StartParams.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 3)));
         }
     }
 
@@ -1244,6 +1424,9 @@ public static class CrawlService
             /// <summary>The field id.</summary>
             public ulong Id => _raw.GetUInt64(0);
 
+            /// <summary>The field hostsMax.</summary>
+            public uint HostsMax => _raw.GetUInt32(2);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1267,14 +1450,21 @@ public static class CrawlService
                 set => _raw.SetUInt64(0, value);
             }
 
+            /// <summary>The field hostsMax.</summary>
+            public uint HostsMax
+            {
+                get => _raw.GetUInt32(2);
+                set => _raw.SetUInt32(2, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.StatusParams.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 0)));
         }
     }
 
@@ -1805,6 +1995,324 @@ public static class CrawlService
             static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
         }
     }
+
+    /// <summary>The struct pause$Params.</summary>
+    public static class PauseParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xa347a51ace520f4eUL;
+
+        /// <summary>Reads PauseParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field id.</summary>
+            public ulong Id => _raw.GetUInt64(0);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes PauseParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field id.</summary>
+            public ulong Id
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.CrawlService.PauseParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+        }
+    }
+
+    /// <summary>The struct pause$Results.</summary>
+    public static class PauseResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xbbff07ba4cda2ae1UL;
+
+        /// <summary>Reads PauseResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes PauseResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.CrawlService.PauseResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct resume$Params.</summary>
+    public static class ResumeParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xe787301046aef330UL;
+
+        /// <summary>Reads ResumeParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field id.</summary>
+            public ulong Id => _raw.GetUInt64(0);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes ResumeParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field id.</summary>
+            public ulong Id
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.CrawlService.ResumeParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+        }
+    }
+
+    /// <summary>The struct resume$Results.</summary>
+    public static class ResumeResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xa3b03035603a58f2UL;
+
+        /// <summary>Reads ResumeResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes ResumeResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.CrawlService.ResumeResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct add$Params.</summary>
+    public static class AddParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x9a91dcf0a509b196UL;
+
+        /// <summary>Reads AddParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field id.</summary>
+            public ulong Id => _raw.GetUInt64(0);
+
+            /// <summary>Whether seeds is set.</summary>
+            public bool HasSeeds => _raw.HasPointer(0);
+
+            /// <summary>The field seeds.</summary>
+            public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlService.Seed.Reader> Seeds => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlService.Seed.Reader>>();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes AddParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field id.</summary>
+            public ulong Id
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>Whether seeds is set.</summary>
+            public bool HasSeeds => _raw.HasPointer(0);
+
+            /// <summary>The field seeds.</summary>
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.CrawlService.Seed.Builder> Seeds => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.CrawlService.Seed.Builder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetSeeds(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlService.Seed.Reader> value) => _raw.GetPointer(0).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.CrawlService.Seed.Builder> InitSeeds(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.CrawlService.Seed.Builder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptSeeds(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownSeeds() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.CrawlService.AddParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+        }
+    }
+
+    /// <summary>The struct add$Results.</summary>
+    public static class AddResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xe020b9756db24e34UL;
+
+        /// <summary>Reads AddResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes AddResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.CrawlService.AddResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
 }
 
 /// <summary>The struct CrawlSpec.</summary>
@@ -1848,19 +2356,19 @@ public static class CrawlSpec
         /// <summary>The field ignoreRobots.</summary>
         public bool IgnoreRobots => _raw.GetBool(128);
 
-        /// <summary>The pause between two requests to one host, per node.</summary>
+        /// <summary>The pause between two requests to one host, whatever nodes send them.</summary>
         public uint DelayMilliseconds => _raw.GetUInt32(5);
 
         /// <summary>Whether rom is set.</summary>
         public bool HasRom => _raw.HasPointer(2);
 
-        /// <summary>The content id of the program that creates items from pages. Set by the service.</summary>
+        /// <summary>Not used any more.</summary>
         public global::Wetware.Capnp.DataReader Rom => _raw.GetPointer(2).GetData();
 
         /// <summary>Whether romKeys is set.</summary>
         public bool HasRomKeys => _raw.HasPointer(3);
 
-        /// <summary>The start of the keys that contain the program, until the crawl has ended. Set by the service.</summary>
+        /// <summary>Not used any more.</summary>
         public global::Wetware.Capnp.TextReader RomKeys => _raw.GetPointer(3).GetText();
 
         /// <summary>Who started the crawl, as in commands for the queues. Set by the service.</summary>
@@ -1871,6 +2379,72 @@ public static class CrawlSpec
 
         /// <summary>Null for the defaults.</summary>
         public global::Wetware.Protocol.Wire.FetchSpec.Reader Fetch => _raw.GetPointer(4).Get<global::Wetware.Protocol.Wire.FetchSpec.Reader>();
+
+        /// <summary>The field hostRequestsMax.</summary>
+        public uint HostRequestsMax => _raw.GetUInt32(7);
+
+        /// <summary>The field hostPagesMax.</summary>
+        public ulong HostPagesMax => _raw.GetUInt64(4);
+
+        /// <summary>The field delayFactor.</summary>
+        public double DelayFactor => _raw.GetFloat64(5);
+
+        /// <summary>Whether include is set.</summary>
+        public bool HasInclude => _raw.HasPointer(5);
+
+        /// <summary>The field include.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Include => _raw.GetPointer(5).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+        /// <summary>Whether exclude is set.</summary>
+        public bool HasExclude => _raw.HasPointer(6);
+
+        /// <summary>The field exclude.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Exclude => _raw.GetPointer(6).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+        /// <summary>Whether scores is set.</summary>
+        public bool HasScores => _raw.HasPointer(7);
+
+        /// <summary>The field scores.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Scores => _raw.GetPointer(7).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+        /// <summary>Whether schemes is set.</summary>
+        public bool HasSchemes => _raw.HasPointer(8);
+
+        /// <summary>The field schemes.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Schemes => _raw.GetPointer(8).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+        /// <summary>Whether ports is set.</summary>
+        public bool HasPorts => _raw.HasPointer(9);
+
+        /// <summary>The field ports.</summary>
+        public global::Wetware.Capnp.ScalarListReader<ushort> Ports => _raw.GetPointer(9).Get<global::Wetware.Capnp.ScalarListReader<ushort>>();
+
+        /// <summary>Whether languages is set.</summary>
+        public bool HasLanguages => _raw.HasPointer(10);
+
+        /// <summary>The field languages.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Languages => _raw.GetPointer(10).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+        /// <summary>The field subdomains.</summary>
+        public bool Subdomains => _raw.GetBool(129);
+
+        /// <summary>The field allowTraps.</summary>
+        public bool AllowTraps => _raw.GetBool(130);
+
+        /// <summary>The field skipSimilar.</summary>
+        public bool SkipSimilar => _raw.GetBool(131);
+
+        /// <summary>Whether itemSchema is set.</summary>
+        public bool HasItemSchema => _raw.HasPointer(11);
+
+        /// <summary>See docs/crawler.md.</summary>
+        public global::Wetware.Capnp.TextReader ItemSchema => _raw.GetPointer(11).GetText();
+
+        /// <summary>Whether programLimits is set.</summary>
+        public bool HasProgramLimits => _raw.HasPointer(12);
+
+        /// <summary>The limits for the programs of the account, as in policies. Set by the service.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> ProgramLimits => _raw.GetPointer(12).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1952,7 +2526,7 @@ public static class CrawlSpec
             set => _raw.SetBool(128, value);
         }
 
-        /// <summary>The pause between two requests to one host, per node.</summary>
+        /// <summary>The pause between two requests to one host, whatever nodes send them.</summary>
         public uint DelayMilliseconds
         {
             get => _raw.GetUInt32(5);
@@ -1962,7 +2536,7 @@ public static class CrawlSpec
         /// <summary>Whether rom is set.</summary>
         public bool HasRom => _raw.HasPointer(2);
 
-        /// <summary>The content id of the program that creates items from pages. Set by the service.</summary>
+        /// <summary>Not used any more.</summary>
         public global::Wetware.Capnp.DataBuilder Rom => _raw.GetPointer(2).Get<global::Wetware.Capnp.DataBuilder>();
 
         /// <summary>Copies bytes into the field.</summary>
@@ -1980,7 +2554,7 @@ public static class CrawlSpec
         /// <summary>Whether romKeys is set.</summary>
         public bool HasRomKeys => _raw.HasPointer(3);
 
-        /// <summary>The start of the keys that contain the program, until the crawl has ended. Set by the service.</summary>
+        /// <summary>Not used any more.</summary>
         public global::Wetware.Capnp.TextBuilder RomKeys => _raw.GetPointer(3).Get<global::Wetware.Capnp.TextBuilder>();
 
         /// <summary>Copies text into the field.</summary>
@@ -2020,14 +2594,200 @@ public static class CrawlSpec
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownFetch() => _raw.GetPointer(4).Disown();
 
+        /// <summary>The field hostRequestsMax.</summary>
+        public uint HostRequestsMax
+        {
+            get => _raw.GetUInt32(7);
+            set => _raw.SetUInt32(7, value);
+        }
+
+        /// <summary>The field hostPagesMax.</summary>
+        public ulong HostPagesMax
+        {
+            get => _raw.GetUInt64(4);
+            set => _raw.SetUInt64(4, value);
+        }
+
+        /// <summary>The field delayFactor.</summary>
+        public double DelayFactor
+        {
+            get => _raw.GetFloat64(5);
+            set => _raw.SetFloat64(5, value);
+        }
+
+        /// <summary>Whether include is set.</summary>
+        public bool HasInclude => _raw.HasPointer(5);
+
+        /// <summary>The field include.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Include => _raw.GetPointer(5).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetInclude(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(5).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitInclude(int count) => _raw.GetPointer(5).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptInclude(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(5).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownInclude() => _raw.GetPointer(5).Disown();
+
+        /// <summary>Whether exclude is set.</summary>
+        public bool HasExclude => _raw.HasPointer(6);
+
+        /// <summary>The field exclude.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Exclude => _raw.GetPointer(6).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetExclude(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(6).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitExclude(int count) => _raw.GetPointer(6).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptExclude(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(6).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownExclude() => _raw.GetPointer(6).Disown();
+
+        /// <summary>Whether scores is set.</summary>
+        public bool HasScores => _raw.HasPointer(7);
+
+        /// <summary>The field scores.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Scores => _raw.GetPointer(7).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetScores(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(7).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitScores(int count) => _raw.GetPointer(7).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptScores(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(7).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownScores() => _raw.GetPointer(7).Disown();
+
+        /// <summary>Whether schemes is set.</summary>
+        public bool HasSchemes => _raw.HasPointer(8);
+
+        /// <summary>The field schemes.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Schemes => _raw.GetPointer(8).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetSchemes(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(8).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitSchemes(int count) => _raw.GetPointer(8).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptSchemes(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(8).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownSchemes() => _raw.GetPointer(8).Disown();
+
+        /// <summary>Whether ports is set.</summary>
+        public bool HasPorts => _raw.HasPointer(9);
+
+        /// <summary>The field ports.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ushort> Ports => _raw.GetPointer(9).Get<global::Wetware.Capnp.ScalarListBuilder<ushort>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetPorts(global::Wetware.Capnp.ScalarListReader<ushort> value) => _raw.GetPointer(9).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ushort> InitPorts(int count) => _raw.GetPointer(9).Init<global::Wetware.Capnp.ScalarListBuilder<ushort>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptPorts(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(9).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownPorts() => _raw.GetPointer(9).Disown();
+
+        /// <summary>Whether languages is set.</summary>
+        public bool HasLanguages => _raw.HasPointer(10);
+
+        /// <summary>The field languages.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Languages => _raw.GetPointer(10).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetLanguages(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(10).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitLanguages(int count) => _raw.GetPointer(10).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptLanguages(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(10).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownLanguages() => _raw.GetPointer(10).Disown();
+
+        /// <summary>The field subdomains.</summary>
+        public bool Subdomains
+        {
+            get => _raw.GetBool(129);
+            set => _raw.SetBool(129, value);
+        }
+
+        /// <summary>The field allowTraps.</summary>
+        public bool AllowTraps
+        {
+            get => _raw.GetBool(130);
+            set => _raw.SetBool(130, value);
+        }
+
+        /// <summary>The field skipSimilar.</summary>
+        public bool SkipSimilar
+        {
+            get => _raw.GetBool(131);
+            set => _raw.SetBool(131, value);
+        }
+
+        /// <summary>Whether itemSchema is set.</summary>
+        public bool HasItemSchema => _raw.HasPointer(11);
+
+        /// <summary>See docs/crawler.md.</summary>
+        public global::Wetware.Capnp.TextBuilder ItemSchema => _raw.GetPointer(11).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetItemSchema(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(11).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetItemSchema(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(11).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptItemSchema(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(11).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownItemSchema() => _raw.GetPointer(11).Disown();
+
+        /// <summary>Whether programLimits is set.</summary>
+        public bool HasProgramLimits => _raw.HasPointer(12);
+
+        /// <summary>The limits for the programs of the account, as in policies. Set by the service.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> ProgramLimits => _raw.GetPointer(12).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetProgramLimits(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(12).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitProgramLimits(int count) => _raw.GetPointer(12).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptProgramLimits(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(12).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownProgramLimits() => _raw.GetPointer(12).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CrawlSpec.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 5);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 13);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 5)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 13)));
     }
 }
 
@@ -2077,6 +2837,42 @@ public static class CrawlStatus
 
         /// <summary>The field state.</summary>
         public global::Wetware.Protocol.Wire.CrawlStatus.State State => (global::Wetware.Protocol.Wire.CrawlStatus.State)_raw.GetUInt16(28);
+
+        /// <summary>Whether reason is set.</summary>
+        public bool HasReason => _raw.HasPointer(1);
+
+        /// <summary>Why the crawl failed or paused by itself.</summary>
+        public global::Wetware.Capnp.TextReader Reason => _raw.GetPointer(1).GetText();
+
+        /// <summary>The field pages.</summary>
+        public ulong Pages => _raw.GetUInt64(8);
+
+        /// <summary>The field refused.</summary>
+        public ulong Refused => _raw.GetUInt64(9);
+
+        /// <summary>The field failed.</summary>
+        public ulong Failed => _raw.GetUInt64(10);
+
+        /// <summary>The field traps.</summary>
+        public ulong Traps => _raw.GetUInt64(11);
+
+        /// <summary>The field bytes.</summary>
+        public ulong Bytes => _raw.GetUInt64(12);
+
+        /// <summary>The field overBudget.</summary>
+        public ulong OverBudget => _raw.GetUInt64(13);
+
+        /// <summary>The field hostCount.</summary>
+        public uint HostCount => _raw.GetUInt32(15);
+
+        /// <summary>Whether hosts is set.</summary>
+        public bool HasHosts => _raw.HasPointer(2);
+
+        /// <summary>The field hosts.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlStatus.Host.Reader> Hosts => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlStatus.Host.Reader>>();
+
+        /// <summary>Who started the crawl. Only in the replicated state.</summary>
+        public uint Account => _raw.GetUInt32(28);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2168,14 +2964,106 @@ public static class CrawlStatus
             set => _raw.SetUInt16(28, (ushort)value);
         }
 
+        /// <summary>Whether reason is set.</summary>
+        public bool HasReason => _raw.HasPointer(1);
+
+        /// <summary>Why the crawl failed or paused by itself.</summary>
+        public global::Wetware.Capnp.TextBuilder Reason => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetReason(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetReason(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptReason(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownReason() => _raw.GetPointer(1).Disown();
+
+        /// <summary>The field pages.</summary>
+        public ulong Pages
+        {
+            get => _raw.GetUInt64(8);
+            set => _raw.SetUInt64(8, value);
+        }
+
+        /// <summary>The field refused.</summary>
+        public ulong Refused
+        {
+            get => _raw.GetUInt64(9);
+            set => _raw.SetUInt64(9, value);
+        }
+
+        /// <summary>The field failed.</summary>
+        public ulong Failed
+        {
+            get => _raw.GetUInt64(10);
+            set => _raw.SetUInt64(10, value);
+        }
+
+        /// <summary>The field traps.</summary>
+        public ulong Traps
+        {
+            get => _raw.GetUInt64(11);
+            set => _raw.SetUInt64(11, value);
+        }
+
+        /// <summary>The field bytes.</summary>
+        public ulong Bytes
+        {
+            get => _raw.GetUInt64(12);
+            set => _raw.SetUInt64(12, value);
+        }
+
+        /// <summary>The field overBudget.</summary>
+        public ulong OverBudget
+        {
+            get => _raw.GetUInt64(13);
+            set => _raw.SetUInt64(13, value);
+        }
+
+        /// <summary>The field hostCount.</summary>
+        public uint HostCount
+        {
+            get => _raw.GetUInt32(15);
+            set => _raw.SetUInt32(15, value);
+        }
+
+        /// <summary>Whether hosts is set.</summary>
+        public bool HasHosts => _raw.HasPointer(2);
+
+        /// <summary>The field hosts.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.CrawlStatus.Host.Builder> Hosts => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.CrawlStatus.Host.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetHosts(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlStatus.Host.Reader> value) => _raw.GetPointer(2).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.CrawlStatus.Host.Builder> InitHosts(int count) => _raw.GetPointer(2).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.CrawlStatus.Host.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptHosts(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownHosts() => _raw.GetPointer(2).Disown();
+
+        /// <summary>Who started the crawl. Only in the replicated state.</summary>
+        public uint Account
+        {
+            get => _raw.GetUInt32(28);
+            set => _raw.SetUInt32(28, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CrawlStatus.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(8, 1);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(15, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(8, 1)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(15, 3)));
     }
 
     /// <summary>The enum State.</summary>
@@ -2189,5 +3077,162 @@ public static class CrawlStatus
 
         /// <summary>The value cancelled.</summary>
         Cancelled = 2,
+
+        /// <summary>The value paused.</summary>
+        Paused = 3,
+
+        /// <summary>The value failed.</summary>
+        Failed = 4,
+
+        /// <summary>The value loading.</summary>
+        Loading = 5,
+    }
+
+    /// <summary>The struct Host.</summary>
+    public static class Host
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xbc199897a62f3874UL;
+
+        /// <summary>Reads Host. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(0);
+
+            /// <summary>The field name.</summary>
+            public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+            /// <summary>The field waiting.</summary>
+            public ulong Waiting => _raw.GetUInt64(0);
+
+            /// <summary>The field leased.</summary>
+            public ulong Leased => _raw.GetUInt64(1);
+
+            /// <summary>The field pages.</summary>
+            public ulong Pages => _raw.GetUInt64(2);
+
+            /// <summary>The field refused.</summary>
+            public ulong Refused => _raw.GetUInt64(3);
+
+            /// <summary>The field failed.</summary>
+            public ulong Failed => _raw.GetUInt64(4);
+
+            /// <summary>The field retries.</summary>
+            public ulong Retries => _raw.GetUInt64(5);
+
+            /// <summary>The field delayMilliseconds.</summary>
+            public uint DelayMilliseconds => _raw.GetUInt32(12);
+
+            /// <summary>The field restMilliseconds.</summary>
+            public uint RestMilliseconds => _raw.GetUInt32(13);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Host. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(0);
+
+            /// <summary>The field name.</summary>
+            public global::Wetware.Capnp.TextBuilder Name => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptName(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownName() => _raw.GetPointer(0).Disown();
+
+            /// <summary>The field waiting.</summary>
+            public ulong Waiting
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>The field leased.</summary>
+            public ulong Leased
+            {
+                get => _raw.GetUInt64(1);
+                set => _raw.SetUInt64(1, value);
+            }
+
+            /// <summary>The field pages.</summary>
+            public ulong Pages
+            {
+                get => _raw.GetUInt64(2);
+                set => _raw.SetUInt64(2, value);
+            }
+
+            /// <summary>The field refused.</summary>
+            public ulong Refused
+            {
+                get => _raw.GetUInt64(3);
+                set => _raw.SetUInt64(3, value);
+            }
+
+            /// <summary>The field failed.</summary>
+            public ulong Failed
+            {
+                get => _raw.GetUInt64(4);
+                set => _raw.SetUInt64(4, value);
+            }
+
+            /// <summary>The field retries.</summary>
+            public ulong Retries
+            {
+                get => _raw.GetUInt64(5);
+                set => _raw.SetUInt64(5, value);
+            }
+
+            /// <summary>The field delayMilliseconds.</summary>
+            public uint DelayMilliseconds
+            {
+                get => _raw.GetUInt32(12);
+                set => _raw.SetUInt32(12, value);
+            }
+
+            /// <summary>The field restMilliseconds.</summary>
+            public uint RestMilliseconds
+            {
+                get => _raw.GetUInt32(13);
+                set => _raw.SetUInt32(13, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.CrawlStatus.Host.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 1)));
+        }
     }
 }

@@ -23,10 +23,11 @@ internal sealed class Cluster : IDisposable
 
     /// <param name="options">Further options of every node.</param>
     /// <param name="hasSmallDisks">Whether each machine has a small disk in memory, which can be filled, if the system allows it.</param>
-    public Cluster(string[] options, bool hasSmallDisks = true)
+    /// <param name="hasLan">Whether each machine has a network of its own, if the system allows it.</param>
+    public Cluster(string[] options, bool hasSmallDisks = true, bool hasLan = true)
     {
         (_options, _hasSmallDisks) = (options, hasSmallDisks);
-        Network = Lan.IsPossible ? new Lan() : null;
+        Network = hasLan && Lan.IsPossible ? new Lan() : null;
     }
 
     /// <summary>Null if machines cannot be disconnected here.</summary>

@@ -18,6 +18,7 @@ internal static class OperatorFuzz
         {
             seed,
             minutes,
+            CrawlChaos.Command(ReportAsync),
             Story(
                 "growth",
                 7,

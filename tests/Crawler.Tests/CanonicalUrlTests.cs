@@ -187,24 +187,4 @@ public class CanonicalUrlTests
             },
             cases: 3000
         );
-
-    [Fact]
-    public void Scope_is_hosts_depth_and_prefixes()
-    {
-        var seed = Parse("http://a.example:8080/");
-        var scope = new CrawlScope([seed], ["b.example"], depthMax: 2, include: ["/docs", "/"], exclude: ["/docs/old"]);
-        Assert.True(scope.Contains(Parse("http://a.example:8080/docs"), 2));
-        Assert.True(scope.Contains(Parse("https://b.example/"), 0));
-        Assert.False(scope.Contains(Parse("http://a.example/docs"), 0));
-        Assert.False(scope.Contains(Parse("http://a.example:8080/docs"), 3));
-        Assert.False(scope.Contains(Parse("http://a.example:8080/docs/old/x"), 1));
-        Assert.False(scope.Contains(Parse("http://c.example/"), 0));
-        Assert.Throws<ArgumentException>(() => new CrawlScope([seed], ["not a host"]));
-
-        static CanonicalUrl Parse(string text)
-        {
-            Assert.True(CanonicalUrl.TryParse(text, out var url));
-            return url;
-        }
-    }
 }

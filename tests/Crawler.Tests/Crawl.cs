@@ -1,6 +1,5 @@
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler.Tests;
 
@@ -11,17 +10,21 @@ internal sealed class Crawl : IAsyncDisposable
     private readonly HttpFetcher _fetcher;
     private readonly FetcherOptions _options;
 
-    public Crawl(CanonicalUrl seed, FetcherOptions? options = null, uint depthMax = 100, ulong pagesMax = 0, RetryPolicy? retry = null)
+    public Crawl(
+        CanonicalUrl seed,
+        FetcherOptions? options = null,
+        uint depthMax = 100,
+        ulong pagesMax = 0,
+        RetryPolicy? retry = null,
+        CrawlRequest? rules = null
+    )
     {
         options ??= FetcherOptions.Default;
         _options = options with { Settings = options.Settings.AllowingLoopbackOf([seed.Text]) };
         _fetcher = new HttpFetcher(_options);
         Observer = new Recorder();
-        var urls = Queue.Execute(QueueCommand.CreateQueue("urls", CrawlPlan.UrlQueue(pagesMax))).Queue;
-        var results = Queue.Execute(QueueCommand.CreateQueue("results", CrawlPlan.ResultsQueue)).Queue;
-        var quick = retry ?? new RetryPolicy(AttemptsMax: 4, PauseMilliseconds: 10, PauseMillisecondsMax: 50);
-        Plan = new CrawlPlan(urls, results, new CrawlScope([seed], depthMax: depthMax), quick, _options.Settings);
-        Assert.Equal(QueueStatus.Ok, Queue.Execute(CrawlStep.Seed(Plan, [seed])).Status);
+        Plan = Queue.Plan((rules ?? new([])) with { DepthMax = depthMax, PagesMax = pagesMax, Fetch = _options.Settings }, seed, retry);
+        Queue.Seed(Plan, seed);
     }
 
     public LocalQueue Queue { get; } = new();
@@ -33,15 +36,9 @@ internal sealed class Crawl : IAsyncDisposable
     public void AddWorker(int parallelism = 4, TimeSpan? visibility = null)
     {
         var stop = new CancellationTokenSource();
-        var options = new CrawlWorkerOptions
-        {
-            Parallelism = parallelism,
-            Visibility = visibility ?? TimeSpan.FromSeconds(15),
-            IdlePause = TimeSpan.FromMilliseconds(2),
-            IdlePauseMax = TimeSpan.FromMilliseconds(20),
-        };
-        var worker = new CrawlWorker(Plan, Queue, new Visitor(_fetcher, _options), options, Observer);
-        _workers.Add((stop, worker.RunAsync(stop.Token)));
+        var options = new CrawlWorkerOptions(parallelism, (uint)(visibility?.TotalMilliseconds ?? 15_000));
+        var worker = new CrawlWorker(Plan, Queue, new Visitor(Plan, Queue, _fetcher, _options), options, Observer);
+        _workers.Add((stop, worker.RunAsync(stop.Token, stop.Token)));
     }
 
     /// <summary>Stops the first worker immediately. Its leases remain until they expire.</summary>
@@ -69,8 +66,13 @@ internal sealed class Crawl : IAsyncDisposable
                 await dead;
             }
 
-            Queue.Execute(QueueCommand.Tick);
+            Queue.Status(Plan);
             await timer.WaitForNextTickAsync(patience);
+        }
+
+        while (_workers.Count > 0)
+        {
+            await StopWorkerAsync();
         }
 
         // ToDictionary throws where a URL has two results.
@@ -100,11 +102,13 @@ internal sealed class Crawl : IAsyncDisposable
 
         public int LostCount => _lost;
 
-        public void Completed(PageItem item, int linksNew) => Interlocked.Increment(ref _completed);
+        public void Completed(PageItem item) => Interlocked.Increment(ref _completed);
 
-        public void Retried(UrlTask task, Visit visit) => Interlocked.Increment(ref _retried);
+        public void Retried() => Interlocked.Increment(ref _retried);
 
-        public void LeaseLost(UrlTask task) => Interlocked.Increment(ref _lost);
+        public void LeaseLost() => Interlocked.Increment(ref _lost);
+
+        public void QueueFull() => Assert.Fail("the queue is full");
 
         public void QueueUnavailable(string reason)
         {

@@ -35,11 +35,11 @@ public class CrawlTests
             results.Keys.Order(StringComparer.Ordinal)
         );
         Assert.All(results.Values, item => Assert.Equal((PageOutcome.Page, 200, item.Url), (item.Outcome, item.Status, item.FinalUrl)));
-        Assert.All(site.Requests, request => Assert.Equal(1, request.Key == "/robots.txt" ? 1 : request.Value));
+        Assert.All(site.Requests, request => Assert.Equal(1, request.Value));
         Assert.Equal(6u, results["/127"].Depth);
         Assert.Equal("/5", results["/5"].Title);
         Assert.Equal(2u, results["/5"].Links);
-        Assert.Equal(64UL, crawl.Queue.Stats(crawl.Plan.Urls).Duplicates);
+        Assert.Equal(64UL, crawl.Queue.Status(crawl.Plan).Duplicates);
     }
 
     [Fact]
@@ -82,6 +82,7 @@ public class CrawlTests
         crawl.AddWorker();
         var results = await crawl.FinishAsync();
         Assert.Equal("robots.txt is unreachable", results["/"].Error);
+        Assert.Equal((4, 3UL), (site.Requests["/robots.txt"], crawl.Queue.Stats(crawl.Plan.Urls).Nacked));
         Assert.DoesNotContain("/", site.Requests.Keys);
     }
 
@@ -223,7 +224,7 @@ public class CrawlTests
                 return n < 64 ? TestSite.Html(context, $"/{2 * n}", $"/{(2 * n) + 1}") : TestSite.Html(context);
             }
         );
-        await using var crawl = new Crawl(site.Url("/1"), FetcherOptions.Default with { IgnoreRobots = true });
+        await using var crawl = new Crawl(site.Url("/1"), rules: new([]) { IgnoreRobots = true });
         var commands = 0;
         crawl.Queue.LosesAnswer = _ => Interlocked.Increment(ref commands) % 7 == 0;
         for (var i = 0; i < 4; i++)
@@ -250,7 +251,7 @@ public class CrawlTests
     public async Task A_message_without_a_task_is_set_aside()
     {
         await using var site = await TestSite.StartAsync((context, _) => TestSite.Html(context));
-        await using var crawl = new Crawl(site.Url("/"), FetcherOptions.Default with { IgnoreRobots = true });
+        await using var crawl = new Crawl(site.Url("/"), rules: new([]) { IgnoreRobots = true });
         crawl.Queue.Execute(QueueCommand.Transact(QueueOperation.Enqueue(crawl.Plan.Urls, "x"u8.ToArray(), "garbage"u8.ToArray())));
         crawl.AddWorker();
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5));

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Wetware.Core;
+using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
@@ -8,7 +9,7 @@ namespace Wetware.Crawler.Tests;
 
 /// <summary>A queue machine in memory that can lose answers.</summary>
 /// <param name="now">Returns the time in Unix milliseconds; null for the system's clock.</param>
-internal sealed class LocalQueue(Func<ulong>? now = null) : IQueueCommands, IDisposable
+internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDisposable
 {
     private readonly Lock _lock = new();
     private readonly QueueMachine _machine = new();
@@ -41,6 +42,51 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : IQueueCommands, IDis
         return QueueCodec.DecodeReply(reply.WrittenMemory);
     }
 
+    public QueueAnswer Ask(QueueQuery query)
+    {
+        var (question, answer) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        QueueCodec.Encode(query, question);
+        lock (_lock)
+        {
+            _machine.Query(question.WrittenSpan, answer);
+        }
+
+        return QueueCodec.DecodeAnswer(answer.WrittenMemory);
+    }
+
+    public Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear) => Task.FromResult(Ask(query));
+
+    public async Task WhenReadyAsync(QueueId queue, CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(2));
+        while (Stats(queue).Ready == 0 && await timer.WaitForNextTickAsync(cancellationToken))
+        {
+            Execute(QueueCommand.Tick);
+        }
+    }
+
+    /// <summary>Creates the queues of a crawl.</summary>
+    public CrawlPlan Plan(CrawlRequest request, CanonicalUrl seed, RetryPolicy? retry = null) =>
+        new(
+            Execute(QueueCommand.CreateQueue("urls", Frontier.Options(request))).Queue,
+            Execute(QueueCommand.CreateQueue("results", default)).Queue,
+            "keys/",
+            request,
+            new CrawlScope(request, [seed.Authority]),
+            retry ?? new RetryPolicy(AttemptsMax: 4, PauseMilliseconds: 10, PauseMillisecondsMax: 50)
+        );
+
+    public void Seed(CrawlPlan plan, CanonicalUrl url) =>
+        Assert.Equal(QueueStatus.Ok, Execute(QueueCommand.Transact(plan.Seed(new UrlTask(url, 0, "")))).Status);
+
+    /// <summary>The counts of a crawl, which must add up at any time.</summary>
+    public CrawlStatus Status(CrawlPlan plan)
+    {
+        var status = Frontier.Count(new(1, [], default, 0, 0, 0, 0, 0, 0), Ask(QueueQuery.Lanes(plan.Urls, 10)), 0);
+        Assert.Equal(status.Found, status.Waiting + status.Leased + status.Pages + status.Refused + status.Failed);
+        return status;
+    }
+
     public QueueStats Stats(QueueId queue)
     {
         lock (_lock)
@@ -55,15 +101,7 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : IQueueCommands, IDis
         var items = new List<PageItem>();
         for (var from = 0UL; ; )
         {
-            var question = new ArrayBufferWriter<byte>();
-            QueueCodec.Encode(QueueQuery.Scan(queue, from, 100), question);
-            var answer = new ArrayBufferWriter<byte>();
-            lock (_lock)
-            {
-                _machine.Query(question.WrittenSpan, answer);
-            }
-
-            var page = QueueCodec.DecodeAnswer(answer.WrittenMemory);
+            var page = Ask(QueueQuery.Scan(queue, from, 100));
             if (page.Entries.Count == 0)
             {
                 return items;

@@ -1,93 +1,13 @@
-using FsCheck.Fluent;
+using System.Text;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
-using Property = Wetware.Testing.Property;
 
 namespace Wetware.Crawler.Tests;
 
-/// <summary>Politeness, retries, the cache of robots.txt, and the command for a visit, as pure functions.</summary>
+/// <summary>Retries, rules, traps, and the commands for a visit, as pure functions.</summary>
 public class PolicyTests
 {
-    private static readonly CrawlPlan Plan = new(
-        new QueueId(1),
-        new QueueId(2),
-        new CrawlScope([Url("/")], depthMax: 3),
-        RetryPolicy.Default,
-        FetchSettings.Default
-    );
-
-    private static readonly LeasedMessage Lease = new(new LeaseToken(5, 1), Attempts: 1, Deadline: 0, default);
-
-    [Fact]
-    public void Hosts_are_asked_no_sooner_and_by_no_more_at_a_time_than_allowed()
-    {
-        var arrivals =
-            from after in Gen.Choose(0, 29)
-            from host in Gen.Choose(0, 2)
-            from leaves in ArbMap.Default.GeneratorFor<bool>()
-            select (After: after, Host: $"h{host}", Leaves: leaves);
-        Property.Check(arrivals, Visit, cases: 100, steps: 500);
-    }
-
-    /// <summary>Random arrivals over three hosts, checked against both rules of politeness.</summary>
-    private static void Visit((int After, string Host, bool Leaves)[] arrivals)
-    {
-        var politeness = new Politeness(delayMilliseconds: 100, concurrencyMax: 2);
-        var started = new Dictionary<string, ulong>(StringComparer.Ordinal);
-        var active = new Dictionary<string, int>(StringComparer.Ordinal);
-        var now = 0UL;
-        foreach (var (after, host, leaves) in arrivals)
-        {
-            now += (ulong)after;
-            var delay = host == "h2" ? 250u : 100u;
-            if (leaves && active.GetValueOrDefault(host) > 0)
-            {
-                politeness.Leave(host);
-                active[host]--;
-            }
-            else if (politeness.TryEnter(host, now, host == "h2" ? 250u : 0, out var wait))
-            {
-                active[host] = active.GetValueOrDefault(host) + 1;
-                Assert.True(active[host] <= 2);
-                Assert.True(!started.TryGetValue(host, out var last) || now >= last + delay, $"{host} at {now}, before at {last}");
-                started[host] = now;
-            }
-            else
-            {
-                Assert.True(wait > 0);
-                Assert.True(active.GetValueOrDefault(host) == 2 || now + wait == started[host] + delay);
-            }
-        }
-    }
-
-    [Fact]
-    public void Hosts_are_forgotten_but_never_while_visited()
-    {
-        var politeness = new Politeness(0, 1);
-        Assert.True(politeness.TryEnter("kept", 0, 0, out _));
-        for (var i = 0; i < Limits.HostsMax + 100; i++)
-        {
-            Assert.True(politeness.TryEnter($"h{i}", 0, 0, out _));
-            politeness.Leave($"h{i}");
-        }
-
-        Assert.Equal(Limits.HostsMax, politeness.Count);
-        Assert.False(politeness.TryEnter("kept", 0, 0, out _));
-        politeness.Leave("kept");
-    }
-
-    [Fact]
-    public void Robots_are_believed_for_a_day_and_trouble_for_a_minute()
-    {
-        var cache = new RobotsCache();
-        cache.Add("http://a", RobotsRules.AllowAll, now: 0);
-        cache.Add("http://b", RobotsRules.DisallowAll, now: 0);
-        Assert.Same(RobotsRules.AllowAll, cache.Find("http://a", Limits.RobotsCacheMilliseconds - 1));
-        Assert.Null(cache.Find("http://a", Limits.RobotsCacheMilliseconds));
-        Assert.Same(RobotsRules.DisallowAll, cache.Find("http://b", Limits.RobotsRetryMilliseconds - 1));
-        Assert.Null(cache.Find("http://b", Limits.RobotsRetryMilliseconds));
-        Assert.Null(cache.Find("http://c", 0));
-    }
+    private static readonly CrawlRequest Plain = new([]);
 
     [Fact]
     public void Pauses_double_up_to_their_limit_and_heed_the_server_within_it()
@@ -123,73 +43,176 @@ public class PolicyTests
     [Fact]
     public void A_page_becomes_one_transaction()
     {
-        var visit = Failed(200) with
-        {
-            ContentType = "text/html",
-            Body = "<title>t</title><a href=b><a href=b#x><a href=http://else.example/><a href=page>"u8.ToArray(),
-        };
-        var decision = CrawlStep.Decide(Plan, Lease, new UrlTask(Url("/page"), 2, "r"), visit);
-        Assert.Equal([OperationKind.Ack, OperationKind.Enqueue, OperationKind.Enqueue], decision.Command.Operations.Select(o => o.Kind));
-        Assert.Equal([Plan.Urls, Plan.Urls, Plan.Results], decision.Command.Operations.Select(o => o.Queue));
-        Assert.True(CrawlCodec.TryDecodeTask(decision.Command.Operations[1].Payload, out var found));
-        Assert.Equal((Url("/b"), 3u, Url("/page").Text), (found.Url, found.Depth, found.Referrer));
-        Assert.True(PageItemCodec.TryDecode(decision.Command.Operations[2].Payload, out var item));
+        var visit = Page("<title>t</title><a href=b><a href=b#x><a href=http://else.example/><a href=page>");
+        var operations = Decide(Plain with { Scores = ["/b=6"] }, visit).Command.Operations;
+        Assert.Equal([OperationKind.Pace, OperationKind.Ack, OperationKind.Enqueue, OperationKind.Enqueue], operations.Select(o => o.Kind));
+        Assert.True(CrawlCodec.TryDecodeTask(operations[2].Payload, out var found));
+        Assert.Equal((Url("/b"), 3u, Url("/page").Text, 6), (found.Url, found.Depth, found.Referrer, operations[2].Priority));
+        Assert.True(PageItemCodec.TryDecode(operations[3].Payload, out var item));
         Assert.Equal(("t", 1u, 2u, "r", PageOutcome.Page), (item.Title, item.Links, item.Depth, item.Referrer, item.Outcome));
-        Assert.Equal(item with { ContentHash = default }, decision.Item! with { ContentHash = default });
-        Assert.Equal(decision.Item!.ContentHash.ToArray(), item.ContentHash.ToArray());
 
         // One link deeper the scope ends: the page counts, its links do not.
-        Assert.Equal(0, CrawlStep.Decide(Plan, Lease, new UrlTask(Url("/page"), 3, "r"), visit).Links);
-    }
-
-    [Fact]
-    public void A_temporary_failure_only_returns_the_url()
-    {
-        var decision = CrawlStep.Decide(Plan, Lease, new UrlTask(Url("/page"), 2, "r"), Failed(503));
-        var operation = Assert.Single(decision.Command.Operations);
-        Assert.Equal((OperationKind.Nack, Plan.Urls, Lease.Token), (operation.Kind, operation.Queue, operation.Token));
-        Assert.True(decision.IsRetry);
-    }
-
-    [Fact]
-    public void A_tag_in_the_header_forbids_as_a_meta_element_does()
-    {
-        var visit = Failed(200) with
-        {
-            ContentType = "text/html",
-            Body = "<a href=b>"u8.ToArray(),
-            Headers = new([("X-Robots-Tag", "noindex, nofollow")]),
-        };
-        var decision = CrawlStep.Decide(Plan, Lease, new UrlTask(Url("/page"), 0, ""), visit);
-        Assert.Equal((0, true), (decision.Links, decision.Item!.NoIndex));
+        Assert.Equal(0u, Decide(Plain with { DepthMax = 2 }, visit).Item!.Links);
     }
 
     [Theory]
-    [InlineData(1, Limits.LinksPerPageMax)]
-    [InlineData(500, 1700)]
-    [InlineData(4000, 250)]
-    public void The_largest_page_fits_one_command(int characters, int linksMin)
+    [InlineData(429, 5000, 5000)]
+    [InlineData(503, 5000, 5000)]
+    [InlineData(503, ulong.MaxValue, CrawlLimits.WaitMillisecondsMax)]
+    [InlineData(500, 0, 0)]
+    public void A_temporary_failure_returns_the_url_and_an_overloaded_host_rests(int status, ulong asked, uint rest)
     {
-        var body = new System.Text.StringBuilder();
-        var filler = new string('x', characters);
-        for (var i = 0; i < Limits.LinksPerPageMax; i++)
-        {
-            body.Append("<a href=").Append(i).Append(filler).Append('>');
-        }
-
-        var visit = Failed(200) with { ContentType = "text/html", Body = System.Text.Encoding.ASCII.GetBytes(body.ToString()) };
-        var decision = CrawlStep.Decide(Plan, Lease, new UrlTask(Url("/" + filler), 0, filler), visit);
-        Assert.True(decision.Links >= linksMin, $"{decision.Links} links");
-        var bytes = new System.Buffers.ArrayBufferWriter<byte>();
-        QueueCodec.Encode(decision.Command, 0, 0, bytes);
-        Assert.True(bytes.WrittenCount <= QueueLimits.CommandBytesMax, $"{bytes.WrittenCount} bytes");
+        var operations = Decide(Plain, Failed(status) with { RetryAfterMilliseconds = asked }).Command.Operations;
+        Assert.Equal((2, rest, OperationKind.Nack), (operations.Count, operations[0].NewPace!.RestMilliseconds, operations[1].Kind));
     }
+
+    [Theory]
+    [InlineData(10, 100)]
+    [InlineData(200, 600)]
+    [InlineData(30_000, CrawlLimits.AdaptiveMillisecondsMax)]
+    public void The_delay_follows_the_response_time(uint elapsed, uint delay)
+    {
+        var request = Plain with { Delay = TimeSpan.FromMilliseconds(100), DelayFactor = 3 };
+        Assert.Equal(
+            delay,
+            Decide(request, Page("") with { ElapsedMilliseconds = elapsed }).Command.Operations[0].NewPace!.DelayMilliseconds
+        );
+    }
+
+    [Theory]
+    [InlineData(1, 10_000)]
+    [InlineData(4000, 700)]
+    public void The_links_of_a_large_page_take_several_commands(int characters, int links)
+    {
+        var decision = Decide(
+            Plain,
+            Page(string.Concat(Enumerable.Range(0, links).Select(i => $"<a href={i}{new string('x', characters)}>")))
+        );
+        Assert.Equal(links + 3, decision.Before.Append(decision.Command).Sum(command => command.Operations.Count));
+        foreach (var command in decision.Before.Append(decision.Command))
+        {
+            var bytes = new System.Buffers.ArrayBufferWriter<byte>();
+            QueueCodec.Encode(command, 0, 0, bytes);
+            Assert.True(bytes.WrittenCount <= QueueLimits.CommandBytesMax / 2 && command.Operations.Count <= QueueLimits.OperationsMax);
+        }
+    }
+
+    [Theory]
+    [InlineData("/docs/", "/docs/a", "/x/docs/")]
+    [InlineData("*.pdf", "/a/b.pdf", "/b.pdf.html")]
+    [InlineData("/a*b*b", "/abb", "/ab")]
+    [InlineData("*?sort=*", "/l?sort=a", "/lxsort=a")]
+    [InlineData("/caf\u00e9", "/caf%C3%A9/1", "/cafe")]
+    [InlineData("http://site.*/a", "/a", "/b")]
+    [InlineData("re:/(a+)+$", "/aaa", "/aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaab")]
+    public void Patterns_include_and_exclude(string pattern, string match, string other)
+    {
+        var (include, exclude) = (Scope(Plain with { Include = [pattern] }), Scope(Plain with { Exclude = [pattern] }));
+        Assert.Equal((true, false), (include.Contains(Url(match), 1), include.Contains(Url(other), 1)));
+        Assert.Equal((false, true), (exclude.Contains(Url(match), 1), exclude.Contains(Url(other), 1)));
+    }
+
+    [Theory]
+    [InlineData("https://site.example/", true, true)]
+    [InlineData("http://site.example/", true, false)]
+    [InlineData("https://a.b.site.example:81/", false, true)]
+    [InlineData("https://site.example:82/", false, false)]
+    [InlineData("https://oursite.example/", false, false)]
+    [InlineData("https://site.example.org/", false, false)]
+    public void Hosts_ports_and_schemes_decide(string url, bool usually, bool byRules)
+    {
+        var scope = Scope(Plain with { Subdomains = true, Ports = [81], Schemes = ["https"] });
+        Assert.Equal((usually, byRules), (Scope(Plain).Contains(Url(url), 1), scope.Contains(Url(url), 1)));
+    }
+
+    [Fact]
+    public void Invalid_rules_are_refused() =>
+        Assert.All(
+            [
+                Plain with
+                {
+                    Hosts = ["not a host"],
+                },
+                Plain with
+                {
+                    Include = ["docs"],
+                },
+                Plain with
+                {
+                    Exclude = ["re:("],
+                },
+                Plain with
+                {
+                    Exclude = ["re:(?=a)b"],
+                },
+                Plain with
+                {
+                    Scores = ["/a=8"],
+                },
+                Plain with
+                {
+                    Schemes = ["ftp"],
+                },
+            ],
+            request => Assert.Throws<FormatException>(() => Scope(request))
+        );
+
+    [Theory]
+    [InlineData("en-GB", 1)]
+    [InlineData("", 1)]
+    [InlineData("enm", 0)]
+    public void Pages_in_other_languages_lead_nowhere(string language, uint links) =>
+        Assert.Equal(links, Decide(Plain with { Languages = ["en"] }, Page($"<html lang='{language}'><a href=b>")).Item!.Links);
+
+    [Theory]
+    [InlineData("/", "/x/a/b/a/b/a/b/a/b/", true)]
+    [InlineData("/", "/p?a=1&a=1&a=1&a=1", true)]
+    [InlineData("/cal/2028/12", "/cal/2029/1", true)]
+    [InlineData("/c?date=1990-01-01", "/c?date=1989-12-31", true)]
+    [InlineData("/c?month=12&year=2028", "/c?month=1&year=2029", true)]
+    [InlineData("/", "/log/log/log/index.html", false)]
+    [InlineData("/", "/files/0/0/0/0/0/1.png", false)]
+    [InlineData("/cal/2026/12", "/cal/2027/1", false)]
+    [InlineData("/archive", "/archive/1969/07", false)]
+    [InlineData("/issues/2040", "/issues/2041", false)]
+    public void Traps_are_told_from_real_links(string referrer, string url, bool isTrap) =>
+        Assert.Equal(isTrap, Traps.Find(new UrlTask(Url(url), 1, Url(referrer).Text), 2026) is not null);
+
+    [Theory]
+    [InlineData("/a;jsessionid=0123456789ABCDE#?p=1", true)]
+    [InlineData("/a?sid=0123456789abcde#&p=1", true)]
+    [InlineData("/a?sid=0123456789abcdef&p=#", false)]
+    [InlineData("/talks?session_id=#", false)]
+    public void Session_ids_make_no_new_url(string url, bool isSame) =>
+        Assert.Equal(isSame, Frontier.KeyOf(Plain, Url(url.Replace('#', '1'))) == Frontier.KeyOf(Plain, Url(url.Replace('#', '2'))));
+
+    [Fact]
+    public void Only_a_page_with_nearly_the_same_text_is_similar()
+    {
+        var pages = new SimilarPages();
+        Assert.All(Enumerable.Range(0, 20), i => Assert.Null(pages.FindOrAdd(Url($"/{i}"), Text(i * 1000))));
+        Assert.Null(pages.FindOrAdd(Url("/3"), Text(3000)));
+        Assert.Equal(Url("/3").Text, pages.FindOrAdd(Url("/copy"), Text(3001)));
+
+        static byte[] Text(int from) => Encoding.ASCII.GetBytes(string.Join("<br>", Enumerable.Range(from, 2000)));
+    }
+
+    private static CrawlScope Scope(CrawlRequest request) => new(request, ["site.example"]);
+
+    private static CrawlDecision Decide(CrawlRequest request, Visit visit) =>
+        new CrawlStep(new CrawlPlan(new(1), new(2), "", request, Scope(request), RetryPolicy.Default)).Decide(
+            new Turn(new(new LeaseToken(5, 1), Attempts: 1, Deadline: 0, default), new UrlTask(Url("/page"), 2, "r")),
+            visit,
+            RobotsRules.AllowAll
+        );
 
     private static CanonicalUrl Url(string path)
     {
-        Assert.True(CanonicalUrl.TryParse("http://site.example" + path, out var url));
+        Assert.True(CanonicalUrl.TryParse(path.StartsWith('/') ? "http://site.example" + path : path, out var url));
         return url;
     }
+
+    private static Visit Page(string html) => Failed(200) with { ContentType = "text/html", Body = Encoding.ASCII.GetBytes(html) };
 
     private static Visit Failed(int status) => new() { FinalUrl = Url("/page"), Status = status };
 }

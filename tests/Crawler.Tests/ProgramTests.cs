@@ -19,6 +19,9 @@ public class ProgramTests
     private sealed class HastyCrawl(Site site) : CrawlRun(site)
     {
         protected override QueueCommand[] Commands(CrawlDecision decision) =>
-            [QueueCommand.Transact(decision.Command.Operations[0]), QueueCommand.Transact([.. decision.Command.Operations.Skip(1)])];
+            [
+                QueueCommand.Transact([.. decision.Command.Operations.Take(2)]),
+                QueueCommand.Transact([.. decision.Command.Operations.Skip(2)]),
+            ];
     }
 }

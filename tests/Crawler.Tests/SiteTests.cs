@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Wetware.Crawler.Fetch;
 using Wetware.Testing;
 
 namespace Wetware.Crawler.Tests;
@@ -24,7 +23,7 @@ public class SiteTests
     {
         var folder = Path.Combine(Conformance.Root, "samples", "Site");
         await using var site = await TestSite.StartAsync(Serve(folder));
-        await using var crawl = new Crawl(site.Url("/"), FetcherOptions.Default with { ConcurrencyPerHostMax = 16 });
+        await using var crawl = new Crawl(site.Url("/"));
         for (var i = 0; i < workers; i++)
         {
             crawl.AddWorker(parallelism);

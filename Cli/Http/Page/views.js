@@ -155,11 +155,14 @@ export const keys = {
     }),
 };
 
-const crawlTones = { running: "accent", done: "good", paused: "warn" };
+const crawlTones = { running: "accent", done: "good", paused: "warn", failed: "warn" };
 const progress = (label, value, max) => h("progress", { value, max: max || 1, "aria-label": `Progress of ${label}` });
 const crawlActions = ({ id, state }) =>
   actions(
-    state === "running" && action("Cancel crawl", id, `crawls/${id}/cancel`, `Cancel crawl ${id}? Its results remain.`),
+    state === "running" && action("Pause crawl", id, `crawls/${id}/pause`),
+    state === "paused" && action("Resume crawl", id, `crawls/${id}/resume`),
+    ["running", "paused", "loading"].includes(state) &&
+      action("Cancel crawl", id, `crawls/${id}/cancel`, `Cancel crawl ${id}? Its results remain.`),
   );
 
 export const crawls = {
@@ -187,14 +190,28 @@ export const crawl = {
   section: "crawls",
   title: ({ id }) => `Crawl ${id}`,
   route: ({ id }) => `crawls/${encodeURIComponent(id)}`,
-  render: ({ crawl, results }, memory) => [
+  render: ({ crawl, hosts, results }, memory) => [
     tiles(
-      tile("State", crawl.state, progress("the crawl", crawl.results, crawl.found), crawlTones[crawl.state]),
+      tile("State", crawl.state, crawl.reason || progress("the crawl", crawl.results, crawl.found), crawlTones[crawl.state]),
       tile("Results", number(crawl.results), `of ${number(crawl.found)} URLs found`),
       tile("Waiting", number(crawl.waiting), `${number(crawl.leased)} in progress, ${number(crawl.retries)} retries`),
       rateTile(memory, "Pages per second", crawl.results),
     ),
     crawlActions(crawl),
+    table({
+      title: "Largest hosts",
+      rows: hosts,
+      key: (host) => host.name,
+      empty: "No hosts yet.",
+      columns: [
+        ["Host", (host) => host.name, "rest"],
+        count("Waiting", (host) => host.waiting),
+        count("In progress", (host) => host.leased),
+        count("Pages", (host) => host.pages),
+        count("Failed", (host) => host.failed),
+        ["Delay", (host) => `${number(host.delayMilliseconds)} ms`, "number"],
+      ],
+    }),
     table({
       title: "Latest results",
       rows: results,

@@ -1,8 +1,4 @@
-using System.Buffers;
-using System.Globalization;
-using System.Text;
 using Wetware.Core;
-using Wetware.Core.Multiformats;
 using Wetware.Crawler;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
@@ -10,270 +6,167 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// Reads the state of crawls from the replicated queues, and starts and cancels crawls by commands. Safe for concurrent use.
+/// Reads and changes the state of crawls. Any node can do or repeat each step, also while another one does it. Safe for concurrent use.
+/// Invariant: a crawl that has ended keeps its state.
 /// </summary>
-/// <param name="commands">Carries out commands, exactly once each.</param>
-/// <param name="read">Answers a query: either linearizable, or from the current state of this replica.</param>
-internal sealed class CrawlBook(IQueueCommands commands, Func<ReadOnlyMemory<byte>, bool, Task<byte[]>> read)
+internal sealed class CrawlBook(CrawlStore store)
 {
     /// <summary>
-    /// A lease that was lost with its node counts as an attempt, so there are two more than a site's own failures would need.
+    /// A lease that was lost with its node counts as an attempt, so there are two more than a site's failures would need.
     /// </summary>
     private static readonly RetryPolicy s_retry = RetryPolicy.Default with { AttemptsMax = RetryPolicy.Default.AttemptsMax + 2 };
 
-    /// <summary>One for URLs and one for results.</summary>
-    private const int QueuesOfCrawl = 2;
+    public CrawlStore Store => store;
 
-    /// <summary>Checks whether an account can start another crawl, before its program is stored.</summary>
-    /// <exception cref="WetwareException">It has too many crawls, or the cluster has too many queues.</exception>
-    public async Task RequireRoomAsync(uint account)
+    /// <summary>The stored status of a crawl, which has counts only after its end, and its revision.</summary>
+    /// <exception cref="WetwareException">There is no such crawl.</exception>
+    public async Task<(CrawlStatus Status, ulong Revision)> FindAsync(ulong id, bool isLinear) =>
+        await store.GetAsync(CrawlNames.Status(id), isLinear).ConfigureAwait(false) is { } key
+            ? (CrawlStatusCodec.Decode(key.Value), key.Revision)
+            : throw new WetwareException(FailureReason.NotFound, $"there is no crawl {id}");
+
+    public async Task<CrawlStatus> StatusAsync(ulong id, uint hostsMax, bool isLinear)
     {
-        var queues = (await AskAsync(QueueQuery.Queues, isLinear: true).ConfigureAwait(false)).Queues;
-        if (queues.Count + QueuesOfCrawl > QueueLimits.QueuesMax)
+        // The counts must not be older than the state.
+        var (status, _) = await FindAsync(id, isLinear).ConfigureAwait(false);
+        var hosts = (int)Math.Min(hostsMax, QueueLimits.LaneAnswerCountMax);
+        if (await CountAsync(status, hosts).ConfigureAwait(false) is { } counted)
         {
-            throw new WetwareException(
-                FailureReason.Exhausted,
-                $"a crawl needs {QueuesOfCrawl} queues, and the cluster has nearly {QueueLimits.QueuesMax}; delete old crawls or queues"
-            )
-            {
-                Limit = ExceededLimit.Of(QueueLimits.QueuesMax),
-            };
+            return counted;
         }
 
-        // The queues of the latest crawls may not exist yet. Those of deleted ones do not exist any more.
-        var names = queues.Select(static queue => queue.Name).ToHashSet(StringComparer.Ordinal);
-        var specs = await SpecsAsync(1, isLinear: true).ConfigureAwait(false);
-        var prepared = specs.LastOrDefault(spec => names.Contains(CrawlNames.Urls(spec.Id))).Id;
-        if (
-            specs.Count(spec => spec.Request.Account == account && (spec.Id > prepared || names.Contains(CrawlNames.Urls(spec.Id))))
-            >= Limits.AccountCrawlsMax
-        )
-        {
-            throw new WetwareException(
-                FailureReason.Exhausted,
-                $"this client already has {Limits.AccountCrawlsMax} crawls, and others need room for theirs; delete some"
-            )
-            {
-                Limit = ExceededLimit.Of(Limits.AccountCrawlsMax),
-            };
-        }
+        var (last, _) = await FindAsync(id, isLinear: false).ConfigureAwait(false);
+        return last.HasEnded ? last with { Hosts = [.. last.Hosts.Take(hosts)] } : status;
     }
 
-    public async Task<ulong> StartAsync(CrawlRequest request, CancellationToken cancellationToken)
+    public async Task<List<CrawlStatus>> ListAsync()
     {
-        var queue = await QueueAsync(CrawlNames.Crawls, default, cancellationToken).ConfigureAwait(false);
-        var reply = await commands
-            .ExecuteAsync(QueueCommand.Transact(QueueOperation.Enqueue(queue, CrawlSpecCodec.Encode(request))), cancellationToken)
+        var crawls = new List<CrawlStatus>();
+        await foreach (var key in store.ListAsync(CrawlNames.Statuses, isLinear: true).ConfigureAwait(false))
+        {
+            var status = CrawlStatusCodec.Decode(key.Value) with { Hosts = [] };
+            crawls.Add(await CountAsync(status, 0).ConfigureAwait(false) ?? status);
+        }
+
+        return crawls;
+    }
+
+    /// <summary>The plan of a crawl, from this replica.</summary>
+    /// <param name="id">The crawl.</param>
+    /// <param name="authorities">The hosts of its start URLs.</param>
+    /// <exception cref="WetwareException">The crawl has ended.</exception>
+    public async Task<CrawlPlan> PlanAsync(ulong id, IEnumerable<string> authorities) =>
+        await store.GetAsync(CrawlNames.Spec(id), isLinear: false).ConfigureAwait(false) is { } spec
+        && CrawlSpecCodec.Decode(spec.Value) is { } request
+        && await store.FindAsync(CrawlNames.Urls(id), isLinear: false).ConfigureAwait(false) is { } urls
+        && await store.FindAsync(CrawlNames.Results(id), isLinear: false).ConfigureAwait(false) is { } results
+            ? new CrawlPlan(urls.Id, results.Id, CrawlNames.Keys(id), request, new CrawlScope(request, authorities), s_retry)
+            : throw new WetwareException(FailureReason.Conflict, $"crawl {id} has ended");
+
+    /// <summary>Pauses or resumes a crawl.</summary>
+    /// <exception cref="WetwareException">It has ended, or cannot pause because it is loading.</exception>
+    public Task SetAsync(ulong id, CrawlState state, string reason, CancellationToken cancellationToken)
+    {
+        Invariant.Check(state is CrawlState.Running or CrawlState.Paused);
+        return ChangeAsync(
+            id,
+            status =>
+                status.HasEnded || (status.State, state) is (CrawlState.Loading, CrawlState.Paused)
+                    ? throw new WetwareException(FailureReason.Conflict, $"crawl {id} {(status.HasEnded ? "has ended" : "has not begun")}")
+                    : status with
+                    {
+                        State = state,
+                        Reason = reason,
+                    },
+            cancellationToken
+        );
+    }
+
+    /// <summary>Ends a crawl without open URLs. One command acks a URL and adds its links, so it will never have any again.</summary>
+    public async Task FinishAsync(CrawlStatus status, CancellationToken cancellationToken)
+    {
+        Invariant.Check(status.Waiting + status.Leased == 0);
+        var reason = "";
+        if (status.Pages == 0)
+        {
+            var (entries, _) = await ResultsAsync(status.Id, 0).ConfigureAwait(false);
+            reason =
+                entries is [var first, ..] && PageItemCodec.TryDecode(first.Payload, out var item)
+                    ? $"no page was fetched; {item.Url}: {item.Error}"
+                    : "it has no start URL";
+        }
+
+        await EndAsync(status.Id, status.Pages == 0 ? CrawlState.Failed : CrawlState.Done, reason, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Ends a crawl unless it has ended, and removes all but its status and results.</summary>
+    public async Task EndAsync(ulong id, CrawlState state, string reason, CancellationToken cancellationToken)
+    {
+        var ended = await ChangeAsync(
+                id,
+                status => status.HasEnded ? status : status with { State = state, Reason = reason },
+                cancellationToken
+            )
             .ConfigureAwait(false);
-        Require(reply);
-        return reply.Outcomes[0].Offset + 1;
-    }
-
-    /// <summary>Stores a program in the replicated state until it is released.</summary>
-    /// <returns>The start of its keys.</returns>
-    public async Task<string> PutRomAsync(ReadOnlyMemory<byte> rom, CancellationToken cancellationToken)
-    {
-        var keys = $"{CrawlNames.Roms}{Guid.NewGuid():N}/";
-        for (var (at, piece) = (0, 0); at < rom.Length; at += Limits.CrawlRomPieceBytes, piece++)
+        Invariant.Check(ended.HasEnded);
+        if (await store.FindAsync(CrawlNames.Urls(id), isLinear: true).ConfigureAwait(false) is { } urls)
         {
-            var key = Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{keys}{piece:0000}"));
-            var put = QueueOperation.Put(key, rom.Slice(at, Math.Min(Limits.CrawlRomPieceBytes, rom.Length - at)));
-            Require(await commands.ExecuteAsync(QueueCommand.Transact(put), cancellationToken).ConfigureAwait(false));
+            // Without its URLs, the counts of a crawl are final.
+            await store.PurgeAsync(urls.Id, ulong.MaxValue, cancellationToken).ConfigureAwait(false);
+            if (await CountAsync(ended, Limits.HostsKeptMax, isLinear: true).ConfigureAwait(false) is { } counted)
+            {
+                await ChangeAsync(id, _ => counted, cancellationToken).ConfigureAwait(false);
+            }
+
+            await store.DeleteAsync(urls.Id, cancellationToken).ConfigureAwait(false);
         }
 
-        return keys;
+        await store.DeleteKeysAsync(CrawlNames.Keys(id), cancellationToken).ConfigureAwait(false);
+        await store.TransactAsync([CrawlStore.Delete(CrawlNames.Open(id))], cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Returns a program from this replica; null if it is incomplete.</summary>
-    public async Task<byte[]?> RomAsync(Cid cid, string keys)
-    {
-        var pieces = await KeysAsync(keys).ConfigureAwait(false);
-        var rom = pieces.SelectMany(static piece => piece.Value.ToArray()).ToArray();
-        return Cid.Of(rom) == cid ? rom : null;
-    }
-
-    /// <summary>Removes a program that no crawl needs. Repeating it has no effect.</summary>
-    public async Task ReleaseRomAsync(string keys, CancellationToken cancellationToken)
-    {
-        if (keys.Length > 0 && await KeysAsync(keys).ConfigureAwait(false) is { Count: > 0 } pieces)
-        {
-            await commands
-                .ExecuteAsync(
-                    QueueCommand.Transact([.. pieces.Select(static piece => QueueOperation.Delete(piece.Key))]),
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
-        }
-    }
-
-    public async Task CancelAsync(ulong id, CancellationToken cancellationToken)
-    {
-        var put = QueueOperation.Put(Encoding.UTF8.GetBytes(CrawlNames.Cancelled(id)), default);
-        Require(await commands.ExecuteAsync(QueueCommand.Transact(put), cancellationToken).ConfigureAwait(false));
-    }
-
-    /// <summary>Cancels a crawl, and removes its queues. Repeating it has no effect.</summary>
+    /// <summary>Removes all that a crawl has stored. It needs no room. The status goes last, so that it can be repeated.</summary>
     public async Task DeleteAsync(ulong id, CancellationToken cancellationToken)
     {
-        await CancelAsync(id, cancellationToken).ConfigureAwait(false);
-        foreach (var name in new[] { CrawlNames.Urls(id), CrawlNames.Results(id) })
-        {
-            if (await FindAsync(name, isLinear: true).ConfigureAwait(false) is { } queue)
-            {
-                var status = await commands.DeleteAsync(queue, cancellationToken).ConfigureAwait(false);
-                Require(status == QueueStatus.QueueUnknown ? QueueStatus.Ok : status);
-            }
-        }
-    }
-
-    /// <summary>Removes the URLs that a cancelled crawl has not fetched. Repeating it has no effect.</summary>
-    public async Task DropUrlsAsync(ulong id, CancellationToken cancellationToken)
-    {
-        var answer = await AskAsync(QueueQuery.Find(CrawlNames.Urls(id)), isLinear: false).ConfigureAwait(false);
-        if (answer.Queue is { Stats: { Open: > 0 } or { Dead: > 0 } } urls)
-        {
-            await commands.PurgeAsync(urls.Id, ulong.MaxValue, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Creates a crawl's queues and adds the seeds. Repeating it has no effect.</summary>
-    public async Task<CrawlPlan> PrepareAsync(ulong id, CrawlRequest request, CancellationToken cancellationToken)
-    {
-        var seeds = CrawlRequests.Seeds(request);
-        var urls = await QueueAsync(CrawlNames.Urls(id), CrawlPlan.UrlQueue(request.PagesMax), cancellationToken).ConfigureAwait(false);
-        var results = await QueueAsync(CrawlNames.Results(id), CrawlPlan.ResultsQueue, cancellationToken).ConfigureAwait(false);
-        var enqueue = seeds
-            .Select(seed =>
-                QueueOperation.Enqueue(
-                    urls,
-                    Encoding.UTF8.GetBytes(seed.Key(request.Fetch.Normalize)),
-                    CrawlCodec.Encode(new UrlTask(seed, 0, ""))
-                )
-            )
-            .ToArray();
-        Require(await commands.ExecuteAsync(QueueCommand.Transact(enqueue), cancellationToken).ConfigureAwait(false));
-        return new CrawlPlan(urls, results, new CrawlScope(seeds, request.Hosts, request.DepthMax), s_retry, request.Fetch);
-    }
-
-    /// <summary>The specifications of crawls, from a number on.</summary>
-    public async Task<IReadOnlyList<(ulong Id, CrawlRequest Request)>> SpecsAsync(ulong from, bool isLinear)
-    {
-        var found = new List<(ulong, CrawlRequest)>();
-        if (await FindAsync(CrawlNames.Crawls, isLinear).ConfigureAwait(false) is not { } queue)
-        {
-            return found;
-        }
-
-        var answer = await AskAsync(QueueQuery.Scan(queue, from - 1, QueueLimits.ScanCountMax), isLinear).ConfigureAwait(false);
-        foreach (var entry in answer.Entries)
-        {
-            if (CrawlSpecCodec.Decode(entry.Payload) is { } request)
-            {
-                found.Add((entry.Offset + 1, request));
-            }
-        }
-
-        return found;
-    }
-
-    public async Task<CrawlStatus> StatusAsync(ulong id, CrawlRequest request, bool isLinear)
-    {
-        var queues = (await AskAsync(QueueQuery.Queues, isLinear).ConfigureAwait(false)).Queues;
-        var urls = Stats(queues, CrawlNames.Urls(id));
-        var results = Stats(queues, CrawlNames.Results(id));
-        // One command acks a URL and enqueues its links. So if no URL is open, none ever will be.
-        var state =
-            await IsCancelledAsync(id, isLinear).ConfigureAwait(false) ? CrawlState.Cancelled
-            : urls.Accepted > 0 && urls.Open == 0 ? CrawlState.Done
-            : CrawlState.Running;
-        return new CrawlStatus(
-            id,
-            request.Seeds,
-            state,
-            urls.Ready + urls.Delayed,
-            urls.Leased,
-            urls.Accepted,
-            results.Accepted,
-            urls.Duplicates,
-            urls.Nacked + urls.Expired
-        );
+        await store.TransactAsync([CrawlStore.Delete(CrawlNames.Open(id))], cancellationToken).ConfigureAwait(false);
+        await store.DeleteQueueAsync(CrawlNames.Urls(id), cancellationToken).ConfigureAwait(false);
+        await store.DeleteKeysAsync(CrawlNames.Keys(id), cancellationToken).ConfigureAwait(false);
+        await store.DeleteQueueAsync(CrawlNames.Results(id), cancellationToken).ConfigureAwait(false);
+        await store.TransactAsync([CrawlStore.Delete(CrawlNames.Status(id))], cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns a page of results from an offset on, and the start of the next one.</summary>
     public async Task<(IReadOnlyList<ScannedMessage> Entries, ulong Next)> ResultsAsync(ulong id, ulong from)
     {
-        if (await FindAsync(CrawlNames.Results(id), isLinear: true).ConfigureAwait(false) is not { } queue)
+        if (await store.FindAsync(CrawlNames.Results(id), isLinear: true).ConfigureAwait(false) is not { } queue)
         {
             return ([], from);
         }
 
-        var answer = await AskAsync(QueueQuery.Scan(queue, from, Limits.ResultsPageMax), isLinear: true).ConfigureAwait(false);
+        var answer = await store.AskAsync(QueueQuery.Scan(queue.Id, from, Limits.ResultsPageMax), isLinear: false).ConfigureAwait(false);
         return (answer.Entries, answer.Next);
     }
 
-    /// <summary>The keys with a prefix, from this replica.</summary>
-    private async Task<List<KeyValue>> KeysAsync(string prefix)
+    /// <summary>Adds the counts of a crawl's frontier; null if it has none.</summary>
+    private async Task<CrawlStatus?> CountAsync(CrawlStatus status, int hosts, bool isLinear = false) =>
+        await store.FindAsync(CrawlNames.Urls(status.Id), isLinear).ConfigureAwait(false) is { } urls
+        && await store.AskAsync(QueueQuery.Lanes(urls.Id, hosts), isLinear: false).ConfigureAwait(false) is { Lanes: not null } answer
+            ? Frontier.Count(status, answer, (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds())
+            : null;
+
+    private async Task<CrawlStatus> ChangeAsync(ulong id, Func<CrawlStatus, CrawlStatus> change, CancellationToken cancellationToken)
     {
-        var (start, found, after) = (Encoding.UTF8.GetBytes(prefix), new List<KeyValue>(), ReadOnlyMemory<byte>.Empty);
+        var key = CrawlNames.Status(id);
         while (true)
         {
-            var page = await AskAsync(QueueQuery.List(start, after, isReserved: true), isLinear: false).ConfigureAwait(false);
-            found.AddRange(page.Keys);
-            if (page.IsLast)
+            var (status, revision) = await FindAsync(id, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false);
+            var changed = change(status);
+            Invariant.Check(!status.HasEnded || changed.State == status.State);
+            QueueOperation[] swap = [CrawlStore.Expect(key, revision), CrawlStore.Put(key, CrawlStatusCodec.Encode(changed))];
+            if (changed == status || await store.TransactAsync(swap, cancellationToken).ConfigureAwait(false))
             {
-                return found;
-            }
-
-            after = page.Keys[^1].Key;
-        }
-    }
-
-    private static QueueStats Stats(IReadOnlyList<QueueInfo> queues, string name)
-    {
-        foreach (var queue in queues)
-        {
-            if (queue.Name == name)
-            {
-                // Conservation: every accepted message was acked, was dropped, or is in the queue.
-                var stats = queue.Stats;
-                Invariant.Check(stats.Accepted == stats.Acked + stats.Dropped + stats.Dead + stats.Open);
-                return stats;
+                return changed;
             }
         }
-
-        return default;
-    }
-
-    private static void Require(QueueReply reply) => Require(reply.Status);
-
-    private static void Require(QueueStatus status)
-    {
-        if (status != QueueStatus.Ok)
-        {
-            throw new WetwareException(FailureReason.Unavailable, $"the queue answered {status}");
-        }
-    }
-
-    private async Task<bool> IsCancelledAsync(ulong id, bool isLinear) =>
-        (await AskAsync(QueueQuery.Get(Encoding.UTF8.GetBytes(CrawlNames.Cancelled(id))), isLinear).ConfigureAwait(false)).Keys.Count > 0;
-
-    private async Task<QueueId> QueueAsync(string name, QueueOptions options, CancellationToken cancellationToken)
-    {
-        var reply = await commands.ExecuteAsync(QueueCommand.CreateQueue(name, options), cancellationToken).ConfigureAwait(false);
-        Require(reply);
-        return reply.Queue;
-    }
-
-    private async Task<QueueId?> FindAsync(string name, bool isLinear)
-    {
-        var answer = await AskAsync(QueueQuery.Find(name), isLinear).ConfigureAwait(false);
-        return answer.Queue?.Id;
-    }
-
-    private async Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear)
-    {
-        var bytes = new ArrayBufferWriter<byte>();
-        QueueCodec.Encode(query, bytes);
-        return QueueCodec.DecodeAnswer(await read(bytes.WrittenMemory, isLinear).ConfigureAwait(false));
     }
 }

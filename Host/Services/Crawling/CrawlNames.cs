@@ -3,22 +3,37 @@ using Wetware.Host.Services.Queues;
 
 namespace Wetware.Host.Services.Crawling;
 
-/// <summary>
-/// The names of the queues for crawls. A crawl's number is the offset of its specification in <see cref="Crawls"/>, plus one. Sessions have
-/// no access to these queues, because their names are reserved (<see cref="QueueGate"/>).
-/// </summary>
+/// <summary>The names of the queues and keys of crawls. Sessions have no access to them (<see cref="QueueGate"/>).</summary>
 internal static class CrawlNames
 {
-    /// <summary>The specifications, in the order in which the crawls were started.</summary>
-    public const string Crawls = "ww/crawls";
+    /// <summary>The key with the number of the latest crawl.</summary>
+    public const string Last = "ww/crawls/last";
 
-    /// <summary>The start of the keys that contain the programs of running crawls, in parts.</summary>
-    public const string Roms = "ww/crawls/roms/";
+    /// <summary>The start of the keys with the state of each crawl, and its final counts.</summary>
+    public const string Statuses = "ww/crawls/status/";
 
-    /// <summary>The key that marks a crawl as cancelled.</summary>
-    public static string Cancelled(ulong id) => string.Create(CultureInfo.InvariantCulture, $"ww/crawls/cancelled/{id}");
+    /// <summary>The start of the keys that mark the crawls whose frontier and keys are not removed yet.</summary>
+    public const string Opens = "ww/crawls/open/";
 
-    public static string Urls(ulong id) => string.Create(CultureInfo.InvariantCulture, $"ww/crawl/{id}/urls");
+    public static string Status(ulong id) => string.Create(CultureInfo.InvariantCulture, $"{Statuses}{id:D20}");
 
-    public static string Results(ulong id) => string.Create(CultureInfo.InvariantCulture, $"ww/crawl/{id}/results");
+    public static string Open(ulong id) => string.Create(CultureInfo.InvariantCulture, $"{Opens}{id}");
+
+    /// <summary>The start of the keys that a crawl needs until it ends.</summary>
+    public static string Keys(ulong id) => string.Create(CultureInfo.InvariantCulture, $"ww/crawl/{id}/");
+
+    public static string Spec(ulong id) => Keys(id) + "spec";
+
+    /// <summary>The key that expires when the client of a loading crawl has gone.</summary>
+    public static string Loading(ulong id) => Keys(id) + "loading";
+
+    /// <summary>The start of the keys that list the hosts of the start URLs.</summary>
+    public static string Hosts(ulong id) => Keys(id) + "hosts/";
+
+    /// <summary>The start of the keys with the parts of a program.</summary>
+    public static string Rom(ulong id, int stage) => string.Create(CultureInfo.InvariantCulture, $"{Keys(id)}rom/{stage}/");
+
+    public static string Urls(ulong id) => Keys(id) + "urls";
+
+    public static string Results(ulong id) => Keys(id) + "results";
 }

@@ -1,39 +1,44 @@
+using Wetware.Core;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>Checks requests for crawls.</summary>
 internal static class CrawlRequests
 {
-    /// <summary>Its start pages, canonical.</summary>
-    /// <exception cref="ArgumentException">A URL cannot be crawled.</exception>
-    public static IReadOnlyList<CanonicalUrl> Seeds(CrawlRequest request) =>
-        [
-            .. request
-                .Seeds.Concat(request.Fetch.SitemapSources(request.Seeds))
-                .Select(seed =>
-                    CanonicalUrl.TryParse(seed, out var url)
-                        ? url
-                        : throw new ArgumentException($"'{seed}' is not an http or https URL", nameof(request))
-                ),
-        ];
+    /// <exception cref="WetwareException">The URL cannot be crawled.</exception>
+    public static UrlTask TaskOf(CrawlSeed seed) =>
+        seed.Url.Length > Crawler.Limits.UrlCharactersMax || seed.Validators.Length > Limits.ValidatorCharactersMax
+            ? throw new WetwareException(FailureReason.Invalid, "a start URL or its validators are too long")
+        : CanonicalUrl.TryParse(seed.Url, out var url) ? new UrlTask(url, seed.Depth, "") { Validators = seed.Validators }
+        : throw new WetwareException(FailureReason.Invalid, $"'{seed.Url}' is not an http or https URL");
 
-    /// <summary>Returns why a request is invalid; null if it is valid.</summary>
+    /// <summary>Returns why the options of a request are invalid; null if they are valid.</summary>
     public static string? Reject(CrawlRequest request)
     {
-        try
+        if (CrawlSpecCodec.Encode(request with { Seeds = [] }).Length > Limits.CrawlValueBytesMax)
         {
-            _ = new CrawlScope(Seeds(request), request.Hosts, request.DepthMax);
-        }
-        catch (ArgumentException failure)
-        {
-            return failure.Message.Split(" (Parameter")[0];
+            return $"the options of a crawl have at most {Limits.CrawlValueBytesMax} bytes";
         }
 
-        return request.Seeds.Count is 0 or > Limits.CrawlSeedsMax ? $"a crawl has 1 to {Limits.CrawlSeedsMax} start pages"
-            : request.WorkersPerNode is 0 or > Limits.CrawlWorkersMax ? $"a node fetches 1 to {Limits.CrawlWorkersMax} pages at a time"
+        try
+        {
+            _ = new CrawlScope(request, []);
+            _ = request.ItemSchema.Length > 0 ? new ItemSchema(request.ItemSchema) : null;
+        }
+        catch (FormatException failure)
+        {
+            return failure.Message;
+        }
+
+        return request.WorkersPerNode is 0 or > Limits.CrawlWorkersMax ? $"a node fetches 1 to {Limits.CrawlWorkersMax} pages at a time"
+            : request.HostRequestsMax is 0 or > QueueLimits.LeaseCountMax
+                ? $"a host gets 1 to {QueueLimits.LeaseCountMax} requests at a time"
+            : request.Delay.TotalMilliseconds > QueueLimits.DelayMillisecondsMax ? "the delay is at most one day"
+            : request.DelayFactor is not (>= 0 and <= 1000) ? "the factor of the delay is between 0 and 1000"
             : FetchRules.Reject(request.Fetch);
     }
 }

@@ -1,96 +1,99 @@
 using Wetware.Capnp;
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Services.Processes;
-using Wetware.Protocol;
+using Wetware.Host.Sessions;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
-using CrawlStatus = Wetware.Protocol.Crawls.CrawlStatus;
 
 namespace Wetware.Host.Services.Crawling;
 
-/// <summary>The crawl service for clients.</summary>
+/// <summary>The crawl service for clients. A client sees only its own crawls, unless it can change the cluster.</summary>
 /// <param name="book">The crawls.</param>
+/// <param name="starter">Creates crawls.</param>
 /// <param name="bytecode">Checks programs.</param>
-/// <param name="account">The number of the client's account.</param>
-internal sealed class CrawlServer(CrawlBook book, BytecodeStore bytecode, uint account) : CrawlService.IServer
+/// <param name="rights">The rights of the session.</param>
+internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, BytecodeStore bytecode, SessionRights rights) : CrawlService.IServer
 {
     public ValueTask StartAsync(CallContext<CrawlService.StartParams.Reader, CrawlService.StartResults.Builder> call) =>
         Guarded(async () =>
         {
-            var request = CrawlSpecCodec.Read(call.Params.Spec) with { RomId = default, RomKeys = "", Account = account };
-            if (CrawlRequests.Reject(request) is { } reason)
+            var (request, isLoading) = (
+                CrawlSpecCodec.Read(call.Params.Spec) with
+                {
+                    Account = rights.Number,
+                    ProgramLimits = [.. rights.Programs.Describe()],
+                },
+                call.Params.IsLoading
+            );
+            Refuse(CrawlRequests.Reject(request));
+            RequireBatch(request.Seeds.Count, isLoading ? 0 : 1);
+            var roms = ReadRoms(call.Params);
+            RequireRights(request, roms.Count);
+            Refuse(roms.Count == 0 && request.ItemSchema.Length > 0 ? "a schema for items needs a program that makes them" : null);
+            foreach (var rom in roms)
             {
-                throw new WetwareException(FailureReason.Invalid, reason);
+                await bytecode.LoadProgramAsync(Cid.Of(rom), rom).ConfigureAwait(false);
             }
 
-            await book.RequireRoomAsync(account).ConfigureAwait(false);
-            // Read once: each time counts against the limit of what may be read of a message.
-            var rom = call.Params.Rom.ToArray();
-            if (rom.Length > 0)
+            call.Results.Id = await starter.StartAsync(request, roms, isLoading, call.Cancellation).ConfigureAwait(false);
+        });
+
+    public ValueTask AddAsync(CallContext<CrawlService.AddParams.Reader, CrawlService.AddResults.Builder> call) =>
+        Guarded(() =>
+        {
+            var (list, seeds) = (call.Params.Seeds, new List<CrawlSeed>());
+            RequireBatch(list.Count, 1);
+            foreach (var seed in list)
             {
-                request = await WithRomAsync(request, rom, call.Cancellation).ConfigureAwait(false);
+                seeds.Add(new CrawlSeed(seed.Url.ToString()) { Depth = seed.Depth, Validators = seed.Validators.ToString() });
             }
 
-            try
-            {
-                call.Results.Id = await book.StartAsync(request, call.Cancellation).ConfigureAwait(false);
-            }
-            catch (WetwareException failure) when (failure.Reason != FailureReason.OutcomeUnknown)
-            {
-                await book.ReleaseRomAsync(request.RomKeys, CancellationToken.None).ConfigureAwait(false);
-                throw;
-            }
+            return OwnAsync(call.Params.Id, id => starter.AddAsync(id, seeds, areLast: false, call.Cancellation), call.Cancellation);
         });
 
     public ValueTask StatusAsync(CallContext<CrawlService.StatusParams.Reader, CrawlService.StatusResults.Builder> call) =>
         Guarded(async () =>
         {
-            var id = call.Params.Id;
-            var request = await FindAsync(id).WaitAsync(call.Cancellation).ConfigureAwait(false);
-            Write(
-                call.Results.InitStatus(),
-                await book.StatusAsync(id, request, isLinear: true).WaitAsync(call.Cancellation).ConfigureAwait(false)
-            );
+            var status = await book.StatusAsync(call.Params.Id, call.Params.HostsMax, isLinear: true)
+                .WaitAsync(call.Cancellation)
+                .ConfigureAwait(false);
+            RequireOwn(status);
+            CrawlStatusCodec.Write(call.Results.InitStatus(), status with { Account = 0 });
         });
 
     public ValueTask ListAsync(CallContext<CrawlService.ListParams.Reader, CrawlService.ListResults.Builder> call) =>
         Guarded(async () =>
         {
-            var crawls = await book.SpecsAsync(1, isLinear: true).WaitAsync(call.Cancellation).ConfigureAwait(false);
+            var crawls = await book.ListAsync().WaitAsync(call.Cancellation).ConfigureAwait(false);
+            crawls.RemoveAll(crawl => !Sees(crawl));
             var wire = call.Results.InitCrawls(crawls.Count);
             for (var i = 0; i < crawls.Count; i++)
             {
-                Write(
-                    wire[i],
-                    await book.StatusAsync(crawls[i].Id, crawls[i].Request, isLinear: false)
-                        .WaitAsync(call.Cancellation)
-                        .ConfigureAwait(false)
-                );
+                CrawlStatusCodec.Write(wire[i], crawls[i] with { Account = 0 });
             }
         });
 
+    public ValueTask PauseAsync(CallContext<CrawlService.PauseParams.Reader, CrawlService.PauseResults.Builder> call) =>
+        Guarded(() => OwnAsync(call.Params.Id, id => book.SetAsync(id, CrawlState.Paused, "", call.Cancellation), call.Cancellation));
+
+    public ValueTask ResumeAsync(CallContext<CrawlService.ResumeParams.Reader, CrawlService.ResumeResults.Builder> call) =>
+        Guarded(() => OwnAsync(call.Params.Id, id => book.SetAsync(id, CrawlState.Running, "", call.Cancellation), call.Cancellation));
+
     public ValueTask CancelAsync(CallContext<CrawlService.CancelParams.Reader, CrawlService.CancelResults.Builder> call) =>
-        Guarded(async () =>
-        {
-            await FindAsync(call.Params.Id).WaitAsync(call.Cancellation).ConfigureAwait(false);
-            await book.CancelAsync(call.Params.Id, call.Cancellation).ConfigureAwait(false);
-        });
+        Guarded(() => OwnAsync(call.Params.Id, id => book.EndAsync(id, CrawlState.Cancelled, "", call.Cancellation), call.Cancellation));
 
     public ValueTask DeleteAsync(CallContext<CrawlService.DeleteParams.Reader, CrawlService.DeleteResults.Builder> call) =>
-        Guarded(async () =>
-        {
-            await FindAsync(call.Params.Id).WaitAsync(call.Cancellation).ConfigureAwait(false);
-            await book.DeleteAsync(call.Params.Id, call.Cancellation).ConfigureAwait(false);
-        });
+        Guarded(() => OwnAsync(call.Params.Id, id => book.DeleteAsync(id, CancellationToken.None), call.Cancellation));
 
     public ValueTask ResultsAsync(CallContext<CrawlService.ResultsParams.Reader, CrawlService.ResultsResults.Builder> call) =>
         Guarded(async () =>
         {
             var (id, next) = (call.Params.Id, call.Params.From);
             using var handler = call.Params.Handler.AddRef();
-            await FindAsync(id).WaitAsync(call.Cancellation).ConfigureAwait(false);
+            RequireOwn((await book.FindAsync(id, isLinear: true).WaitAsync(call.Cancellation).ConfigureAwait(false)).Status);
             while (!call.Untyped.IsCanceled)
             {
                 var page = await book.ResultsAsync(id, next).WaitAsync(call.Cancellation).ConfigureAwait(false);
@@ -112,19 +115,69 @@ internal sealed class CrawlServer(CrawlBook book, BytecodeStore bytecode, uint a
             call.Results.Next = next;
         });
 
-    private async Task<CrawlRequest> WithRomAsync(CrawlRequest request, byte[] rom, CancellationToken cancellationToken)
+    private bool Sees(Protocol.Crawls.CrawlStatus crawl) =>
+        crawl.Account == rights.Number || rights.Allows(ServiceNames.MemberAdmin, GrantText.Change, "");
+
+    private void RequireOwn(Protocol.Crawls.CrawlStatus crawl)
     {
-        if (rom.Length > Limits.CrawlRomBytesMax)
+        if (!Sees(crawl))
         {
-            throw new WetwareException(FailureReason.TooLarge, $"the program of a crawl has at most {Limits.CrawlRomBytesMax} bytes")
+            throw new WetwareException(FailureReason.Denied, $"crawl {crawl.Id} belongs to another client");
+        }
+    }
+
+    private async Task OwnAsync(ulong id, Func<ulong, Task> work, CancellationToken cancellationToken)
+    {
+        RequireOwn((await book.FindAsync(id, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false)).Status);
+        await work(id).WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private void RequireRights(CrawlRequest request, int programs)
+    {
+        if (programs > 0 && (!rights.Includes(ServiceNames.Processes) || rights.Programs.CountMax == 0))
+        {
+            throw rights.Denied(ServiceNames.Processes);
+        }
+
+        // These let the client reach into the network of the nodes.
+        if (request.Fetch.AllowedNetworks.Count > 0 || request.Fetch.Proxy.Length > 0)
+        {
+            rights.Require(ServiceNames.MemberAdmin, GrantText.Change, "");
+        }
+    }
+
+    private static List<byte[]> ReadRoms(CrawlService.StartParams.Reader wire)
+    {
+        // Read once: each time counts against the limit of what may be read of a message.
+        var (first, filters) = (wire.Rom.ToArray(), wire.Filters);
+        Refuse(filters.Count >= Limits.CrawlRomsMax ? $"a crawl has at most {Limits.CrawlRomsMax} programs" : null);
+        List<byte[]> roms = first.Length + filters.Count == 0 ? [] : [first];
+        foreach (var filter in filters)
+        {
+            roms.Add(filter.ToArray());
+        }
+
+        return roms.Sum(static rom => (long)rom.Length) <= Limits.CrawlRomBytesMax
+            ? roms
+            : throw new WetwareException(FailureReason.TooLarge, $"the programs of a crawl have at most {Limits.CrawlRomBytesMax} bytes")
             {
                 Limit = ExceededLimit.Of(Limits.CrawlRomBytesMax),
             };
-        }
+    }
 
-        var cid = Cid.Of(rom);
-        await bytecode.LoadProgramAsync(cid, rom).ConfigureAwait(false);
-        return request with { RomId = cid, RomKeys = await book.PutRomAsync(rom, cancellationToken).ConfigureAwait(false) };
+    private static void RequireBatch(int count, int least) =>
+        Refuse(
+            count < least ? "a crawl needs a start URL"
+            : count > CrawlSeed.BatchMax ? $"a call has at most {CrawlSeed.BatchMax} start URLs"
+            : null
+        );
+
+    private static void Refuse(string? reason)
+    {
+        if (reason is not null)
+        {
+            throw new WetwareException(FailureReason.Invalid, reason);
+        }
     }
 
     private static async ValueTask Guarded(Func<Task> work)
@@ -137,32 +190,5 @@ internal sealed class CrawlServer(CrawlBook book, BytecodeStore bytecode, uint a
         {
             throw new WetwareException(FailureReason.Invalid, failure.Message);
         }
-    }
-
-    private static void Write(Protocol.Wire.CrawlStatus.Builder wire, CrawlStatus status)
-    {
-        wire.Id = status.Id;
-        TextList.Write(wire.InitSeeds(status.Seeds.Count), status.Seeds);
-        wire.State = (Protocol.Wire.CrawlStatus.State)status.State;
-        wire.Waiting = status.Waiting;
-        wire.Leased = status.Leased;
-        wire.Found = status.Found;
-        wire.Results = status.Results;
-        wire.Duplicates = status.Duplicates;
-        wire.Retries = status.Retries;
-    }
-
-    private async Task<CrawlRequest> FindAsync(ulong id)
-    {
-        if (id > 0)
-        {
-            var found = await book.SpecsAsync(id, isLinear: true).ConfigureAwait(false);
-            if (found.Count > 0 && found[0].Id == id)
-            {
-                return found[0].Request;
-            }
-        }
-
-        throw new WetwareException(FailureReason.NotFound, $"there is no crawl {id}");
     }
 }

@@ -8,11 +8,13 @@ namespace Wetware.Host.Services.Crawling;
 /// <summary>Crawls, which run on all nodes.</summary>
 internal sealed class CrawlsService(CrawlBook book, BytecodeStore bytecode) : IService
 {
+    private readonly CrawlStarter _starter = new(book);
+
     public string Name => ServiceNames.Crawls;
 
     public IServiceSession Open(SessionOpening session)
     {
-        var crawler = session.Rights.Serve<CrawlService.Client>(new CrawlServer(book, bytecode, session.Rights.Number));
+        var crawler = session.Rights.Serve<CrawlService.Client>(new CrawlServer(book, _starter, bytecode, session.Rights));
         return new Lent(wire => wire.SetCrawler(crawler), crawler);
     }
 

@@ -5,17 +5,29 @@ namespace Wetware.Host.Services.Crawling;
 /// <summary>The limits of crawls, each with its unit and its reason.</summary>
 internal static class Limits
 {
-    /// <summary>Start pages of one crawl. One command contains them all. Crawls with more are refused.</summary>
-    public const int CrawlSeedsMax = 1_024;
+    /// <summary>Start URLs in the status of a crawl, enough to recognize it. Later ones are not shown.</summary>
+    public const int SeedsShownMax = 4;
 
-    /// <summary>Bytes of the program of a crawl. Every node keeps it in the replicated state. Larger programs are refused.</summary>
+    /// <summary>Hosts whose counts remain after a crawl, in one value. The smaller ones only count in the sums.</summary>
+    public const int HostsKeptMax = 100;
+
+    /// <summary>Milliseconds that a loading crawl waits for more start URLs. Then its client is taken for dead, and it fails.</summary>
+    public const ulong LoadingMillisecondsMax = 600_000;
+
+    /// <summary>Characters of the validators of a start URL, so that a batch fits one command. Longer ones are refused.</summary>
+    public const int ValidatorCharactersMax = 2048;
+
+    /// <summary>Programs of a crawl, each of which runs for each page. Crawls with more are refused.</summary>
+    public const int CrawlRomsMax = 8;
+
+    /// <summary>Bytes of the programs of a crawl. Every node keeps them in the replicated state. Larger programs are refused.</summary>
     public const int CrawlRomBytesMax = 8 << 20;
 
     /// <summary>Crawls of one account: three quarters of those that fit into the cluster. Further ones are refused.</summary>
     public const int AccountCrawlsMax = QueueLimits.AccountQueuesMax / 2;
 
-    /// <summary>Bytes of one part of a program: a message in a queue.</summary>
-    public const int CrawlRomPieceBytes = QueueLimits.ValueBytesMax;
+    /// <summary>Bytes of a crawl's options, or of one part of a program: the value of a key.</summary>
+    public const int CrawlValueBytesMax = QueueLimits.ValueBytesMax;
 
     /// <summary>
     /// Pages that one node fetches at the same time for one crawl. Each takes a connection and a page in memory. Crawls that request more

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Wetware.Core;
+using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Services.Crawling;
 
@@ -15,4 +16,20 @@ internal static class Metrics
 
     public static Counter<long> PagesFetched { get; } =
         WetwareTelemetry.Meter.CreateCounter<long>("wetware.crawl.results", "{page}", "Results of this node's visits, by outcome.");
+
+    public static Counter<long> BytesFetched { get; } =
+        WetwareTelemetry.Meter.CreateCounter<long>("wetware.crawl.bytes", "By", "Decompressed bodies of this node's results.");
+
+    private static UpDownCounter<long> Waiting { get; } =
+        WetwareTelemetry.Meter.CreateUpDownCounter<long>("wetware.crawl.waiting", "{url}", "URLs that wait in the frontiers.");
+
+    private static UpDownCounter<long> Hosts { get; } =
+        WetwareTelemetry.Meter.CreateUpDownCounter<long>("wetware.crawl.hosts", "{host}", "Hosts in the frontiers.");
+
+    /// <summary>Replaces a crawl's part of the sums; null for none.</summary>
+    public static void Move(CrawlStatus? before, CrawlStatus? after)
+    {
+        Waiting.Add((long)(after?.Waiting ?? 0) - (long)(before?.Waiting ?? 0));
+        Hosts.Add((long)(after?.HostCount ?? 0) - (before?.HostCount ?? 0));
+    }
 }

@@ -1,34 +1,44 @@
+using Wetware.Core.Multiformats;
 using Wetware.Crawler.Fetch;
 using Wetware.Host.Services.Processes;
+using Wetware.Host.Sessions;
 using Wetware.Protocol.Crawls;
 using Wetware.Rpc;
+using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>Loads the programs of crawls from the replicated state.</summary>
-internal sealed class RomLoader(CrawlBook book, BytecodeStore bytecode, ProcessTable table, TimeSpan timeMax)
+internal sealed class RomLoader(CrawlStore store, BytecodeStore bytecode, ProcessTable table, TimeSpan timeMax)
 {
     /// <summary>Creates the item processor of a crawl; null for a crawl without a program.</summary>
-    public async Task<IItemProcessor?> LoadAsync(CrawlRequest request)
+    public async Task<IItemProcessor?> LoadAsync(ulong id, CrawlRequest request)
     {
-        var cid = request.RomId;
-        if (cid.IsNone)
+        var stages = new List<(Cid, IModule)>();
+        while (
+            await store.ListAsync(CrawlNames.Rom(id, stages.Count), isLinear: false).ToListAsync().ConfigureAwait(false) is [_, ..] pieces
+        )
         {
-            return null;
+            var rom = pieces.SelectMany(static piece => piece.Value.ToArray()).ToArray();
+            var cid = Cid.Of(rom);
+            try
+            {
+                stages.Add((cid, await bytecode.LoadProgramAsync(cid, rom).ConfigureAwait(false)));
+            }
+            catch (RpcException refused)
+            {
+                return new NoProcessor(refused.Message);
+            }
         }
 
-        if (await book.RomAsync(cid, request.RomKeys).ConfigureAwait(false) is not { } rom)
+        var limits = new ProgramLimits(WallTimeMax: timeMax);
+        foreach (var pair in request.ProgramLimits.Select(static text => text.Split('=')))
         {
-            return new NoProcessor($"the program {cid} is lost");
+            limits = limits.And(ProgramLimits.Parse(pair[0], pair[^1]) ?? ProgramLimits.None);
         }
 
-        try
-        {
-            return new RomProcessor(table, cid, await bytecode.LoadProgramAsync(cid, rom).ConfigureAwait(false), timeMax);
-        }
-        catch (RpcException refused)
-        {
-            return new NoProcessor(refused.Message);
-        }
+        return stages.Count == 0
+            ? null
+            : new RomProcessor(table, stages, request.ItemSchema.Length > 0 ? new(request.ItemSchema) : null, limits);
     }
 }

@@ -3,6 +3,7 @@ using Wetware.Core.Multiformats;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
 using Wetware.Host.Services.Processes;
+using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 using Wetware.Wasm;
@@ -10,24 +11,30 @@ using Wetware.Wasm;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// Runs the program of a crawl once for each page. The page is its standard input, and the item its standard output. It has no
+/// Runs the programs of a crawl once for each page. The first reads the page, and each other the item of the one before. They have no
 /// capabilities, and limits on time, memory and output. A failure affects only its page. Safe for concurrent use.
 /// </summary>
-internal sealed class RomProcessor(ProcessTable table, Cid cid, IModule module, TimeSpan timeMax) : IItemProcessor, IDisposable
+internal sealed class RomProcessor(
+    ProcessTable table,
+    List<(Cid Cid, IModule Module)> stages,
+    ItemSchema? schema,
+    ProgramLimits limits
+) : IItemProcessor, IDisposable
 {
-    private const int ErrorBytesMax = 4 << 10;
+    private const int ErrorBytesMax = 1 << 20;
+    private const string LinkPrefix = "link: ";
     private static readonly UTF8Encoding s_strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     // Limits the number of concurrent programs. Pages wait here.
-    private readonly SemaphoreSlim _turns = new(2 * Environment.ProcessorCount);
-    private readonly ProcessGroup _group = new(ProcessTable.Root, new SessionBudget());
+    private readonly SemaphoreSlim _turns = new(Math.Clamp(limits.CountMax ?? int.MaxValue, 1, 2 * Environment.ProcessorCount));
+    private readonly ProcessGroup _group = new(ProcessTable.Root, new SessionBudget { Limits = limits with { CountMax = null } });
 
     public async ValueTask<ItemExtract> ProcessAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
     {
         await _turns.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            return await RunAsync(task, visit, cancellationToken).ConfigureAwait(false);
+            return await PipeAsync(task, visit, cancellationToken).ConfigureAwait(false);
         }
         catch (RpcException refused)
         {
@@ -42,7 +49,24 @@ internal sealed class RomProcessor(ProcessTable table, Cid cid, IModule module, 
 
     public void Dispose() => _turns.Dispose();
 
-    private async Task<ItemExtract> RunAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
+    private async Task<ItemExtract> PipeAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
+    {
+        var (extract, links) = (ItemExtract.None, new List<ScoredLink>());
+        for (var i = 0; i < stages.Count && (i == 0 || extract.Item.Length > 0); i++)
+        {
+            var input = i == 0 ? visit : visit with { Body = Encoding.UTF8.GetBytes(extract.Item) };
+            extract = await RunAsync(stages[i].Cid, stages[i].Module, task, input, cancellationToken).ConfigureAwait(false);
+            links.AddRange(extract.Links ?? []);
+            extract = stages.Count > 1 && extract.Error.Length > 0 ? Fault($"stage {i + 1}: {extract.Error}") : extract;
+        }
+
+        return (extract.Item.Length > 0 && schema?.Reject(extract.Item) is { } reason ? Fault(reason) : extract) with
+        {
+            Links = links,
+        };
+    }
+
+    private async Task<ItemExtract> RunAsync(Cid cid, IModule module, UrlTask task, Visit visit, CancellationToken cancellationToken)
     {
         using var input = new MemoryStream(PageEnvelope.Encode(task, visit), writable: false);
         using var output = new ItemStream(Crawler.Limits.ItemBytesMax);
@@ -57,7 +81,7 @@ internal sealed class RomProcessor(ProcessTable table, Cid cid, IModule module, 
             static _ => default
         )
         {
-            WallTimeMax = timeMax,
+            WallTimeMax = limits.WallTimeMax,
         };
         var process = table.Start(spec, _group);
         await using var kill = cancellationToken
@@ -71,25 +95,47 @@ internal sealed class RomProcessor(ProcessTable table, Cid cid, IModule module, 
         var end = await process.Completion.ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         return output.Full.IsCompleted ? Fault($"the program wrote more than {Crawler.Limits.ItemBytesMax} bytes")
-            : end.Ending == Ending.Exited ? Read(end.ExitCode, output, error)
+            : end.Ending == Ending.Exited ? Read(end.ExitCode, output, error, visit.FinalUrl)
             : Fault($"the program {(end.Ending == Ending.Killed ? "was killed" : "trapped: " + end.Reason)}");
     }
 
-    private static ItemExtract Read(uint exitCode, ItemStream output, ItemStream error)
+    private static ItemExtract Read(uint exitCode, ItemStream output, ItemStream error, CanonicalUrl page)
     {
+        var lines = Encoding
+            .UTF8.GetString(error.Written)
+            .Split('\n')
+            .ToLookup(static line => line.StartsWith(LinkPrefix, StringComparison.Ordinal));
         if (exitCode != 0)
         {
-            var said = Encoding.UTF8.GetString(error.Written).Split('\n')[0];
+            var said = lines[false].FirstOrDefault("");
             return Fault($"the program exited with {exitCode}{(said.Length > 0 ? ": " + said : string.Empty)}");
+        }
+
+        if (error.Full.IsCompleted && lines.Contains(true))
+        {
+            return Fault($"the program wrote more than {ErrorBytesMax} bytes of links");
         }
 
         try
         {
-            return new ItemExtract(s_strict.GetString(output.Written), string.Empty);
+            return new ItemExtract(s_strict.GetString(output.Written), string.Empty) { Links = [.. ReadLinks(lines[true], page)] };
         }
         catch (DecoderFallbackException)
         {
             return Fault("the program's output is not UTF-8");
+        }
+    }
+
+    private static IEnumerable<ScoredLink> ReadLinks(IEnumerable<string> lines, CanonicalUrl page)
+    {
+        foreach (var line in lines)
+        {
+            var text = line[LinkPrefix.Length..];
+            byte? score = text is [>= '0' and <= '7', ' ', ..] ? (byte)(text[0] - '0') : null;
+            if (CanonicalUrl.TryResolve(page, score is null ? text : text[2..], out var url))
+            {
+                yield return new ScoredLink(url, score);
+            }
         }
     }
 

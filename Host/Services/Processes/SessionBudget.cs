@@ -14,7 +14,7 @@ internal sealed class SessionBudget(SessionRights? rights = null)
     public PeerId Account => rights?.Account ?? PeerId.None;
 
     /// <summary>The limits of the account, in addition to those of the node.</summary>
-    public ProgramLimits Limits => rights?.Programs ?? ProgramLimits.None;
+    public ProgramLimits Limits { get; init; } = rights?.Programs ?? ProgramLimits.None;
 
     /// <summary>Whether this session can list and kill the programs of another. Only operators can do so for other accounts.</summary>
     public bool Controls(SessionBudget other) => rights is null || rights.IsOperator || other.Account == Account;

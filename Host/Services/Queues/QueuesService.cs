@@ -11,7 +11,6 @@ internal sealed class QueuesService : IService
     private readonly Proposer _proposer;
     private readonly QueueStateMachine _machine;
     private readonly QueueNames _names;
-    private readonly ReadyWatch _ready;
     private readonly KeyWatch _changes;
     private readonly OffsetWatch _offsets;
     private readonly DueTimer _timer;
@@ -24,24 +23,27 @@ internal sealed class QueuesService : IService
     {
         (_proposer, _machine) = (proposer, machine);
         _names = new QueueNames(() => proposer.ListAsync(machine));
-        _ready = new ReadyWatch(loop, group.Id, machine);
+        Ready = new ReadyWatch(loop, group.Id, machine);
         _changes = new KeyWatch(loop, group.Id, machine);
         _offsets = new OffsetWatch(loop, group.Id, machine);
         _timer = new DueTimer(loop, group);
         machine.Observed = changed =>
         {
-            _ready.Observe(changed);
+            Ready.Observe(changed);
             _changes.Observe(changed);
             _offsets.Observe(changed);
             _timer.Observe(changed);
         };
     }
 
+    /// <summary>Wakes the consumers that wait for a message.</summary>
+    public ReadyWatch Ready { get; }
+
     public string Name => ServiceNames.Queues;
 
     public IServiceSession Open(SessionOpening session)
     {
-        var server = new QueueServer(_proposer, _machine, new QueueGate(_names, session.Rights), _ready, _changes, _offsets);
+        var server = new QueueServer(_proposer, _machine, new QueueGate(_names, session.Rights), Ready, _changes, _offsets);
         var queue = session.Rights.Serve<QueueService.Client>(server);
         return new Lent(wire => wire.SetQueue(queue), queue);
     }

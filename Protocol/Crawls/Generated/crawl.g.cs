@@ -35,6 +35,18 @@ internal static class UrlTask
         /// <summary>The page that contained the link; empty for a seed.</summary>
         public global::Wetware.Capnp.TextReader Referrer => _raw.GetPointer(1).GetText();
 
+        /// <summary>Whether validators is set.</summary>
+        public bool HasValidators => _raw.HasPointer(2);
+
+        /// <summary>For a conditional request.</summary>
+        public global::Wetware.Capnp.TextReader Validators => _raw.GetPointer(2).GetText();
+
+        /// <summary>Whether hops is set.</summary>
+        public bool HasHops => _raw.HasPointer(3);
+
+        /// <summary>The targets of the redirects so far. The last one is requested next.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Hops => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -94,14 +106,50 @@ internal static class UrlTask
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownReferrer() => _raw.GetPointer(1).Disown();
 
+        /// <summary>Whether validators is set.</summary>
+        public bool HasValidators => _raw.HasPointer(2);
+
+        /// <summary>For a conditional request.</summary>
+        public global::Wetware.Capnp.TextBuilder Validators => _raw.GetPointer(2).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetValidators(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(2).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetValidators(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptValidators(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownValidators() => _raw.GetPointer(2).Disown();
+
+        /// <summary>Whether hops is set.</summary>
+        public bool HasHops => _raw.HasPointer(3);
+
+        /// <summary>The targets of the redirects so far. The last one is requested next.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Hops => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetHops(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(3).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitHops(int count) => _raw.GetPointer(3).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptHops(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(3).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownHops() => _raw.GetPointer(3).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.UrlTask.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 4)));
     }
 }
 

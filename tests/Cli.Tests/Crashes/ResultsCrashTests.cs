@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
@@ -7,7 +6,6 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
-using Wetware.Crawler;
 using Wetware.Host.Services.Crawling;
 using Wetware.Protocol;
 using Wetware.Protocol.Crawls;
@@ -103,16 +101,13 @@ public sealed class ResultsCrashTests
         var queues = new CommandSender((command, stop) => ProposeAsync(remote, command, stop), TimeProvider.System);
         var queue = (
             await queues.ExecuteAsync(
-                QueueCommand.CreateQueue(CrawlNames.Results(1), CrawlPlan.ResultsQueue),
+                QueueCommand.CreateQueue(CrawlNames.Results(1), QueueOptions.Default),
                 TestContext.Current.CancellationToken
             )
         ).Queue;
         for (var i = 0; i < Results; i += Batch)
         {
-            var batch = Enumerable
-                .Range(i, Batch)
-                .Select(number => QueueOperation.Enqueue(queue, Encoding.UTF8.GetBytes(Url(number)), Encode(number)))
-                .ToArray();
+            var batch = Enumerable.Range(i, Batch).Select(number => QueueOperation.Enqueue(queue, Encode(number))).ToArray();
             Assert.Equal(
                 QueueStatus.Ok,
                 (await queues.ExecuteAsync(QueueCommand.Transact(batch), TestContext.Current.CancellationToken)).Status

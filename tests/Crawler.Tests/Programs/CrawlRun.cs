@@ -11,6 +11,7 @@ internal class CrawlRun : IDisposable
     private readonly CrawlPlan _plan;
     private readonly LeasedMessage?[] _leases = new LeasedMessage?[CrawlPrograms.Workers];
     private readonly QueueCommand[]?[] _sent = new QueueCommand[]?[CrawlPrograms.Workers];
+    private readonly CrawlStep _step;
     private readonly int[] _visits;
     private ulong _now = 1_000;
 
@@ -19,18 +20,13 @@ internal class CrawlRun : IDisposable
         _site = site;
         _visits = new int[site.Links.Length];
         _queue = new LocalQueue(() => _now);
-        _plan = new CrawlPlan(
-            _queue.Execute(QueueCommand.CreateQueue("urls", CrawlPlan.UrlQueue(leasesMax: 1_000))).Queue,
-            _queue.Execute(QueueCommand.CreateQueue("results", CrawlPlan.ResultsQueue)).Queue,
-            new CrawlScope([Site.Url(0)]),
-            new RetryPolicy(AttemptsMax: 4, PauseMilliseconds: 10, PauseMillisecondsMax: 50),
-            FetchSettings.Default
-        );
+        _plan = _queue.Plan(new CrawlRequest([]), Site.Url(0));
+        _step = new CrawlStep(_plan);
         Seed();
     }
 
-    /// <summary>Every node seeds the crawl when it learns of it.</summary>
-    public void Seed() => Assert.Equal(QueueStatus.Ok, _queue.Execute(CrawlStep.Seed(_plan, [Site.Url(0)])).Status);
+    /// <summary>A list of start URLs can name one again.</summary>
+    public void Seed() => _queue.Seed(_plan, Site.Url(0));
 
     public void Wait(int milliseconds) => _now += (ulong)milliseconds;
 
@@ -51,7 +47,7 @@ internal class CrawlRun : IDisposable
 
         Assert.True(CrawlCodec.TryDecodeTask(lease.Payload, out var task));
         var page = Site.Page(task.Url.Text);
-        var decision = CrawlStep.Decide(_plan, lease, task, _site.Visit(page, _visits[page]++));
+        var decision = _step.Decide(new Turn(lease, task), _site.Visit(page, _visits[page]++), RobotsRules.AllowAll);
         _sent[worker] = Commands(decision);
         _leases[worker] = null;
         Send(_sent[worker]!.Take(commands));
@@ -65,6 +61,7 @@ internal class CrawlRun : IDisposable
     {
         var urls = _queue.Stats(_plan.Urls);
         var results = _queue.Results(_plan.Results).ConvertAll(item => item.Url);
+        Assert.Equal((ulong)results.Count, _queue.Status(_plan).Results);
         Assert.Equal(results.Distinct(), results);
         Assert.Equal((urls.Accepted, 0UL), (urls.Open + (ulong)results.Count, urls.Dead));
     }

@@ -18,7 +18,7 @@ internal abstract class CrawlEvent : Step<CrawlRun, Site>
 
 internal sealed class Seed : CrawlEvent
 {
-    public override string ToString() => "another node learns of the crawl";
+    public override string ToString() => "the start URL is added again";
 
     protected override void Do(CrawlRun actual) => actual.Seed();
 }

@@ -12,6 +12,7 @@ int main(int argc, char **argv) {
     if (!strcmp(how, "garbage")) { putchar(0xff); return 0; }
     if (!strcmp(how, "grow")) { for (char *more; (more = malloc(1 << 20));) *(volatile char *)more = 1; abort(); }
     if (!strcmp(how, "exit")) { fprintf(stderr, "not today\nsecond line\n"); return 3; }
+    if (!strcmp(how, "links")) fprintf(stderr, "link: 1 nothing\nlink: fine\nlink: 7 last\nlink: http://127.0.0.1:1/\n");
     if (!strcmp(how, "nothing")) return 0;
     /* Says what it was given: the head in one line, and the body. */
     while (fgets(line, sizeof line, stdin) && line[0] != '\n') {

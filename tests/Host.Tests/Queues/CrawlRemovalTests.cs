@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Tests.Queues;
@@ -11,27 +12,31 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
     public async Task A_cancelled_crawl_gives_back_its_URLs_and_a_deleted_one_everything()
     {
         var crawls = shared.Node.Session.Crawls;
-        // No URL can be fetched, so all of them are retried later.
-        var seeds = Enumerable.Range(0, 50).Select(static i => $"http://127.0.0.1:1/{i}").ToArray();
-        var id = await crawls.StartAsync(
-            new CrawlRequest(seeds) { Fetch = new() { AllowedNetworks = ["loopback"] } },
-            cancellationToken: Limit
-        );
-        await WhenAsync(id, static status => status.Found == 50);
+        var seeds = Enumerable.Range(0, 600).Select(static i => $"http://127.0.0.1:{1 + (i % 2)}/{i}").ToArray();
+        var id = await crawls.StartAsync(new CrawlRequest(seeds) { Delay = TimeSpan.FromHours(1), HostPagesMax = 250 }, Limit);
+        await crawls.PauseAsync(id, Limit);
+        Assert.True(await crawls.ShowAsync(id, 1, Limit) is { State: CrawlState.Paused, Found: 500, OverBudget: 100, Hosts: [_] });
+        await crawls.ResumeAsync(id, Limit);
+        Assert.Equal(CrawlState.Running, (await crawls.StatusAsync(id, Limit)).State);
 
         await crawls.CancelAsync(id, Limit);
-        await WhenAsync(id, static status => status is { State: CrawlState.Cancelled, Waiting: 0, Leased: 0, Found: 50 });
+        Assert.True(await crawls.StatusAsync(id, Limit) is { State: CrawlState.Cancelled, Waiting: 0, Leased: 0, Found: 500 });
+        Assert.Equal(FailureReason.Conflict, await ReasonAsync(crawls.ResumeAsync(id, Limit)));
 
         await crawls.DeleteAsync(id, Limit);
-        await WhenAsync(id, static status => status.Found == 0);
-        await crawls.DeleteAsync(id, Limit);
+        Assert.Equal(FailureReason.NotFound, await ReasonAsync(crawls.StatusAsync(id, Limit)));
     }
 
-    private async Task WhenAsync(ulong id, Func<CrawlStatus, bool> isReached)
+    [Theory]
+    [InlineData(1)]
+    [InlineData(300)]
+    public async Task A_crawl_whose_start_fails_leaves_nothing(int good)
     {
-        while (!isReached(await shared.Node.Session.Crawls.StatusAsync(id, Limit)))
-        {
-            await Task.Delay(20, Limit);
-        }
+        var crawls = shared.Node.Session.Crawls;
+        var request = new CrawlRequest([.. Enumerable.Repeat("http://127.0.0.1:1/", good), "bad"]);
+        Assert.Equal(FailureReason.Invalid, await ReasonAsync(crawls.StartAsync(request, Limit)));
+        Assert.Empty(await crawls.ListAsync(Limit));
     }
+
+    private static async Task<FailureReason> ReasonAsync(Task call) => (await Assert.ThrowsAnyAsync<WetwareException>(() => call)).Reason;
 }

@@ -57,6 +57,29 @@ public sealed class ItemTests : IDisposable
     }
 
     [Fact]
+    public async Task Programs_pass_their_items_on_and_add_links_with_scores()
+    {
+        await using var site = await SiteAsync();
+        await using var node = await StartAsync("1");
+        var crawls = node.Session.Crawls;
+        var request = new CrawlRequest([site.Urls.First() + "/links"])
+        {
+            Rom = Roms.Item,
+            ItemFilters = [Roms.Extract],
+            ItemSchema = """{"properties":{"url":{"pattern":"(links|last)$"}}}""",
+            HostRequestsMax = 1,
+            Fetch = new() { AllowedNetworks = ["loopback"] },
+        };
+        var id = await crawls.StartAsync(request, Limit);
+        await ReleasedAsync(node);
+        var items = await crawls.ResultsAsync(id, 0, Limit).Select(static result => result.Item).ToListAsync(Limit);
+        Assert.Equal(
+            [("links", true, false), ("last", true, false), ("fine", false, true), ("nothing", false, false)],
+            items.Select(static item => (item.Url.Split('/')[^1], item.Extracted.Length > 0, item.ExtractError.Length > 0))
+        );
+    }
+
+    [Fact]
     public async Task The_program_reaches_every_node()
     {
         await using var site = await SiteAsync();
@@ -105,10 +128,10 @@ public sealed class ItemTests : IDisposable
             );
         }
 
-        // Each program has two keys, and each cancelled crawl has one.
-        Assert.Equal(4, Keys(node));
+        // A crawl has its status, mark, options, hosts, time for loading, robots.txt, and the two parts of its program.
+        await ReleasedAsync(1 + 8 + 8, node);
         await node.Session.Crawls.CancelAsync(crawls[0], Limit);
-        await ReleasedAsync(3, node);
+        await ReleasedAsync(1 + 1 + 8, node);
         // The other crawl still has its program.
         var seen = new HashSet<string>();
         while (seen.Count < 20)
@@ -121,10 +144,10 @@ public sealed class ItemTests : IDisposable
         }
 
         await node.Session.Crawls.CancelAsync(crawls[1], Limit);
-        await ReleasedAsync(2, node);
+        await ReleasedAsync(3, node);
         // The same program can be used again.
         Assert.Equal(s_pages.Length + 1, (await CrawlAsync(node, node, root, rom)).Count);
-        await ReleasedAsync(2, node);
+        await ReleasedAsync(4, node);
     }
 
     [Fact]
@@ -138,7 +161,7 @@ public sealed class ItemTests : IDisposable
         refused = await Assert.ThrowsAnyAsync<WetwareException>(() =>
             node.Session.Crawls.StartAsync(new CrawlRequest(["http://127.0.0.1:1/"]) { Rom = new byte[(8 << 20) + 1] }, Limit)
         );
-        Assert.Equal("the program of a crawl has at most 8388608 bytes", refused.Message);
+        Assert.Equal("the programs of a crawl have at most 8388608 bytes", refused.Message);
         Assert.Empty(await node.Session.Crawls.ListAsync(Limit));
     }
 
@@ -168,7 +191,8 @@ public sealed class ItemTests : IDisposable
             .ToDictionaryAsync(result => result.Item.Url, result => result.Item, cancellationToken: Limit);
     }
 
-    private static Task ReleasedAsync(params WetwareNode[] nodes) => ReleasedAsync(0, nodes);
+    /// <summary>The status of a crawl remains, and the number of the last one.</summary>
+    private static Task ReleasedAsync(params WetwareNode[] nodes) => ReleasedAsync(2, nodes);
 
     /// <summary>Waits until the replicated state contains the given number of keys.</summary>
     private static async Task ReleasedAsync(long keys, params WetwareNode[] nodes)
@@ -230,7 +254,7 @@ public sealed class ItemTests : IDisposable
         var app = builder.Build();
         app.MapGet("/", () => Results.Text(string.Concat(s_pages.Select(page => $"<a href='/{page}'>{page}</a>")), "text/html"));
         app.MapGet("/{page}", (string page) =>
-            s_pages.Contains(page) ? Results.Text($"<title>The page</title>{page}", "text/html") : Results.NotFound()
+            s_pages.Contains(page) || page == "links" ? Results.Text($"<title>The page</title>{page}", "text/html") : Results.NotFound()
         );
         app.MapGet("/endless/{number}", (int number) =>
             Results.Text($"<title>The page</title><a href='/endless/{number + 1}'>next</a>", "text/html")

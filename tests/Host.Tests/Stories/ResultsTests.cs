@@ -1,5 +1,6 @@
 using System.Globalization;
 using Wetware.Client;
+using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Wire;
@@ -15,7 +16,7 @@ public sealed class ResultsTests : IDisposable
     private readonly Source _source = new();
     private readonly RpcConnection _server;
     private readonly RpcConnection _client;
-    private readonly CrawlService.Client _remote;
+    private readonly HeldSession _session;
 
     public ResultsTests()
     {
@@ -23,14 +24,15 @@ public sealed class ResultsTests : IDisposable
         using var served = CrawlService.Client.Serve(_source);
         _server = RpcConnection.Start(one, RpcOptions.Inline with { Bootstrap = served.Capability });
         _client = RpcConnection.Start(other);
-        _remote = _client.Bootstrap<CrawlService.Client>();
+        using var remote = _client.Bootstrap<CrawlService.Client>();
+        _session = HeldSession.Make(wire => wire.SetCrawler(remote));
     }
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     public void Dispose()
     {
-        _remote.Dispose();
+        _session.Dispose();
         _client.Dispose();
         _server.Dispose();
     }
@@ -45,7 +47,7 @@ public sealed class ResultsTests : IDisposable
         _source.Count = count;
         _source.End = () => throw new RpcException("the disk is on fire");
         var (offsets, failure) = await ReadAsync(
-            new CrawlClient(() => _remote).ResultsAsync(1, cancellationToken: Limit).GetAsyncEnumerator(Limit)
+            new CrawlClient(new FixedSession(_session)).ResultsAsync(1, cancellationToken: Limit).GetAsyncEnumerator(Limit)
         );
         Assert.Equal("the disk is on fire", failure.Message);
         Assert.Equal(Offsets(0, count), offsets);
@@ -65,7 +67,7 @@ public sealed class ResultsTests : IDisposable
             await behind.WhenSettledAsync();
             _server.Dispose();
         };
-        var results = new CrawlClient(() => _remote).ResultsAsync(1, cancellationToken: Limit).GetAsyncEnumerator(Limit);
+        var results = new CrawlClient(new FixedSession(_session)).ResultsAsync(1, cancellationToken: Limit).GetAsyncEnumerator(Limit);
         Assert.True(await results.MoveNextAsync());
         await _client.Closed.WaitAsync(s_patience, Limit);
         var (offsets, failure) = await ReadAsync(results);
@@ -83,7 +85,9 @@ public sealed class ResultsTests : IDisposable
             ended.SetResult();
             return Task.CompletedTask;
         };
-        await foreach (var _ in new CrawlClient(() => _remote).ResultsAsync(1, cancellationToken: Limit).WithCancellation(Limit))
+        await foreach (
+            var _ in new CrawlClient(new FixedSession(_session)).ResultsAsync(1, cancellationToken: Limit).WithCancellation(Limit)
+        )
         {
             break;
         }
@@ -93,7 +97,9 @@ public sealed class ResultsTests : IDisposable
         _source.Count = 3;
         _source.End = () => Task.CompletedTask;
         var again = new List<ulong>();
-        await foreach (var (offset, _) in new CrawlClient(() => _remote).ResultsAsync(1, from: 1, Limit).WithCancellation(Limit))
+        await foreach (
+            var (offset, _) in new CrawlClient(new FixedSession(_session)).ResultsAsync(1, from: 1, Limit).WithCancellation(Limit)
+        )
         {
             again.Add(offset);
         }

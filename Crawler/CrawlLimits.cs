@@ -1,0 +1,34 @@
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Crawler;
+
+/// <summary>The fixed limits of a crawl as a whole.</summary>
+internal static class CrawlLimits
+{
+    /// <summary>Milliseconds of a Crawl-delay or a Retry-After: an hour. Longer ones are reduced to this, so that a crawl ends.</summary>
+    public const uint WaitMillisecondsMax = 3_600_000;
+
+    /// <summary>Milliseconds of a delay that follows from a response time, so that a timeout does not stop a host for long.</summary>
+    public const uint AdaptiveMillisecondsMax = 60_000;
+
+    /// <summary>Leases of a URL that end without a result. Then it has failed, because it may be what kills the nodes.</summary>
+    public const uint LeasesMax = 20;
+
+    /// <summary>Distinct URLs of a crawl: the keys of a queue, less those of a command. Further links count as over the budget.</summary>
+    public const ulong UrlsMax = QueueLimits.KeysMax - QueueLimits.OperationsMax;
+
+    /// <summary>Links in one command, so that it takes a few milliseconds. A page with more takes several commands.</summary>
+    public const int CommandLinksMax = 2000;
+
+    /// <summary>Bytes of links in one command, which also holds a result. A page with more takes several commands.</summary>
+    public const int CommandLinkBytesMax = 1 << 20;
+
+    /// <summary>Patterns of a crawl. Each link is compared with each, so crawls with more are refused.</summary>
+    public const int PatternsMax = 256;
+
+    /// <summary>Characters of a pattern, which bound the memory of its automaton. Longer ones are refused.</summary>
+    public const int PatternCharactersMax = 1024;
+
+    /// <summary>Bytes of robots.txt files whose rules a node keeps for a crawl. Then it reads them from the cluster again.</summary>
+    public const int RobotsCacheBytesMax = 8 << 20;
+}

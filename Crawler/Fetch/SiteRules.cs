@@ -1,0 +1,7 @@
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>What the robots.txt of a site means for a crawl.</summary>
+/// <param name="Rules">The rules.</param>
+/// <param name="Problem">Why the file is unreachable.</param>
+/// <param name="FreshUntil">When it must be fetched again, on the replicated clock.</param>
+internal sealed record SiteRules(RobotsRules Rules, FetchProblem Problem, ulong FreshUntil);

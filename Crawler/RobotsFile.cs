@@ -1,0 +1,52 @@
+using System.Buffers.Binary;
+using System.IO.Compression;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Crawler;
+
+/// <summary>A robots.txt as the nodes of a crawl share it.</summary>
+/// <param name="Body">The file; empty if the site has none.</param>
+/// <param name="Problem">Why it is unreachable. Then the URLs of the site fail for this reason (RFC 9309, section 2.3.1.4).</param>
+/// <param name="FreshUntil">When it must be fetched again, on the replicated clock.</param>
+internal sealed record RobotsFile(ReadOnlyMemory<byte> Body, FetchProblem Problem, ulong FreshUntil)
+{
+    /// <summary>The time 8, the length 4 and the problem 1. The compressed body follows.</summary>
+    private const int HeadBytes = 13;
+
+    /// <summary>Returns null if the bytes are malformed.</summary>
+    public static RobotsFile? Decode(ReadOnlySpan<byte> bytes)
+    {
+        if (
+            bytes.Length < HeadBytes
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]) is not (<= 2 * Limits.RobotsBytesMax and var length)
+        )
+        {
+            return null;
+        }
+
+        var body = new byte[length];
+        return BrotliDecoder.TryDecompress(bytes[HeadBytes..], body, out _)
+            ? new RobotsFile(body, (FetchProblem)bytes[12], BinaryPrimitives.ReadUInt64LittleEndian(bytes))
+            : null;
+    }
+
+    /// <summary>Encodes it as the value of a key. A file that is too random to fit loses its end.</summary>
+    public byte[] Encode()
+    {
+        var body = Body.Span[..Math.Min(Body.Length, 2 * Limits.RobotsBytesMax)];
+        var bytes = new byte[Math.Min(QueueLimits.ValueBytesMax, HeadBytes + BrotliEncoder.GetMaxCompressedLength(body.Length))];
+        int written;
+        while (!BrotliEncoder.TryCompress(body, bytes.AsSpan(HeadBytes), out written, quality: 4, window: 19))
+        {
+            Invariant.Check(!body.IsEmpty);
+            body = body[..(body[..(body.Length * 3 / 4)].LastIndexOf((byte)'\n') + 1)];
+        }
+
+        Invariant.Check(HeadBytes + written <= QueueLimits.ValueBytesMax);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, FreshUntil);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(8), body.Length);
+        bytes[12] = (byte)Problem;
+        return bytes[..(HeadBytes + written)];
+    }
+}

@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Wetware.Core;
+
+namespace Wetware.Crawler;
+
+/// <summary>Recognizes the URLs with which a site has no end.</summary>
+internal static partial class Traps
+{
+    /// <summary>Real paths repeat a name up to three times, as in /log/log/log/index.html.</summary>
+    private const int RepeatsMax = 3;
+    private const int YearsAheadMax = 2;
+    private const int YearFirst = 1990;
+    private const int TimeoutMilliseconds = -1;
+
+    /// <summary>Why a link looks like a trap; null if it does not.</summary>
+    /// <param name="task">The link.</param>
+    /// <param name="year">The current year.</param>
+    public static string? Find(UrlTask task, int year) =>
+        task.Referrer.Length == 0 ? null
+        : Repeats(task.Url.PathAndQuery) ? "trap: the URL repeats itself"
+        : IsCalendar(task.Url.Text, task.Referrer, year) ? "trap: an endless calendar"
+        : null;
+
+    /// <summary>Removes the values of session ids, so that a page is fetched once although each link to it has another one.</summary>
+    public static string WithoutSession(string key) =>
+        key.Contains('=', StringComparison.Ordinal) ? Session().Replace(key, "${name}") : key;
+
+    /// <summary>Whether a run of segments or parameters follows itself too often. Runs of digits do so in versions and hashes.</summary>
+    private static bool Repeats(ReadOnlySpan<char> path)
+    {
+        Invariant.Check(path is ['/', ..]);
+        var parts = path[1..].ToString().Split('/', '?', '&');
+        for (var period = 1; period * (RepeatsMax + 1) <= parts.Length; period++)
+        {
+            var (run, isWord) = (0, false);
+            for (var i = period; i < parts.Length; i++)
+            {
+                (run, isWord) = parts[i] == parts[i - period] ? (run + 1, isWord || !parts[i].All(char.IsAsciiDigit)) : (0, false);
+                if (run >= period * RepeatsMax * (isWord ? 1 : 4))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a page links to the same page for the next year, far from the present and away from it.</summary>
+    private static bool IsCalendar(string url, string referrer, int now)
+    {
+        var year = YearOf(url);
+        var step =
+            year > now + YearsAheadMax ? 1
+            : year is > 0 and < YearFirst ? -1
+            : 0;
+        return step != 0 && YearOf(referrer) == year - step && Digits().Replace(url, "0") == Digits().Replace(referrer, "0");
+    }
+
+    private static int YearOf(string url) =>
+        Date().Match(url) is { Success: true } date ? int.Parse(date.Groups["year"].ValueSpan, CultureInfo.InvariantCulture) : 0;
+
+    // No expression here nests repetitions, so each takes linear time.
+    [GeneratedRegex(
+        "(?<name>[;?&](jsessionid|phpsessid|aspsessionid[a-z]{8}|session_?id|sessid|oscsid|zenid|cftoken)=)[^&;?/]{8,}"
+            + "|(?<name>[;?&](sid|session)=)[0-9a-z]{16,}",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        TimeoutMilliseconds
+    )]
+    private static partial Regex Session();
+
+    [GeneratedRegex(
+        @"([?&](year|yr|y)=|calendar/)(?<year>[12][0-9]{3})\b|[/=_-](?<year>(19|20)[0-9]{2})[/-](0?[1-9]|1[0-2])\b",
+        RegexOptions.ExplicitCapture,
+        TimeoutMilliseconds
+    )]
+    private static partial Regex Date();
+
+    [GeneratedRegex("[0-9]+", RegexOptions.None, TimeoutMilliseconds)]
+    private static partial Regex Digits();
+}

@@ -1,0 +1,11 @@
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Crawler;
+
+/// <summary>A leased URL. Its lease is also the permission to ask its host.</summary>
+/// <param name="Lease">The lease.</param>
+/// <param name="Task">The URL.</param>
+internal sealed record Turn(LeasedMessage Lease, UrlTask Task)
+{
+    public ulong Lane { get; } = Frontier.LaneOf(Task.Target);
+}

@@ -1,0 +1,138 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Core;
+using Wetware.Crawler;
+using Wetware.Crawler.Fetch;
+using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Crawling;
+
+/// <summary>
+/// Stores all that a new crawl needs before any node works on it. So one without room is refused. Safe for concurrent use.
+/// </summary>
+internal sealed class CrawlStarter(CrawlBook book)
+{
+    private readonly CrawlStore _store = book.Store;
+
+    /// <summary>Hosts that this node has listed for crawls, so that a long list of URLs stores each host once.</summary>
+    private readonly ConcurrentDictionary<(ulong Crawl, ulong Lane), bool> _listed = new();
+
+    /// <summary>Creates a crawl, or leaves nothing of it.</summary>
+    /// <param name="request">A valid request.</param>
+    /// <param name="roms">Its valid programs.</param>
+    /// <param name="isLoading">Whether more start URLs follow.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    public async Task<ulong> StartAsync(
+        CrawlRequest request,
+        IReadOnlyList<byte[]> roms,
+        bool isLoading,
+        CancellationToken cancellationToken
+    )
+    {
+        var id = await NumberAsync(request, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await _store.CreateAsync(CrawlNames.Urls(id), Frontier.Options(request), cancellationToken).ConfigureAwait(false);
+            await _store.CreateAsync(CrawlNames.Results(id), QueueOptions.Default, cancellationToken).ConfigureAwait(false);
+            foreach (var (stage, rom) in roms.Index())
+            {
+                foreach (var (number, piece) in rom.Chunk(Limits.CrawlValueBytesMax).Index())
+                {
+                    var key = CrawlNames.Rom(id, stage) + number.ToString("0000", CultureInfo.InvariantCulture);
+                    await _store.TransactAsync([CrawlStore.Put(key, piece)], cancellationToken).ConfigureAwait(false);
+                }
+            }
+
+            await AddAsync(id, [.. request.Seeds.Select(static url => new CrawlSeed(url))], !isLoading, cancellationToken)
+                .ConfigureAwait(false);
+            return id;
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            await book.DeleteAsync(id, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    /// <summary>Adds start URLs to a crawl that is loading. With the last ones, it begins.</summary>
+    public async Task AddAsync(ulong id, IReadOnlyList<CrawlSeed> seeds, bool areLast, CancellationToken cancellationToken)
+    {
+        Invariant.Check(seeds.Count <= CrawlSeed.BatchMax);
+        var (status, revision) = await book.FindAsync(id, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var plan = await book.PlanAsync(id, []).ConfigureAwait(false);
+        var sitemaps = plan.Request.Fetch.SitemapSources(seeds.Select(static seed => seed.Url)).Select(static url => new CrawlSeed(url));
+        var tasks = seeds.Concat(sitemaps).Select(CrawlRequests.TaskOf).ToArray();
+        var urls = tasks.Select(plan.Seed).ToArray();
+        var names = tasks.Where((_, i) => !_listed.ContainsKey((id, urls[i].Group))).Select(static task => task.Url.Authority);
+        var hosts = Encoding.UTF8.GetBytes(string.Join(' ', names.Distinct(StringComparer.Ordinal)));
+        var changed = status with
+        {
+            Seeds = [.. status.Seeds.Concat(seeds.Select(static seed => seed.Url)).Take(Limits.SeedsShownMax)],
+            State = areLast ? CrawlState.Running : CrawlState.Loading,
+        };
+        QueueOperation[] add =
+        [
+            CrawlStore.Expect(CrawlNames.Status(id), revision),
+            CrawlStore.Put(CrawlNames.Status(id), CrawlStatusCodec.Encode(changed)),
+            CrawlStore.Put(CrawlNames.Loading(id), default, Limits.LoadingMillisecondsMax),
+            CrawlStore.Put(CrawlNames.Hosts(id) + Convert.ToHexString(SHA256.HashData(hosts)), hosts),
+            .. urls,
+        ];
+        if (status.State != CrawlState.Loading || !await _store.TransactAsync(add, cancellationToken).ConfigureAwait(false))
+        {
+            throw new WetwareException(FailureReason.Conflict, $"crawl {id} takes no more start URLs");
+        }
+
+        Array.ForEach(urls, url => _listed.TryAdd((id, url.Group), value: true));
+        if (_listed.Count > QueueLimits.LanesMax)
+        {
+            _listed.Clear();
+        }
+    }
+
+    private async Task<ulong> NumberAsync(CrawlRequest request, CancellationToken cancellationToken)
+    {
+        await OldCrawls.AdoptAsync(_store, isLinear: true, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
+        while (true)
+        {
+            var last = await _store.GetAsync(CrawlNames.Last, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false);
+            await RequireRoomAsync(request.Account, cancellationToken).ConfigureAwait(false);
+            var id = 1 + (last is { } known ? ulong.Parse(known.Value.Span, CultureInfo.InvariantCulture) : 0);
+            var status = new CrawlStatus(id, [], CrawlState.Loading, 0, 0, 0, 0, 0, 0) { Account = request.Account };
+            QueueOperation[] create =
+            [
+                CrawlStore.Expect(CrawlNames.Last, last?.Revision ?? 0),
+                CrawlStore.Put(CrawlNames.Last, Encoding.UTF8.GetBytes(id.ToString(CultureInfo.InvariantCulture))),
+                CrawlStore.Put(CrawlNames.Status(id), CrawlStatusCodec.Encode(status)),
+                CrawlStore.Put(CrawlNames.Spec(id), CrawlSpecCodec.Encode(request with { Seeds = [] })),
+                CrawlStore.Put(CrawlNames.Loading(id), default, Limits.LoadingMillisecondsMax),
+                CrawlStore.Put(CrawlNames.Open(id), default),
+            ];
+            if (await _store.TransactAsync(create, cancellationToken).ConfigureAwait(false))
+            {
+                return id;
+            }
+        }
+    }
+
+    private async Task RequireRoomAsync(uint account, CancellationToken cancellationToken)
+    {
+        var crawls = _store.ListAsync(CrawlNames.Statuses, isLinear: false);
+        var count = await crawls
+            .CountAsync(key => CrawlStatusCodec.Decode(key.Value).Account == account, cancellationToken)
+            .ConfigureAwait(false);
+        if (count >= Limits.AccountCrawlsMax)
+        {
+            throw new WetwareException(
+                FailureReason.Exhausted,
+                $"this client already has {Limits.AccountCrawlsMax} crawls, and others need room for theirs; delete some"
+            )
+            {
+                Limit = ExceededLimit.Of(Limits.AccountCrawlsMax),
+            };
+        }
+    }
+}

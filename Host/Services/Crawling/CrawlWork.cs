@@ -1,0 +1,125 @@
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Crawler.Fetch;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Host.Services.Crawling;
+
+/// <summary>
+/// This node's part in one crawl: it fetches while the crawl runs, and ends the crawl when nothing is left. Only the runner's loop calls
+/// it, except as an observer.
+/// </summary>
+internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogger logger) : ICrawlObserver, IAsyncDisposable
+{
+    private readonly CancellationTokenSource _abort = new();
+    private readonly CancellationTokenSource _leave = new();
+    private CancellationTokenSource _drain = new();
+    private Task _fetching = Task.CompletedTask;
+    private Task _changing = Task.CompletedTask;
+    private CrawlStatus? _last;
+
+    /// <summary>Why the crawl must pause; null while it can go on.</summary>
+    private string? _trouble;
+
+    /// <summary>Starts what the state of the crawl asks for, and waits for none of it.</summary>
+    public async Task FollowAsync(CrawlStatus status)
+    {
+        Invariant.Check(status.Id == id);
+        Metrics.Move(_last, status);
+        _last = status;
+        if (status.State != CrawlState.Running)
+        {
+            _trouble = null;
+            await _drain.CancelAsync().ConfigureAwait(false);
+            await (status.HasEnded ? _abort.CancelAsync() : Task.CompletedTask).ConfigureAwait(false);
+        }
+
+        if (!_changing.IsCompleted)
+        {
+            return;
+        }
+
+        if (status.HasEnded)
+        {
+            _changing = WatchAsync(book.EndAsync(id, status.State, status.Reason, _leave.Token).WaitAsync(_leave.Token));
+        }
+        else if (status is { State: CrawlState.Running, Waiting: 0, Leased: 0 })
+        {
+            _changing = WatchAsync(book.FinishAsync(status, _leave.Token).WaitAsync(_leave.Token));
+        }
+        else if (Interlocked.Exchange(ref _trouble, null) is { } trouble)
+        {
+            _changing = WatchAsync(book.SetAsync(id, CrawlState.Paused, trouble, _leave.Token).WaitAsync(_leave.Token));
+        }
+        else if (status.State == CrawlState.Running && _fetching.IsCompleted && !_abort.IsCancellationRequested)
+        {
+            _drain.Dispose();
+            _drain = new CancellationTokenSource();
+            _fetching = WatchAsync(FetchAsync(_drain.Token));
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Metrics.Move(_last, null);
+        await Task.WhenAll(_drain.CancelAsync(), _abort.CancelAsync(), _leave.CancelAsync(), _fetching, _changing).ConfigureAwait(false);
+        _drain.Dispose();
+        _abort.Dispose();
+        _leave.Dispose();
+    }
+
+    public void Completed(PageItem item)
+    {
+        Metrics.PagesFetched.Add(1, new KeyValuePair<string, object?>("wetware.crawl.outcome", SpanErrors.Word(item.Outcome)));
+        Metrics.BytesFetched.Add((long)item.Length);
+    }
+
+    public void Retried() => Metrics.PagesRetried.Add(1);
+
+    public void LeaseLost() => Metrics.PagesRetried.Add(1);
+
+    public void QueueUnavailable(string reason) => Log.QueueUnavailable(logger, reason);
+
+    public void QueueFull() => _trouble = "the cluster has no room; delete old crawls, messages or keys, and resume this crawl";
+
+    private async Task FetchAsync(CancellationToken drain)
+    {
+        var hosts = new HashSet<string>(StringComparer.Ordinal);
+        await foreach (var key in book.Store.ListAsync(CrawlNames.Hosts(id), isLinear: false).ConfigureAwait(false))
+        {
+            hosts.UnionWith(Encoding.UTF8.GetString(key.Value.Span).Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        }
+
+        var plan = await book.PlanAsync(id, hosts).ConfigureAwait(false);
+        var processor = await roms.LoadAsync(id, plan.Request).ConfigureAwait(false);
+        using var owned = processor as IDisposable;
+        var options = new FetcherOptions { Settings = plan.Request.Fetch };
+        using var fetcher = new HttpFetcher(options);
+        var workers = new CrawlWorkerOptions((int)plan.Request.WorkersPerNode);
+        Log.CrawlStarted(logger, id, workers.Parallelism);
+        var visitor = new Visitor(plan, book.Store, fetcher, options, processor);
+        await new CrawlWorker(plan, book.Store, visitor, workers, this).RunAsync(drain, _abort.Token).ConfigureAwait(false);
+    }
+
+    private async Task WatchAsync(Task work)
+    {
+        try
+        {
+            await work.ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            // The crawl or the node has ended.
+        }
+        catch (WetwareException failure)
+        {
+            Log.QueueUnavailable(logger, failure.Message);
+        }
+        catch (Exception failure)
+        {
+            Log.CrawlFailed(logger, id, failure);
+            _trouble = $"the workers of a node have failed: {failure.Message}";
+        }
+    }
+}

@@ -1,0 +1,116 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Json.Pointer;
+using Json.Schema;
+
+namespace Wetware.Host.Services.Crawling;
+
+/// <summary>
+/// Checks items against a JSON Schema. The schema comes from a client and the text from the web, so neither may take a node's stack or
+/// time. Safe for concurrent use.
+/// </summary>
+internal sealed class ItemSchema
+{
+    private const int DepthMax = 64;
+    private const int PartsMax = 5000;
+    private static readonly TimeSpan s_matchingMax = TimeSpan.FromSeconds(1);
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, Regex> _patterns = new(StringComparer.Ordinal);
+    private readonly EvaluationOptions _options = new() { OutputFormat = OutputFormat.List };
+    private readonly JsonSchema _schema;
+    private int _parts;
+
+    /// <exception cref="FormatException">The schema is invalid.</exception>
+    public ItemSchema(string text)
+    {
+        try
+        {
+            Expand(JsonNode.Parse(text), 0);
+            _schema = JsonSchema.FromText(text);
+            _ = _schema.Evaluate(new JsonObject(), _options);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            throw new FormatException($"the schema for items is invalid: {failure.Message}", failure);
+        }
+    }
+
+    /// <summary>Returns why an item does not fit; null if it does.</summary>
+    public string? Reject(string item)
+    {
+        try
+        {
+            var json = JsonNode.Parse(item);
+            Rehearse(json, TimeProvider.System.GetTimestamp());
+            lock (_gate)
+            {
+                var result = _schema.Evaluate(json, _options);
+                var detail = result.Details.FirstOrDefault(static one => one.HasErrors) ?? result;
+                return result.IsValid
+                    ? null
+                    : $"the item does not fit the schema at '{detail.InstanceLocation}': {detail.Errors?.Values.First()}";
+            }
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            return $"the item {(failure is JsonException ? "is not JSON" : "cannot be checked")}: {failure.Message}";
+        }
+    }
+
+    private static IEnumerable<KeyValuePair<string, JsonNode?>> Children(JsonNode? node) =>
+        node as JsonObject ?? (node as JsonArray)?.Select(static child => KeyValuePair.Create("", child)) ?? [];
+
+    private static string? Text(JsonNode? node) => node is JsonValue value && value.TryGetValue<string>(out var text) ? text : null;
+
+    /// <summary>Walks the schema with its references replaced, and collects its patterns.</summary>
+    private void Expand(JsonNode? node, int depth)
+    {
+        if (depth > DepthMax || ++_parts > PartsMax)
+        {
+            throw new FormatException($"it refers to itself, or has more than {DepthMax} levels or {PartsMax} parts");
+        }
+
+        foreach (var (name, child) in Children(node))
+        {
+            var target = child;
+            if (
+                (name is "$ref" or "$dynamicRef" or "$recursiveRef" || (name == "$id" && depth > 0))
+                && Text(child) is { } reference
+                && !(name == "$ref" && reference.StartsWith('#') && JsonPointer.Parse(reference).TryEvaluate(node!.Root, out target))
+            )
+            {
+                throw new FormatException($"'{reference}' is not a part of it, such as '#/$defs/name'");
+            }
+
+            var patterns =
+                name == "patternProperties" ? Children(child).Select(static one => one.Key)
+                : name == "pattern" && Text(child) is { } own ? [own]
+                : [];
+            foreach (var pattern in patterns)
+            {
+                _patterns[pattern] = new Regex(pattern, RegexOptions.ECMAScript, s_matchingMax);
+            }
+
+            Expand(target, depth + 1);
+        }
+    }
+
+    /// <summary>The validator's patterns have no time limit, so each is tried with one first.</summary>
+    private void Rehearse(JsonNode? node, long started, string name = "")
+    {
+        foreach (var pattern in _patterns.Values)
+        {
+            _ = (pattern.IsMatch(name), pattern.IsMatch(Text(node) ?? ""));
+            if (TimeProvider.System.GetElapsedTime(started) > s_matchingMax)
+            {
+                throw new TimeoutException("the patterns of the schema take too long");
+            }
+        }
+
+        foreach (var (key, child) in Children(node))
+        {
+            Rehearse(child, started, key);
+        }
+    }
+}

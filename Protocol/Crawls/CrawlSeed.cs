@@ -1,0 +1,15 @@
+namespace Wetware.Protocol.Crawls;
+
+/// <summary>A start URL of a crawl. Its host is in scope.</summary>
+/// <param name="Url">An http or https URL.</param>
+public sealed record CrawlSeed(string Url)
+{
+    /// <summary>Start URLs in one call, so that the longest ones fit one command. Clients send longer lists in parts.</summary>
+    internal const int BatchMax = 256;
+
+    /// <summary>The number of links that count as followed already.</summary>
+    public uint Depth { get; init; }
+
+    /// <summary>What an earlier result says about the version of the page, for a conditional request; empty for nothing.</summary>
+    public string Validators { get; init; } = "";
+}

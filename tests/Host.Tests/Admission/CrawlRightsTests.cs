@@ -1,0 +1,43 @@
+using Wetware.Core;
+using Wetware.Host.Tests.Processes;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Host.Tests.Admission;
+
+/// <summary>The right to crawl includes no other one.</summary>
+public sealed class CrawlRightsTests
+{
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_client_reaches_neither_programs_nor_the_inner_network_nor_the_crawls_of_others()
+    {
+        using var cluster = new ClosedCluster();
+        var policy = Path.Combine(cluster.Folder, "policy.toml");
+        await File.WriteAllTextAsync(policy, "[role.spider]\ncrawls = true", Limit);
+        await using var node = await cluster.StartAsync("one", policy);
+        await using var one = await ClosedCluster.ConnectAsync(node, cluster.Identity("a", "spider").File);
+        await using var two = await ClosedCluster.ConnectAsync(node, cluster.Identity("b", "spider").File);
+        var (owner, other, request) = (one.Session.Crawls, two.Session.Crawls, new CrawlRequest(["http://127.0.0.1:1/"]));
+        var id = await owner.StartAsync(request, Limit);
+        Task[] calls =
+        [
+            owner.StartAsync(request with { Rom = Roms.Extract }, Limit),
+            owner.StartAsync(request with { Fetch = new() { AllowedNetworks = ["loopback"] } }, Limit),
+            other.StatusAsync(id, Limit),
+            other.PauseAsync(id, Limit),
+            other.ResumeAsync(id, Limit),
+            other.CancelAsync(id, Limit),
+            other.DeleteAsync(id, Limit),
+            other.ResultsAsync(id, 0, Limit).CountAsync(Limit).AsTask(),
+        ];
+        foreach (var call in calls)
+        {
+            Assert.Equal(FailureReason.Denied, (await Assert.ThrowsAnyAsync<WetwareException>(() => call)).Reason);
+        }
+
+        Assert.Empty(await other.ListAsync(Limit));
+        Assert.Single(await owner.ListAsync(Limit));
+        await node.Session.Crawls.DeleteAsync(id, Limit);
+    }
+}
