@@ -8,7 +8,7 @@ internal sealed class FrozenKeys(KeySet keys)
     public readonly uint Count = (uint)keys.Count;
 
     /// <summary>The keys in any order, with zeros between them.</summary>
-    public readonly PagedArray<UInt128> All = keys.Freeze();
+    public readonly PagedArray<UInt128>[] All = keys.Freeze();
 
     /// <summary>Ends the use of this copy.</summary>
     public void Release() => keys.Release();

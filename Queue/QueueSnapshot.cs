@@ -167,11 +167,14 @@ internal static class QueueSnapshot
     private static void SaveKeys(ref SnapshotWriter writer, FrozenKeys? keys)
     {
         writer.UInt32(keys?.Count ?? 0);
-        for (var i = 0; i < keys?.All.Length; i++)
+        foreach (var table in keys?.All ?? [])
         {
-            if (keys.All[i] != UInt128.Zero)
+            for (var i = 0; i < table.Length; i++)
             {
-                writer.UInt128(keys.All[i]);
+                if (table[i] != UInt128.Zero)
+                {
+                    writer.UInt128(table[i]);
+                }
             }
         }
     }

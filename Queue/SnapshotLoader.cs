@@ -163,6 +163,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
     private void LoadKeys(KeySet? keys)
     {
         var count = _reader.Count(keys is null ? 0 : QueueLimits.KeysMax, bytesEach: 16);
+        keys?.Reserve(count);
         for (var i = 0; i < count; i++)
         {
             var key = _reader.UInt128();

@@ -62,7 +62,7 @@ public static class QueueLimits
     public const long KeyValueBytesTotalMax = 1L << 30;
 
     /// <summary>
-    /// Dedupe keys of a queue, which take 16 bytes each in a table that is at most three quarters full. Then enqueueing fails.
+    /// Dedupe keys of a queue, which take 20 to 25 bytes of memory each. Then enqueueing fails.
     /// </summary>
     public const int KeysMax = 24 << 20;
 
