@@ -22,6 +22,9 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>How much longer a lane rests if one of another queue waits for its turn: enough for a consumer to take it.</summary>
     private const ulong YieldMilliseconds = 50;
 
+    /// <summary>The longest delay for which lanes of other queues wait, so that the owner of one queue cannot stop them.</summary>
+    private const uint SharedDelayMillisecondsMax = 30_000;
+
     private readonly Dictionary<ulong, Lane> _byGroup = [];
     private readonly SortedSet<Lane> _due = new(
         Comparer<Lane>.Create(static (a, b) => (a.Leased, a.Record.Turn, a.Number).CompareTo((b.Leased, b.Record.Turn, b.Number)))
@@ -228,7 +231,13 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         };
         foreach (var set in sets)
         {
-            record.RestsUntil = Math.Max(record.RestsUntil, set._byGroup.GetValueOrDefault(group)?.Record.RestsUntil ?? 0);
+            if (set._byGroup.TryGetValue(group, out var other))
+            {
+                // Until its first pace, a lane keeps to that of the others.
+                var isShared = other.Record.Delay <= SharedDelayMillisecondsMax;
+                record.Delay = Math.Max(record.Delay, isShared ? other.Record.Delay : 0);
+                record.RestsUntil = Math.Max(record.RestsUntil, isShared ? other.Record.RestsUntil : 0);
+            }
         }
 
         Invariant.Check(TryAdd(record));
@@ -253,7 +262,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
             {
                 Rest(Lift(other), Math.Max(rest, hasEnded ? other.Record.Delay : 0));
                 set.Settle(other);
-                if (hasEnded && other.Record.Delay > 0 && other.Line.First != 0)
+                if (hasEnded && other.Record.Delay is > 0 and <= SharedDelayMillisecondsMax && other.Line.First != 0)
                 {
                     Rest(lane, Math.Max(lane.Record.Delay, other.Record.Delay) + YieldMilliseconds);
                 }

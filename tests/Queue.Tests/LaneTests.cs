@@ -38,6 +38,18 @@ public sealed class LaneTests
         Assert.Equal((10, 10), (Take(queue), Take(other)));
     }
 
+    [Theory]
+    [InlineData(1000, -1)]
+    [InlineData(3_600_000, 20)]
+    public void A_new_lane_waits_for_that_of_another_queue_unless_its_delay_is_very_long(uint delay, int taken)
+    {
+        var (queue, other) = (_replica.Queue("q", Options(delay)), _replica.Queue("r", Options(0)));
+        Do(Add(queue, 1, 10));
+        Assert.Single(_replica.Lease(queue));
+        Do(Add(other, 1, 20));
+        Assert.Equal(taken, Take(other));
+    }
+
     [Fact]
     public void Limits_count_keys()
     {

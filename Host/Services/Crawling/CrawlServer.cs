@@ -115,8 +115,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             call.Results.Next = next;
         });
 
-    private bool Sees(Protocol.Crawls.CrawlStatus crawl) =>
-        crawl.Account == rights.Number || rights.Allows(ServiceNames.MemberAdmin, GrantText.Change, "");
+    private bool Sees(Protocol.Crawls.CrawlStatus crawl) => crawl.Account == rights.Number || rights.IsOperator;
 
     private void RequireOwn(Protocol.Crawls.CrawlStatus crawl)
     {
