@@ -14,12 +14,9 @@ namespace Wetware.Host.Services.Crawling;
 /// Runs the programs of a crawl once for each page. The first reads the page, and each other the item of the one before. They have no
 /// capabilities, and limits on time, memory and output. A failure affects only its page. Safe for concurrent use.
 /// </summary>
-internal sealed class RomProcessor(
-    ProcessTable table,
-    List<(Cid Cid, IModule Module)> stages,
-    ItemSchema? schema,
-    ProgramLimits limits
-) : IItemProcessor, IDisposable
+internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Module)> stages, ItemSchema? schema, ProgramLimits limits)
+    : IItemProcessor,
+        IDisposable
 {
     private const int ErrorBytesMax = 1 << 20;
     private const string LinkPrefix = "link: ";
