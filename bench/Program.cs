@@ -14,6 +14,7 @@ Area[] areas =
     new(Wetware.Bench.Crawls.CrawlBench.Command(), "--pages 200 --runs 1"),
     new(Wetware.Bench.Log.LogBench.Command(), "--smoke"),
     new(Wetware.Bench.Checker.CheckerBench.Command(), "--smoke"),
+    new(Wetware.Bench.Pages.LinkBench.Command(), "--smoke"),
     new(Wetware.Bench.Wasm.WasmBench.Command(), "--smoke"),
     new(Wetware.Bench.Suites.Suites.Command(), "--smoke"),
 ];

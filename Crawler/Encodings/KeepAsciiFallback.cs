@@ -6,13 +6,14 @@ namespace Wetware.Crawler.Encodings;
 /// Replaces an invalid sequence with U+FFFD, but keeps an ASCII byte at its end, as the Encoding standard does. Otherwise a stray lead byte
 /// would swallow the quote or bracket after it, and with it the page's next link.
 /// </summary>
-internal sealed class KeepAsciiFallback : DecoderFallback
+/// <param name="lenient">A code page that also knows the second codes of characters that have two.</param>
+internal sealed class KeepAsciiFallback(Encoding lenient) : DecoderFallback
 {
     public override int MaxCharCount => 2;
 
-    public override DecoderFallbackBuffer CreateFallbackBuffer() => new Replacement();
+    public override DecoderFallbackBuffer CreateFallbackBuffer() => new Replacement(lenient);
 
-    private sealed class Replacement : DecoderFallbackBuffer
+    private sealed class Replacement(Encoding lenient) : DecoderFallbackBuffer
     {
         private string _text = "";
         private int _at;
@@ -21,7 +22,9 @@ internal sealed class KeepAsciiFallback : DecoderFallback
 
         public override bool Fallback(byte[] bytesUnknown, int index)
         {
-            (_text, _at) = (bytesUnknown is [>= 0x80, .., > 0 and < 0x80 and var last] ? $"\uFFFD{(char)last}" : "\uFFFD", 0);
+            // Code pages answer an unknown sequence with a question mark, a middle dot or a private character.
+            _at = 0;
+            _text = lenient.GetString(bytesUnknown) is [> '\u00FF' and not '\u30FB' and (< '\uE000' or > '\uF8FF')] known ? known : bytesUnknown is [>= 0x80, .., > 0 and < 0x80 and var last] ? $"\uFFFD{(char)last}" : "\uFFFD";
             return true;
         }
 

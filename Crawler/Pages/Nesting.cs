@@ -8,18 +8,22 @@ namespace Wetware.Crawler.Pages;
 /// </summary>
 internal struct Nesting
 {
-    private static readonly string[] Roots = ["svg", "math"];
-    private static readonly string[] IntegrationPoints = ["foreignobject", "desc", "title", "mi", "mo", "mn", "ms", "mtext"];
+    private const int Svg = 1;
+    private const int Math = 5;
+    private const int LevelBits = 4;
+
+    /// <summary>The roots of foreign content, each followed by its elements that contain HTML again.</summary>
+    private static readonly string[] Borders = ["svg", "foreignobject", "desc", "title", "math", "mi", "mo", "mn", "ms", "mtext"];
     private static readonly string[] Breakouts = (
         "b big blockquote body br center code dd div dl dt em embed h1 h2 h3 h4 h5 h6 head hr i img li listing menu meta nobr ol p pre "
         + "ruby s small span strong strike sub sup table tt u ul var"
     ).Split(' ');
 
-    /// <summary>A stack of bits, innermost last: 1 for an open svg or math element, 0 for HTML inside one.</summary>
+    /// <summary>A stack of the open borders, numbered from 1. The innermost is in the lowest bits.</summary>
     private ulong _levels;
     private int _templates;
 
-    public readonly bool IsForeign => (_levels & 1) != 0;
+    public readonly bool IsForeign => Top(_levels) is Svg or Math;
 
     public readonly bool InTemplate => _templates > 0;
 
@@ -27,10 +31,11 @@ internal struct Nesting
     public bool Open(scoped in HtmlTag tag)
     {
         BreakOut(tag);
-        var (isForeign, isRoot) = (IsForeign, tag.IsAny(Roots));
-        if (!tag.ClosesItself && (isRoot || (isForeign && tag.IsAny(IntegrationPoints))))
+        var (isForeign, isRoot) = (IsForeign, tag.Is("svg") || tag.Is("math"));
+        var border = isForeign || isRoot ? BorderOf(tag) : 0;
+        if (border > 0 && !tag.ClosesItself && (!isForeign || Top(_levels) == (border < Math ? Svg : Math)))
         {
-            _levels = (_levels << 1) | (isRoot ? 1UL : 0);
+            _levels = (_levels << LevelBits) | (uint)border;
         }
 
         // The content of a declarative shadow root is shown.
@@ -41,24 +46,37 @@ internal struct Nesting
     public void Close(scoped in HtmlTag tag)
     {
         BreakOut(tag);
-        if (_levels != 0 && tag.IsAny(Roots))
+        for (var levels = _levels; levels != 0; levels >>= LevelBits)
         {
-            _levels >>= IsForeign ? 1 : 2;
-        }
-        else if (_levels != 0 && !IsForeign && tag.IsAny(IntegrationPoints))
-        {
-            _levels >>= 1;
+            if (tag.Is(Borders[Top(levels) - 1]))
+            {
+                _levels = levels >> LevelBits;
+                break;
+            }
         }
 
         _templates -= InTemplate && tag.Is("template") ? 1 : 0;
         Invariant.Check(_templates >= 0);
     }
 
+    private static int Top(ulong levels) => (int)(levels % (1 << LevelBits));
+
+    private static int BorderOf(scoped in HtmlTag tag)
+    {
+        var border = Borders.Length;
+        while (border > 0 && !tag.Is(Borders[border - 1]))
+        {
+            border--;
+        }
+
+        return border;
+    }
+
     private void BreakOut(scoped in HtmlTag tag)
     {
         while (IsForeign && tag.IsAny(Breakouts))
         {
-            _levels >>= 1;
+            _levels >>= LevelBits;
         }
     }
 }

@@ -11,6 +11,7 @@ public class PageReaderTests
     [InlineData("<a href=a&sol;b&quest;c&copy=1&notit&#x80;&lt>", "a/b?c&copy=1&notit%E2%82%AC%3C")]
     [InlineData("<svg><title/><style/><a xlink:href=a /><![CDATA[><a href=no>]]></svg><a href=b>", "a b")]
     [InlineData("<svg><foreignObject><style><a href=no></style></foreignObject><script/></svg><a href=a>", "a")]
+    [InlineData("<math></svg><title><script/><a href=a>", "a")]
     [InlineData("<svg><p><script/><a href=no></script><a href=a>", "a")]
     [InlineData("<template><base href=/no/><a href=no></template><template shadowrootmode=open><a href=a></template>", "a")]
     [InlineData("<base href=ftp://h/><a href=no><a href=http://h/a>", "http://h/a")]
@@ -61,6 +62,7 @@ public class PageReaderTests
     [InlineData("<?xml version='1.0' encoding='iso-8859-16'?><a href=\u00AA>", "%C8%98")]
     [InlineData("<meta charset=windows-31j><a title='\u0083' href='\u0083c?\u0083c'>", "%E3%83%84?%83c")]
     [InlineData("<meta charset=x-gbk><a href=\u00D6\u00D0?\u00D6\u00D0>", "%E4%B8%AD?%D6%D0")]
+    [InlineData("<meta charset=sjis><a href=\u00EE\u00E0>", "%E9%AB%99")]
     [InlineData("<meta charset=iso-2022-kr><a href=no>", "")]
     public void A_path_is_utf8_and_a_query_has_the_encoding_of_its_page(string bytes, string links) =>
         Assert.Equal(links, Samples.Read(Encoding.Latin1.GetBytes(bytes), "Content-Type: text/html").Listed());
