@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Text.Json;
 using Wetware.Cli.Configuration;
 using Wetware.Core;
+using Wetware.Crawler;
+using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli;
 
@@ -13,6 +15,11 @@ internal sealed class CrawlCommand
     {
         Description = "A file with a start URL in each line; - for standard input.",
         HelpName = "file",
+    };
+    private readonly Option<ulong?> _recrawl = new("--recrawl")
+    {
+        Description = "Also visit every URL of this earlier crawl, and fetch only the pages that have changed.",
+        HelpName = "crawl",
     };
     private readonly Option<bool> _detach = new("--detach")
     {
@@ -28,6 +35,7 @@ internal sealed class CrawlCommand
         {
             Completion.SpecOption,
             self._list,
+            self._recrawl,
         };
         self._what.AddTo(command);
         Array.ForEach([self._detach, self._watch, self._json], command.Options.Add);
@@ -56,7 +64,7 @@ internal sealed class CrawlCommand
     {
         var request = await _what.ReadAsync(parsed, cancellationToken).ConfigureAwait(false);
         var path = parsed.GetValue(_list);
-        if (request.Seeds.Count == 0 && path is null)
+        if (request.Seeds.Count == 0 && path is null && parsed.GetValue(_recrawl) is null)
         {
             throw new WetwareOptionsException("a crawl needs a start URL or --urls. Try 'ww crawl --help'.");
         }
@@ -64,6 +72,29 @@ internal sealed class CrawlCommand
         using var lines = path is null ? TextReader.Null : UrlList.Open(_list, path);
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         var crawls = client.Session.Crawls;
+        if (parsed.GetValue(_recrawl) is { } earlier)
+        {
+            // An unchanged page yields no links, so all of them must be among the earlier results.
+            if (
+                await Answers.WithinAsync(connector.Timeout, stop => crawls.StatusAsync(earlier, stop), cancellationToken)
+                is not { State: CrawlState.Done }
+            )
+            {
+                throw new CommandException($"crawl {earlier} is not done, so a recrawl would miss pages; crawl without --recrawl");
+            }
+
+            // They come first, because the first mention of a URL counts. Traps stay out, because start URLs are not checked.
+            var seeds = Answers
+                .WithinAsync(connector.Timeout, stop => crawls.ResultsAsync(earlier, 0, stop), cancellationToken)
+                .Where(result =>
+                    CanonicalUrl.TryParse(result.Item.Url, out _) && !result.Item.Error.StartsWith("trap:", StringComparison.Ordinal)
+                )
+                .Select(result => result.Item.ToSeed())
+                .Concat(request.Seeds.Select(url => new CrawlSeed(url)).ToAsyncEnumerable())
+                .Concat(UrlList.ReadAsync(lines, path ?? "", cancellationToken));
+            return await crawls.StartWithAsync(request with { Seeds = [] }, seeds, cancellationToken);
+        }
+
         var start = path is null
             ? Answers.WithinAsync(connector.Timeout, stop => crawls.StartAsync(request, stop), cancellationToken)
             : crawls.StartWithAsync(request, UrlList.ReadAsync(lines, path, cancellationToken), cancellationToken);

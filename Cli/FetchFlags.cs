@@ -71,6 +71,12 @@ internal sealed class FetchFlags
             "Differences between URLs to ignore: escapes, query (its order), tracking (utm_*), slash (at the end). [default: none]",
             (all, value) => all with { Normalize = Names<UrlNormalization>(value) }
         );
+        Add<bool>("--archive", null, "Keep requests and responses in the cluster, for 'ww results --format warc'.", (all, value) =>
+            all with
+            {
+                Archive = value,
+            }
+        );
         Add<string>("--max-body", "size", "Cut a body at this size. The result says so. [default: 16MiB]", (all, value) =>
             all with
             {

@@ -1,6 +1,5 @@
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli;
 
@@ -8,7 +7,7 @@ namespace Wetware.Cli;
 /// Reads the results of a crawl to their end. If the node is lost or cannot answer, it continues after the last result with the next node
 /// that it can reach. If nothing has arrived for the length of the timeout, it stops and prints where to continue.
 /// </summary>
-internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong from, Action<ulong, PageItem> take)
+internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong from)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
     private readonly ulong _first = from;
@@ -16,16 +15,31 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
     private long _movedAt = TimeProvider.System.GetTimestamp();
     private bool _hasReported;
 
+    public delegate IAsyncEnumerable<(ulong, T)> Source<T>(ulong crawl, ulong from, CancellationToken cancellationToken);
+
+    /// <summary>If it is set, the follower waits for the end of the crawl, and calls it whenever it has read all results so far.</summary>
+    public Action? Idle { get; init; }
+
+    /// <summary>Whether the results go to a place that remembers where to continue.</summary>
+    public bool IsResumable { get; init; }
+
     /// <param name="client">A connected client. The caller still owns it.</param>
+    /// <param name="source">Chooses the results or the archive.</param>
+    /// <param name="take">Takes each result with its offset.</param>
     /// <param name="cancellationToken">Cancels the reading.</param>
     /// <exception cref="CommandException">Some results were read, and no node answers.</exception>
     /// <exception cref="WetwareException">No result was read, or the node refused the call.</exception>
-    public async Task RunAsync(WetwareClient client, CancellationToken cancellationToken)
+    public async Task RunAsync<T>(
+        WetwareClient client,
+        Func<CrawlClient, Source<T>> source,
+        Action<ulong, T> take,
+        CancellationToken cancellationToken
+    )
     {
         var current = client;
         try
         {
-            while (!await TryReadAsync(current, cancellationToken).ConfigureAwait(false))
+            while (!await TryReadAsync(current, source, take, cancellationToken).ConfigureAwait(false))
             {
                 if (!ReferenceEquals(current, client))
                 {
@@ -47,23 +61,38 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
 
     /// <summary>Reads the results through one node.</summary>
     /// <returns>Whether all results were read. If not, another attempt can succeed.</returns>
-    private async Task<bool> TryReadAsync(WetwareClient client, CancellationToken cancellationToken)
+    private async Task<bool> TryReadAsync<T>(
+        WetwareClient client,
+        Func<CrawlClient, Source<T>> source,
+        Action<ulong, T> take,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            await foreach (
-                var (offset, item) in Answers
-                    .WithinAsync(connector.Timeout, stop => client.Session.Crawls.ResultsAsync(crawl, _next, stop), cancellationToken)
-                    .ConfigureAwait(false)
-            )
+            while (true)
             {
-                take(offset, item);
-                _next = offset + 1;
-                _movedAt = TimeProvider.System.GetTimestamp();
-                _hasReported = false;
-            }
+                // The state comes first: a crawl that has ended gets no more results.
+                var crawls = client.Session.Crawls;
+                var isLast =
+                    Idle is null
+                    || (await Answers.WithinAsync(connector.Timeout, stop => crawls.StatusAsync(crawl, stop), cancellationToken)).HasEnded;
+                var results = Answers.WithinAsync(connector.Timeout, stop => source(crawls)(crawl, _next, stop), cancellationToken);
+                await foreach (var (offset, item) in results)
+                {
+                    take(offset, item);
+                    (_next, _movedAt, _hasReported) = (offset + 1, TimeProvider.System.GetTimestamp(), false);
+                }
 
-            return true;
+                if (isLast)
+                {
+                    return true;
+                }
+
+                Idle!();
+                _movedAt = TimeProvider.System.GetTimestamp();
+                await Task.Delay(s_pause, cancellationToken);
+            }
         }
         catch (WetwareException failure) when (failure.IsTransient)
         {
@@ -109,5 +138,8 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
     }
 
     private CommandException Ended(WetwareException failure) =>
-        new($"{failure.Message}; the results before {_next} were printed; continue with: ww results {crawl} --from {_next}");
+        new(
+            $"{failure.Message}; the results before {_next} were written; "
+                + (IsResumable ? "the same command continues there" : $"continue with: ww results {crawl} --from {_next}")
+        );
 }

@@ -150,17 +150,51 @@ public sealed class CrawlClient
     /// The results so far, from an offset on. Each URL occurs once. Received results are yielded before a failure is thrown. To continue
     /// after a failure, call this again with the last offset plus one.
     /// </summary>
-    public async IAsyncEnumerable<(ulong Offset, PageItem Item)> ResultsAsync(
+    public IAsyncEnumerable<(ulong Offset, PageItem Item)> ResultsAsync(
+        ulong id,
+        ulong from = 0,
+        CancellationToken cancellationToken = default
+    ) =>
+        MessagesAsync(id, from, isArchive: false, cancellationToken)
+            .Select(static message =>
+                PageItemCodec.TryDecode(message.Bytes, out var item)
+                    ? (message.Offset, item)
+                    : throw new WetwareException("the node sent a malformed result")
+            );
+
+    /// <summary>
+    /// The WARC records so far of a crawl that was started with <see cref="FetchSettings.Archive"/>. They have offsets of their own, with
+    /// gaps. To continue, call this again with the last offset plus one.
+    /// </summary>
+    public async IAsyncEnumerable<(ulong Offset, ArchivedResponse Response)> ArchiveAsync(
         ulong id,
         ulong from = 0,
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
-        var items = new Inflow<(ulong, PageItem)>(ItemsWaitingMax);
+        var parts = new ArchiveCodec();
+        await foreach (var (offset, bytes) in MessagesAsync(id, from, isArchive: true, cancellationToken).ConfigureAwait(false))
+        {
+            if (parts.Take(bytes) is { } response)
+            {
+                yield return (offset, response);
+            }
+        }
+    }
+
+    private async IAsyncEnumerable<(ulong Offset, byte[] Bytes)> MessagesAsync(
+        ulong id,
+        ulong from,
+        bool isArchive,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var items = new Inflow<(ulong, byte[])>(ItemsWaitingMax);
         using var handler = CrawlService.Handler.Client.Serve(new ItemHandler(items));
         var request = _source.Current.Crawler.ResultsRequest();
         request.Params.Id = id;
         request.Params.From = from;
+        request.Params.Archive = isArchive;
         request.Params.SetHandler(handler);
         using var answer = request.Send(cancellationToken);
         _ = items.CompleteAsync(answer.Untyped);
@@ -215,11 +249,9 @@ public sealed class CrawlClient
             cancellationToken
         );
 
-    private sealed class ItemHandler(Inflow<(ulong, PageItem)> items) : CrawlService.Handler.IServer
+    private sealed class ItemHandler(Inflow<(ulong, byte[])> items) : CrawlService.Handler.IServer
     {
         public ValueTask RecvAsync(CallContext<CrawlService.Handler.RecvParams.Reader, StreamResult.Builder> call) =>
-            PageItemCodec.TryDecode(call.Params.Page.ToArray(), out var item)
-                ? items.TakeAsync(call.Untyped, (call.Params.Offset, item))
-                : throw new RpcException("the node sent a malformed result");
+            items.TakeAsync(call.Untyped, (call.Params.Offset, call.Params.Page.ToArray()));
     }
 }

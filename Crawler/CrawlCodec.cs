@@ -21,6 +21,7 @@ public static class CrawlCodec
         wire.SetReferrer(task.Referrer);
         if (task.Validators.Length > 0 || task.Hops.Count > 0)
         {
+            wire.SetCookies(task.Cookies);
             wire.SetValidators(task.Validators);
             TextList.Write(wire.InitHops(task.Hops.Count), [.. task.Hops.Select(static hop => hop.Text)]);
         }
@@ -43,7 +44,11 @@ public static class CrawlCodec
                 return false;
             }
 
-            task = new UrlTask(url, wire.Depth, wire.Referrer.ToString()) { Validators = wire.Validators.ToString() };
+            task = new UrlTask(url, wire.Depth, wire.Referrer.ToString())
+            {
+                Validators = wire.Validators.ToString(),
+                Cookies = wire.Cookies.ToString(),
+            };
             foreach (var hop in TextList.Read(wire.Hops))
             {
                 if (!CanonicalUrl.TryParse(hop, out var target))

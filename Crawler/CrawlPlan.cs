@@ -12,6 +12,9 @@ namespace Wetware.Crawler;
 /// <param name="Retry">Which failures are retried.</param>
 internal sealed record CrawlPlan(QueueId Urls, QueueId Results, string Keys, CrawlRequest Request, CrawlScope Scope, RetryPolicy Retry)
 {
+    /// <summary>The queue of WARC records, if the crawl keeps them.</summary>
+    public QueueId Archive { get; init; }
+
     /// <summary>The milliseconds between a response of a host and the next request.</summary>
     /// <param name="rules">The robots.txt of the host.</param>
     /// <param name="elapsed">The milliseconds that the response took.</param>

@@ -35,7 +35,14 @@ internal sealed class CrawlStep(CrawlPlan plan)
         var item = PageReport.Describe(turn.Task, visit, page, turn.Lease.Attempts, links);
         item = refusal is null ? item : item with { Outcome = PageOutcome.Refused, Error = refusal, Extracted = "" };
         Count(pace, item, isTrap: twin is not null);
-        return new CrawlDecision(QueueCommand.Transact([Pace(pace), Ack(turn), .. batches[^1], Append(item)]))
+        var archive = page.NoArchive || refusal is not null ? [] : Archive(turn, visit);
+        if (archive.Sum(static part => part.Payload.Length) > ArchiveCodec.PartBytes && batches[^1].Count > 0)
+        {
+            // Large records need the room of the links.
+            batches.Add([]);
+        }
+
+        return new CrawlDecision(QueueCommand.Transact([Pace(pace), Ack(turn), .. batches[^1], .. archive, Append(item)]))
         {
             Item = item,
             Before = [.. batches.SkipLast(1).Select(static batch => QueueCommand.Transact(batch))],
@@ -62,7 +69,14 @@ internal sealed class CrawlStep(CrawlPlan plan)
     public CrawlDecision Redirect(Turn turn, Visit visit, RobotsRules rules, UrlTask next)
     {
         Invariant.Check(next.Url.Equals(turn.Task.Url) && next.Hops.Count > turn.Task.Hops.Count);
-        return new(QueueCommand.Transact(Pace(PaceAfter(turn, visit, rules)), Ack(turn), Frontier.Continue(plan.Urls, next)));
+        return new(
+            QueueCommand.Transact([
+                Pace(PaceAfter(turn, visit, rules)),
+                Ack(turn),
+                Frontier.Continue(plan.Urls, next),
+                .. Archive(turn, visit),
+            ])
+        );
     }
 
     /// <summary>The turn was used for the robots.txt. The URL gets the next one.</summary>
@@ -177,6 +191,9 @@ internal sealed class CrawlStep(CrawlPlan plan)
         Invariant.Check(bytes < QueueLimits.CommandBytesMax / 2);
         return (batches, links);
     }
+
+    private List<QueueOperation> Archive(Turn turn, Visit visit) =>
+        VisitArchive.Messages(turn.Task, visit).ConvertAll(part => QueueOperation.Enqueue(plan.Archive, part));
 
     private QueueOperation Pace(LanePace pace) => QueueOperation.Pace(plan.Urls, pace);
 

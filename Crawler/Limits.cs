@@ -108,4 +108,10 @@ public static class Limits
 
     /// <summary>Milliseconds for connecting to an address, enough for one lost packet. Then the name's next address is tried.</summary>
     internal const int AddressAttemptMilliseconds = 1500;
+
+    /// <summary>Bytes of a visit's compressed WARC records, so that they fit one command with its result. A longer body is cut.</summary>
+    internal const int ArchiveBytesMax = 7 << 19;
+
+    /// <summary>Bytes of the body of a redirect or an error in the archive, enough for its message. A longer one is cut.</summary>
+    internal const int ErrorBodyBytesMax = 64 << 10;
 }

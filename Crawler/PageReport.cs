@@ -17,7 +17,8 @@ public static class PageReport
     public static PageItem Describe(UrlTask task, Visit visit, PageLinks page, uint attempts, int links)
     {
         Invariant.Check(links >= 0);
-        var outcome = OutcomeOf(visit);
+        var same = visit is { Status: 304, Problem: FetchProblem.None } ? PageVersion.Parse(task.Validators, visit.FinalUrl.Text) : null;
+        var outcome = same is null ? OutcomeOf(visit) : PageOutcome.Unchanged;
         return new PageItem
         {
             Url = task.Url.Text,
@@ -47,8 +48,9 @@ public static class PageReport
             Canonical = page.Canonical,
             Language = page.Language,
             Charset = page.Charset,
-            ETag = Validator(visit.Headers["ETag"]),
-            LastModified = Validator(visit.Headers["Last-Modified"]),
+            ETag = Validator(visit.Headers["ETag"] ?? same?.ETag),
+            LastModified = Validator(visit.Headers["Last-Modified"] ?? same?.LastModified),
+            UnchangedSince = same?.FetchedAt ?? 0,
             Extracted = visit.Extract.Item,
             ExtractError = TextCut.At(visit.Extract.Error, Limits.TextCharactersMax),
         };

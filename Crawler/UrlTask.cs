@@ -12,6 +12,9 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// <summary>The targets of the redirects so far.</summary>
     public IReadOnlyList<CanonicalUrl> Hops { get; init; } = [];
 
+    /// <summary>The Cookie header for the last hop, because another node may request it.</summary>
+    public string Cookies { get; init; } = "";
+
     /// <summary>The URL that is requested next.</summary>
     public CanonicalUrl Target => Hops.Count == 0 ? Url : Hops[^1];
 }

@@ -47,6 +47,9 @@ public sealed record Visit
     /// <summary>The media type that the server named, or else the one that the body shows.</summary>
     public string MediaType => Crawler.ContentType.Sniff(ContentType, Body.Span, Headers.ForbidsSniffing);
 
+    /// <summary>The requests and responses of this turn, if the crawl keeps an archive.</summary>
+    internal IReadOnlyList<Exchange> Exchanges { get; init; } = [];
+
     /// <summary>The visit that ended at a URL with a response, after a number of redirects.</summary>
     public static Visit Of(CanonicalUrl url, FetchResponse response, int redirects) =>
         new()

@@ -16,6 +16,9 @@ struct UrlTask {
 
   hops @4 :List(Text);
   # The targets of the redirects so far. The last one is requested next.
+
+  cookies @5 :Text;
+  # The Cookie header for the last hop, which another node may request.
 }
 
 struct PageItem {
@@ -91,6 +94,9 @@ struct PageItem {
   lastModified @27 :Text;
   # The Last-Modified header, or empty.
 
+  unchangedSince @28 :UInt64;
+  # For an unchanged page, when its body was last fetched, in Unix milliseconds.
+
   enum Outcome {
     page @0;
     # A page was read.
@@ -100,5 +106,29 @@ struct PageItem {
 
     failed @2;
     # The server or the network failed.
+
+    unchanged @3;
+    # The page is the same as in an earlier crawl.
   }
+}
+
+struct ArchivePart {
+  # A part of the WARC records of one response. The parts of a response follow each other in the archive's queue.
+
+  url @0 :Text;
+  fetchedAt @1 :UInt64;
+  status @2 :UInt16;
+  mediaType @3 :Text;
+  digest @4 :Text;
+
+  responseLength @5 :Int32;
+  # The bytes of the first record, which is the response or revisit.
+
+  start @6 :Int32;
+  # The bytes in the parts before this one.
+
+  isLast @7 :Bool;
+
+  records @8 :Data;
+  # One gzip member for each record.
 }

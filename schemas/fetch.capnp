@@ -26,4 +26,6 @@ struct FetchSpec {
 
   trustedRoots @14 :Text;
   # Certificates in PEM.
+
+  archive @15 :Bool;
 }

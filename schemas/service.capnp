@@ -29,8 +29,9 @@ interface CrawlService {
 
   status @1 (id :UInt64, hostsMax :UInt32) -> (status :CrawlStatus);
 
-  results @2 (id :UInt64, from :UInt64, handler :Handler) -> (next :UInt64);
+  results @2 (id :UInt64, from :UInt64, handler :Handler, archive :Bool) -> (next :UInt64);
   # Streams the results with an offset of at least `from`, and returns the offset after the last.
+  # With `archive`, it streams the parts of the archive, which have offsets of their own.
 
   list @3 () -> (crawls :List(CrawlStatus));
 
@@ -54,7 +55,7 @@ interface CrawlService {
 
   interface Handler {
     recv @0 (offset :UInt64, page :Data) -> stream;
-    # A page item of crawl.capnp.
+    # A page item or an archive part of crawl.capnp.
   }
 }
 

@@ -52,7 +52,7 @@ internal static class SiteWalk
         while (redirects <= FetcherOptions.Default.RedirectsMax && rules.Allows(url.PathAndQuery))
         {
             await Task.Delay((int)rules.CrawlDelayMilliseconds, cancellationToken);
-            var response = await fetcher.FetchAsync(url, FetchPurpose.Page, cancellationToken);
+            var response = await fetcher.FetchAsync(new(url), cancellationToken);
             var visit = Visit.Of(url, response, redirects);
             if (response.IsRedirect && CanonicalUrl.TryResolve(url, response.Location, out var next) && next.Authority == url.Authority)
             {

@@ -24,7 +24,10 @@ internal sealed class KeepAsciiFallback(Encoding lenient) : DecoderFallback
         {
             // Code pages answer an unknown sequence with a question mark, a middle dot or a private character.
             _at = 0;
-            _text = lenient.GetString(bytesUnknown) is [> '\u00FF' and not '\u30FB' and (< '\uE000' or > '\uF8FF')] known ? known : bytesUnknown is [>= 0x80, .., > 0 and < 0x80 and var last] ? $"\uFFFD{(char)last}" : "\uFFFD";
+            _text =
+                lenient.GetString(bytesUnknown) is [> '\u00FF' and not '\u30FB' and (< '\uE000' or > '\uF8FF')] known ? known
+                : bytesUnknown is [>= 0x80, .., > 0 and < 0x80 and var last] ? $"\uFFFD{(char)last}"
+                : "\uFFFD";
             return true;
         }
 

@@ -92,7 +92,11 @@ public sealed class WebEncoding
     }
 
     private static Encoding CodePage(int number) =>
-        CodePagesEncodingProvider.Instance.GetEncoding(number, EncoderFallback.ReplacementFallback, new KeepAsciiFallback(CodePagesEncodingProvider.Instance.GetEncoding(number == 54936 ? 936 : number)!))!;
+        CodePagesEncodingProvider.Instance.GetEncoding(
+            number,
+            EncoderFallback.ReplacementFallback,
+            new KeepAsciiFallback(CodePagesEncodingProvider.Instance.GetEncoding(number == 54936 ? 936 : number)!)
+        )!;
 
     private static Dictionary<string, WebEncoding> ReadLabels()
     {

@@ -35,6 +35,12 @@ public sealed record FetchResponse
     /// <summary>Whether the response is a redirect.</summary>
     public bool IsRedirect => Problem == FetchProblem.None && Status is 301 or 302 or 303 or 307 or 308;
 
+    /// <summary>For a redirect, the Cookie header of the request for its target.</summary>
+    public string Cookies { get; init; } = "";
+
+    /// <summary>The request and the response, if the crawl keeps an archive and has read the body.</summary>
+    internal Exchange? Exchange { get; init; }
+
     /// <summary>The rules of a site that gave this response for its robots.txt (RFC 9309, section 2.3.1).</summary>
     public RobotsRules AsRobots(FetchSettings settings) =>
         this switch

@@ -43,10 +43,10 @@ public sealed class HttpFetcher : IFetcher, IDisposable
     public void Dispose() => _client.Dispose();
 
     /// <inheritdoc/>
-    public async ValueTask<FetchResponse> FetchAsync(CanonicalUrl url, FetchPurpose purpose, CancellationToken cancellationToken)
+    public async ValueTask<FetchResponse> FetchAsync(FetchRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(url);
-        using var watch = FetchWatch.Begin(url);
+        ArgumentNullException.ThrowIfNull(request);
+        using var watch = FetchWatch.Begin(request.Url);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(_settings.Timeout);
         for (var tries = 1; ; tries++)
@@ -54,10 +54,10 @@ public sealed class HttpFetcher : IFetcher, IDisposable
             Invariant.Check(tries <= 2);
             try
             {
-                using var request = Request(url);
-                using var message = await _client.SendAsync(request, deadline.Token).ConfigureAwait(false);
-                var response = await _reader.ReadAsync(url, message, purpose, deadline.Token).ConfigureAwait(false);
-                return watch.End(_cookies?.Take(url, response.Headers) == true ? response with { ChangedCookies = true } : response);
+                using var asked = Message(request);
+                using var message = await _client.SendAsync(asked, deadline.Token).ConfigureAwait(false);
+                var response = await _reader.ReadAsync(request, message, deadline.Token).ConfigureAwait(false);
+                return watch.End(WithCookies(request.Url, response));
             }
             catch (HttpRequestException failure) when (tries == 1 && failure.HttpRequestError == HttpRequestError.ResponseEnded)
             {
@@ -74,8 +74,21 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         }
     }
 
-    private HttpRequestMessage Request(CanonicalUrl url)
+    private FetchResponse WithCookies(CanonicalUrl url, FetchResponse response)
     {
+        response = _cookies?.Take(url, response.Headers) == true ? response with { ChangedCookies = true } : response;
+        return _cookies is not null && response.IsRedirect && CanonicalUrl.TryResolve(url, response.Location, out var next)
+            ? response with
+            {
+                Cookies = _cookies.HeaderFor(next),
+            }
+            : response;
+    }
+
+    private HttpRequestMessage Message(FetchRequest request)
+    {
+        var (url, earlier) = (request.Url, PageVersion.Parse(request.Validators, request.Url.Text));
+
         // The URL standard allows hosts that cannot be in the DNS, such as "a..b".
         if (!Uri.TryCreate(url.Text, Verbatim, out var uri))
         {
@@ -87,21 +100,23 @@ public sealed class HttpFetcher : IFetcher, IDisposable
             throw new FetchException(FetchProblem.AddressForbidden);
         }
 
-        var request = new HttpRequestMessage(HttpMethod.Get, uri)
+        var message = new HttpRequestMessage(HttpMethod.Get, uri)
         {
             Version = _settings.Http2 ? HttpVersion.Version20 : HttpVersion.Version11,
         };
         Add("User-Agent", _settings.UserAgent);
         Add("Accept", "text/html,application/xhtml+xml;q=0.9,*/*;q=0.5");
         Add("Accept-Encoding", "gzip, deflate, br, zstd");
-        Add("Cookie", _cookies?.HeaderFor(url));
-        return request;
+        Add("Cookie", request.Cookies.Length > 0 ? request.Cookies : _cookies?.HeaderFor(url));
+        Add("If-None-Match", earlier?.ETag);
+        Add("If-Modified-Since", earlier?.LastModified);
+        return message;
 
         void Add(string name, string? value)
         {
             if (value is { Length: > 0 })
             {
-                request.Headers.TryAddWithoutValidation(name, value);
+                message.Headers.TryAddWithoutValidation(name, value);
             }
         }
     }

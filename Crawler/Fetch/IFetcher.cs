@@ -4,10 +4,9 @@ namespace Wetware.Crawler.Fetch;
 public interface IFetcher
 {
     /// <summary>Fetches a URL without following redirects.</summary>
-    /// <param name="url">The URL.</param>
-    /// <param name="purpose">Determines how much of the body is read.</param>
+    /// <param name="request">The request.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <returns>The response. A failure of the network or the server is a <see cref="FetchProblem"/>, not an exception.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    ValueTask<FetchResponse> FetchAsync(CanonicalUrl url, FetchPurpose purpose, CancellationToken cancellationToken);
+    ValueTask<FetchResponse> FetchAsync(FetchRequest request, CancellationToken cancellationToken);
 }

@@ -8,31 +8,50 @@ namespace Wetware.Crawler.Fetch;
 /// <summary>Reads the headers of a response, and its body if the crawl wants it.</summary>
 internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
 {
-    public async ValueTask<FetchResponse> ReadAsync(
-        CanonicalUrl url,
-        HttpResponseMessage message,
-        FetchPurpose purpose,
-        CancellationToken cancellationToken
-    )
+    public async ValueTask<FetchResponse> ReadAsync(FetchRequest request, HttpResponseMessage message, CancellationToken cancellationToken)
     {
         var head = ReadHead(message);
-        if (head.Problem != FetchProblem.None || head.Status is < 200 or >= 300)
+        var (isSuccess, archives) = (message.IsSuccessStatusCode, settings.Archive && !request.IsRobots);
+        if (head.Problem != FetchProblem.None || (!isSuccess && !archives))
         {
             return head;
         }
 
-        var isRobots = purpose == FetchPurpose.Robots;
         var type = ContentType.MediaTypeOf(head.ContentType);
-        var isSitemap = !isRobots && MayBeSitemapFile(url, type);
-        if (!isRobots && !isSitemap && !IsWanted(type))
+        if (isSuccess && !request.IsRobots && !MayBeSitemapFile(request.Url, type) && !IsWanted(type))
         {
             return head with { Problem = FetchProblem.ContentTypeUnwanted };
         }
 
-        // The parser of robots.txt needs one more byte to see that the last line is incomplete.
-        var most = isRobots ? Limits.RobotsBytesMax + 1 : settings.BodyBytesMax;
+        var most = isSuccess ? BytesMaxOf(request) : Limits.ErrorBodyBytesMax;
         var stream = await message.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         var sent = await Body.ReadAsync(stream, message.Content.Headers.ContentLength, most, cancellationToken).ConfigureAwait(false);
+        head = archives ? head with { Exchange = ExchangeOf(request.Url, message, head, sent) } : head;
+        return isSuccess ? await DecodeAsync(request, head, type, sent, cancellationToken).ConfigureAwait(false) : head;
+    }
+
+    /// <summary>The password of a proxy stays out of the archive.</summary>
+    private static Exchange ExchangeOf(CanonicalUrl url, HttpResponseMessage message, FetchResponse head, Body sent)
+    {
+        var asked =
+            from line in message.RequestMessage!.Headers.NonValidated
+            where line.Key != "Proxy-Authorization"
+            select (line.Key, line.Value.ToString());
+        return new Exchange(url, [.. asked], message.Version, head.Status, message.ReasonPhrase, head.Headers, sent.Bytes, sent.IsCut);
+    }
+
+    /// <summary>The parser of robots.txt needs one more byte to see that the last line is incomplete.</summary>
+    private int BytesMaxOf(FetchRequest request) => request.IsRobots ? Limits.RobotsBytesMax + 1 : settings.BodyBytesMax;
+
+    private async ValueTask<FetchResponse> DecodeAsync(
+        FetchRequest request,
+        FetchResponse head,
+        string type,
+        Body sent,
+        CancellationToken cancellationToken
+    )
+    {
+        var (most, isSitemap) = (BytesMaxOf(request), !request.IsRobots && MayBeSitemapFile(request.Url, type));
         var decoded = await sent.DecodeAsync(head.Headers.Joined("Content-Encoding"), most, cancellationToken).ConfigureAwait(false);
         if (isSitemap && decoded is { IsGzip: true } file)
         {
@@ -47,7 +66,7 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
         Invariant.Check(body.Bytes.Count <= most);
         head = isSitemap && !ContentType.IsXml(type) ? head with { ContentType = ContentType.Sniff(null, body.Bytes) } : head;
         type = isSitemap || type.Length == 0 ? ContentType.Sniff(head.ContentType, body.Bytes, head.Headers.ForbidsSniffing) : type;
-        return isRobots || IsWanted(type)
+        return request.IsRobots || IsWanted(type)
             ? head with
             {
                 Body = body.Bytes,

@@ -122,7 +122,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         var started = time.GetTimestamp();
         for (var redirects = 0; ; redirects++)
         {
-            var response = await fetcher.FetchAsync(url, FetchPurpose.Robots, cancellationToken).ConfigureAwait(false);
+            var response = await fetcher.FetchAsync(new(url) { IsRobots = true }, cancellationToken).ConfigureAwait(false);
             if (
                 !response.IsRedirect
                 || redirects == Limits.RobotsRedirectsMax

@@ -70,11 +70,15 @@ internal sealed class Visitor
     /// <summary>Returns the last response, and the rest of the task if a redirect needs another turn.</summary>
     private async ValueTask<(Visit Visit, UrlTask? Next)> FollowAsync(UrlTask task, RobotsRules rules, CancellationToken cancellationToken)
     {
+        Exchange[] exchanges = [];
         while (true)
         {
             var url = task.Target;
-            var response = await _fetcher.FetchAsync(url, FetchPurpose.Page, cancellationToken).ConfigureAwait(false);
-            var visit = Visit.Of(url, response, task.Hops.Count);
+            var response = await _fetcher
+                .FetchAsync(new(url) { Validators = task.Validators, Cookies = task.Cookies }, cancellationToken)
+                .ConfigureAwait(false);
+            exchanges = response.Exchange is { } exchange ? [.. exchanges, exchange] : exchanges;
+            var visit = Visit.Of(url, response, task.Hops.Count) with { Exchanges = exchanges };
             if (!response.IsRedirect)
             {
                 return (visit, null);
@@ -92,7 +96,7 @@ internal sealed class Visitor
             }
 
             Invariant.Check(next is not null);
-            task = task with { Hops = [.. task.Hops, next] };
+            task = task with { Hops = [.. task.Hops, next], Cookies = response.Cookies };
             if (next.Origin != url.Origin || _plan.DelayAfter(rules, 0) > 0 || !rules.Allows(next.PathAndQuery))
             {
                 return (visit, task);

@@ -42,6 +42,9 @@ public sealed record FetchSettings
     /// <summary>Whether to read the sitemaps in the robots.txt of each start page's site, or its /sitemap.xml if there are none.</summary>
     public bool Sitemaps { get; init; }
 
+    /// <summary>Whether the cluster keeps requests and responses as WARC records, until the crawl is deleted.</summary>
+    public bool Archive { get; init; }
+
     /// <summary>Whether a node sends a host's cookies back to it.</summary>
     public bool Cookies { get; init; } = true;
 

@@ -15,6 +15,7 @@ internal static class FetchSpecCodec
         wire.Follow = (byte)settings.Follow;
         wire.Normalize = (byte)settings.Normalize;
         wire.Sitemaps = settings.Sitemaps;
+        wire.Archive = settings.Archive;
         wire.Cookies = settings.Cookies;
         wire.Http2 = settings.Http2;
         wire.SetProxy(settings.Proxy);
@@ -35,6 +36,7 @@ internal static class FetchSpecCodec
             Follow = (LinkKinds)wire.Follow,
             Normalize = (UrlNormalization)wire.Normalize,
             Sitemaps = wire.Sitemaps,
+            Archive = wire.Archive,
             Cookies = wire.Cookies,
             Http2 = wire.Http2,
             Proxy = wire.Proxy.ToString(),

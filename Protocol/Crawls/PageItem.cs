@@ -86,4 +86,15 @@ public sealed record PageItem
 
     /// <summary>The Last-Modified header, or empty.</summary>
     public string LastModified { get; init; } = "";
+
+    /// <summary>For an unchanged page, when its body was last fetched, in Unix milliseconds; otherwise 0.</summary>
+    public ulong UnchangedSince { get; init; }
+
+    /// <summary>The start URL with which a later crawl asks whether this page has changed.</summary>
+    public CrawlSeed ToSeed()
+    {
+        var isWhole = Outcome is PageOutcome.Page or PageOutcome.Unchanged && !IsBodyCut && LinksCut == 0;
+        var version = new PageVersion(ETag, LastModified, UnchangedSince > 0 ? UnchangedSince : FetchedAt);
+        return new CrawlSeed(Url) { Depth = Depth, Validators = isWhole ? version.Format(FinalUrl) : "" };
+    }
 }

@@ -40,6 +40,7 @@ public static class PageItemCodec
         wire.SetCharset(item.Charset);
         wire.SetETag(item.ETag);
         wire.SetLastModified(item.LastModified);
+        wire.UnchangedSince = item.UnchangedSince;
         return message.ToArray();
     }
 
@@ -91,5 +92,6 @@ public static class PageItemCodec
             Charset = wire.Charset.ToString(),
             ETag = wire.ETag.ToString(),
             LastModified = wire.LastModified.ToString(),
+            UnchangedSince = wire.UnchangedSince,
         };
 }

@@ -11,4 +11,7 @@ public enum PageOutcome
 
     /// <summary>The server or the network failed.</summary>
     Failed = 2,
+
+    /// <summary>The server said that the page is the same as in an earlier crawl.</summary>
+    Unchanged = 3,
 }

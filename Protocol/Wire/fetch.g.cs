@@ -83,6 +83,9 @@ public static class FetchSpec
         /// <summary>Certificates in PEM.</summary>
         public global::Wetware.Capnp.TextReader TrustedRoots => _raw.GetPointer(5).GetText();
 
+        /// <summary>The field archive.</summary>
+        public bool Archive => _raw.GetBool(4);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -269,6 +272,13 @@ public static class FetchSpec
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownTrustedRoots() => _raw.GetPointer(5).Disown();
+
+        /// <summary>The field archive.</summary>
+        public bool Archive
+        {
+            get => _raw.GetBool(4);
+            set => _raw.SetBool(4, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.FetchSpec.Reader AsReader() => new(_raw.AsReader());

@@ -844,16 +844,23 @@ public static class CrawlService
             return request.Send(cancellationToken);
         }
 
-        /// <summary>Streams the results with an offset of at least `from`, and returns the offset after the last.</summary>
+        /// <summary>
+        /// Streams the results with an offset of at least `from`, and returns the offset after the last.
+        /// With `archive`, it streams the parts of the archive, which have offsets of their own.
+        /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.CrawlService.ResultsParams.Builder, global::Wetware.Protocol.Wire.CrawlService.ResultsResults.Reader, global::Wetware.Rpc.NoPipeline> ResultsRequest() => new(Capability.NewRequest(TypeId, 2));
 
-        /// <summary>Streams the results with an offset of at least `from`, and returns the offset after the last.</summary>
-        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.CrawlService.ResultsResults.Reader, global::Wetware.Rpc.NoPipeline> Results(ulong id, ulong from, global::Wetware.Protocol.Wire.CrawlService.Handler.Client handler, global::System.Threading.CancellationToken cancellationToken = default)
+        /// <summary>
+        /// Streams the results with an offset of at least `from`, and returns the offset after the last.
+        /// With `archive`, it streams the parts of the archive, which have offsets of their own.
+        /// </summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.CrawlService.ResultsResults.Reader, global::Wetware.Rpc.NoPipeline> Results(ulong id, ulong from, global::Wetware.Protocol.Wire.CrawlService.Handler.Client handler, bool archive, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = ResultsRequest();
             request.Params.Id = id;
             request.Params.From = from;
             request.Params.SetHandler(handler);
+            request.Params.Archive = archive;
             return request.Send(cancellationToken);
         }
 
@@ -933,7 +940,10 @@ public static class CrawlService
         /// <summary>Answers status.</summary>
         global::System.Threading.Tasks.ValueTask StatusAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.CrawlService.StatusParams.Reader, global::Wetware.Protocol.Wire.CrawlService.StatusResults.Builder> call) => call.UnimplementedAsync();
 
-        /// <summary>Streams the results with an offset of at least `from`, and returns the offset after the last.</summary>
+        /// <summary>
+        /// Streams the results with an offset of at least `from`, and returns the offset after the last.
+        /// With `archive`, it streams the parts of the archive, which have offsets of their own.
+        /// </summary>
         global::System.Threading.Tasks.ValueTask ResultsAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.CrawlService.ResultsParams.Reader, global::Wetware.Protocol.Wire.CrawlService.ResultsResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Answers list.</summary>
@@ -1102,10 +1112,10 @@ public static class CrawlService
             /// <summary>Creates a client of a local object. The object is disposed with its last reference.</summary>
             public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
-            /// <summary>A page item of crawl.capnp.</summary>
+            /// <summary>A page item or an archive part of crawl.capnp.</summary>
             public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.CrawlService.Handler.RecvParams.Builder> RecvRequest() => new(Capability.NewRequest(TypeId, 0));
 
-            /// <summary>A page item of crawl.capnp.</summary>
+            /// <summary>A page item or an archive part of crawl.capnp.</summary>
             public global::System.Threading.Tasks.ValueTask RecvAsync(ulong offset, global::System.ReadOnlySpan<byte> page, global::System.Threading.CancellationToken cancellationToken = default)
             {
                 var request = RecvRequest();
@@ -1128,7 +1138,7 @@ public static class CrawlService
         /// <summary>Implement this to serve Handler. Calls of methods that are not implemented fail as unimplemented.</summary>
         public interface IServer : global::Wetware.Rpc.ICapabilityServer
         {
-            /// <summary>A page item of crawl.capnp.</summary>
+            /// <summary>A page item or an archive part of crawl.capnp.</summary>
             global::System.Threading.Tasks.ValueTask RecvAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.CrawlService.Handler.RecvParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
 
             global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
@@ -1565,6 +1575,9 @@ public static class CrawlService
             /// <summary>The field handler.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.Handler.Client Handler => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.CrawlService.Handler.Client>();
 
+            /// <summary>The field archive.</summary>
+            public bool Archive => _raw.GetBool(128);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1604,14 +1617,21 @@ public static class CrawlService
             /// <summary>Sets the capability. The message adds a reference.</summary>
             public void SetHandler(global::Wetware.Protocol.Wire.CrawlService.Handler.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
 
+            /// <summary>The field archive.</summary>
+            public bool Archive
+            {
+                get => _raw.GetBool(128);
+                set => _raw.SetBool(128, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.ResultsParams.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 1)));
         }
 
         /// <summary>The capabilities in a ResultsParams that has not arrived yet.</summary>

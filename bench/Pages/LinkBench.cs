@@ -16,7 +16,10 @@ internal static class LinkBench
 
     public static Command Command()
     {
-        var folder = new Option<DirectoryInfo>("--folder") { Description = "Read the .html files below this folder. [default: a generated page]" }.AcceptExistingOnly();
+        var folder = new Option<DirectoryInfo>("--folder")
+        {
+            Description = "Read the .html files below this folder. [default: a generated page]",
+        }.AcceptExistingOnly();
         var smoke = new Option<bool>("--smoke") { Description = "Read each page only a few times." };
         var command = new Command("links", "Link extraction from HTML, compared with AngleSharp.") { folder, smoke };
         command.SetAction(parsed => Run(parsed.GetValue(folder), TimeSpan.FromSeconds(parsed.GetValue(smoke) ? 0 : 1)));
@@ -26,12 +29,28 @@ internal static class LinkBench
     private static int Run(DirectoryInfo? folder, TimeSpan round)
     {
         var url = CanonicalUrl.TryParse("http://site.example/a/b/page", out var parsed) ? parsed : throw new UnreachableException();
-        var generated = string.Concat(Enumerable.Range(0, 100).Select(n => $"<div class=row><p>Some <b>text</b> &amp; a <a href=\"../{n}.html\">link</a>.</p></div>\n"));
-        var bodies = folder?.EnumerateFiles("*.html", SearchOption.AllDirectories).Select(file => File.ReadAllBytes(file.FullName)) ?? [Encoding.UTF8.GetBytes(generated)];
-        var pages = bodies.Select(body => new Visit { FinalUrl = url, Status = 200, ContentType = "text/html; charset=utf-8", Body = body }).ToArray();
+        var generated = string.Concat(
+            Enumerable
+                .Range(0, 100)
+                .Select(n => $"<div class=row><p>Some <b>text</b> &amp; a <a href=\"../{n}.html\">link</a>.</p></div>\n")
+        );
+        var bodies = folder?.EnumerateFiles("*.html", SearchOption.AllDirectories).Select(file => File.ReadAllBytes(file.FullName))
+            ?? [Encoding.UTF8.GetBytes(generated)];
+        var pages = bodies
+            .Select(body => new Visit
+            {
+                FinalUrl = url,
+                Status = 200,
+                ContentType = "text/html; charset=utf-8",
+                Body = body,
+            })
+            .ToArray();
         var different = pages.Count(page => !Rival(page).SetEquals(Own(page)));
         var rates = Enumerable.Range(0, Rounds).Select(_ => (Own: Rate(pages, Own, round), Rival: Rate(pages, Rival, round))).ToArray();
-        var (own, rival) = (rates.Select(one => one.Own).Order().ElementAt(Rounds / 2), rates.Select(one => one.Rival).Order().ElementAt(Rounds / 2));
+        var (own, rival) = (
+            rates.Select(one => one.Own).Order().ElementAt(Rounds / 2),
+            rates.Select(one => one.Rival).Order().ElementAt(Rounds / 2)
+        );
         Console.WriteLine($"{pages.Length} pages, {pages.Sum(page => Own(page).Count)} links, {different} pages with different links");
         Console.WriteLine($"scanner {own:0} MB/s, AngleSharp {rival:0} MB/s: {own / rival:0.0} times (medians of {Rounds})");
         return different == 0 && pages.Length > 0 ? 0 : 1;
@@ -54,14 +73,24 @@ internal static class LinkBench
     private static HashSet<CanonicalUrl> Rival(Visit page)
     {
         using var document = new HtmlParser().ParseDocument(Encoding.UTF8.GetString(page.Body.Span));
-        var references = document.All.Where(element => element.LocalName is "a" or "area" or "link" or "frame" or "iframe").Select(ReferenceOf);
-        return [.. references.Select(reference => CanonicalUrl.TryResolve(page.FinalUrl, reference, out var link) ? link : null).OfType<CanonicalUrl>()];
+        var references = document
+            .All.Where(element => element.LocalName is "a" or "area" or "link" or "frame" or "iframe")
+            .Select(ReferenceOf);
+        return
+        [
+            .. references
+                .Select(reference => CanonicalUrl.TryResolve(page.FinalUrl, reference, out var link) ? link : null)
+                .OfType<CanonicalUrl>(),
+        ];
     }
 
     private static string? ReferenceOf(AngleSharp.Dom.IElement element)
     {
         var relations = element.GetAttribute("rel")?.ToLowerInvariant().Split(' ') ?? [];
-        return relations.Contains("nofollow") || (element.LocalName == "link" && !relations.Any(one => one is "canonical" or "next" or "prev" or "previous"))
-            ? null : element.GetAttribute(element.LocalName is "frame" or "iframe" ? "src" : "href");
+        return
+            relations.Contains("nofollow")
+            || (element.LocalName == "link" && !relations.Any(one => one is "canonical" or "next" or "prev" or "previous"))
+            ? null
+            : element.GetAttribute(element.LocalName is "frame" or "iframe" ? "src" : "href");
     }
 }

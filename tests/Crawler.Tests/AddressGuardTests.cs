@@ -66,7 +66,7 @@ public sealed class AddressGuardTests : IDisposable
     public async Task A_proxy_gets_every_request_but_those_for_forbidden_addresses()
     {
         using var fetcher = Fetcher(new() { Proxy = "http://u:p%40@10.0.0.9:3128", AllowedNetworks = ["loopback"] });
-        Assert.Equal(200, (await fetcher.FetchAsync(Samples.Url("http://site.example/%7e"), FetchPurpose.Page, default)).Status);
+        Assert.Equal(200, (await fetcher.FetchAsync(new(Samples.Url("http://site.example/%7e")), default)).Status);
         Assert.StartsWith("GET http://site.example/%7e ", _server.Requests.Last(), StringComparison.Ordinal);
         Assert.Equal(FetchProblem.None, await FetchAsync(fetcher, "localhost"));
         Assert.Equal(FetchProblem.AddressForbidden, await FetchAsync(fetcher, "169.254.169.254"));
@@ -81,7 +81,7 @@ public sealed class AddressGuardTests : IDisposable
         );
 
     private static async Task<FetchProblem> FetchAsync(HttpFetcher fetcher, string host) =>
-        (await fetcher.FetchAsync(Samples.Url("http://" + host), FetchPurpose.Page, default)).Problem;
+        (await fetcher.FetchAsync(new(Samples.Url("http://" + host)), default)).Problem;
 
     private HttpFetcher Fetcher(FetchSettings settings) =>
         new(

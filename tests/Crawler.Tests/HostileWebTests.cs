@@ -114,6 +114,22 @@ public class HostileWebTests
     }
 
     [Fact]
+    public async Task The_cookies_of_a_redirect_reach_its_target_through_another_node()
+    {
+        var redirect = await FetchAsync(Response("Set-Cookie: ok=1\nLocation: /", status: 302));
+        using var server = new RawServer(_ => Response(Html));
+        Assert.True(
+            CrawlCodec.TryDecodeTask(
+                CrawlCodec.Encode(new UrlTask(server.Url(), 0, "") { Hops = [server.Url()], Cookies = redirect.Cookies }),
+                out var task
+            )
+        );
+        using var other = new HttpFetcher(new FetcherOptions { Settings = Local });
+        await other.FetchAsync(new(task.Target) { Cookies = task.Cookies }, default);
+        Assert.Contains("Cookie: ok=1", server.Requests.Single(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Cookies_keep_to_their_host_path_scheme_time_and_room()
     {
         var jar = new CookieJar(TimeProvider.System);
@@ -192,7 +208,7 @@ public class HostileWebTests
     private static async Task<FetchResponse> FetchAsync(CanonicalUrl url, FetchSettings settings)
     {
         using var fetcher = new HttpFetcher(new FetcherOptions { Settings = settings, ConnectTimeout = TimeSpan.FromSeconds(30) });
-        return await fetcher.FetchAsync(url, FetchPurpose.Page, default);
+        return await fetcher.FetchAsync(new(url), default);
     }
 
     private static string Pack(string bytes, string codings)

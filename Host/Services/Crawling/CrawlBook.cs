@@ -61,6 +61,9 @@ internal sealed class CrawlBook(CrawlStore store)
         && await store.FindAsync(CrawlNames.Urls(id), isLinear: false).ConfigureAwait(false) is { } urls
         && await store.FindAsync(CrawlNames.Results(id), isLinear: false).ConfigureAwait(false) is { } results
             ? new CrawlPlan(urls.Id, results.Id, CrawlNames.Keys(id), request, new CrawlScope(request, authorities), s_retry)
+            {
+                Archive = (await store.FindAsync(CrawlNames.Archive(id), isLinear: false).ConfigureAwait(false))?.Id ?? default,
+            }
             : throw new WetwareException(FailureReason.Conflict, $"crawl {id} has ended");
 
     /// <summary>Pauses or resumes a crawl.</summary>
@@ -131,16 +134,20 @@ internal sealed class CrawlBook(CrawlStore store)
         await store.TransactAsync([CrawlStore.Delete(CrawlNames.Open(id))], cancellationToken).ConfigureAwait(false);
         await store.DeleteQueueAsync(CrawlNames.Urls(id), cancellationToken).ConfigureAwait(false);
         await store.DeleteKeysAsync(CrawlNames.Keys(id), cancellationToken).ConfigureAwait(false);
+        await store.DeleteQueueAsync(CrawlNames.Archive(id), cancellationToken).ConfigureAwait(false);
         await store.DeleteQueueAsync(CrawlNames.Results(id), cancellationToken).ConfigureAwait(false);
         await store.TransactAsync([CrawlStore.Delete(CrawlNames.Status(id))], cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Returns a page of results from an offset on, and the start of the next one.</summary>
-    public async Task<(IReadOnlyList<ScannedMessage> Entries, ulong Next)> ResultsAsync(ulong id, ulong from)
+    /// <summary>Returns a page of results or of the archive from an offset on, and the start of the next one.</summary>
+    public async Task<(IReadOnlyList<ScannedMessage> Entries, ulong Next)> ResultsAsync(ulong id, ulong from, bool isArchive = false)
     {
-        if (await store.FindAsync(CrawlNames.Results(id), isLinear: true).ConfigureAwait(false) is not { } queue)
+        var name = isArchive ? CrawlNames.Archive(id) : CrawlNames.Results(id);
+        if (await store.FindAsync(name, isLinear: true).ConfigureAwait(false) is not { } queue)
         {
-            return ([], from);
+            return isArchive
+                ? throw new WetwareException(FailureReason.NotFound, $"crawl {id} has no archive; start a crawl with --archive")
+                : ([], from);
         }
 
         var answer = await store.AskAsync(QueueQuery.Scan(queue.Id, from, Limits.ResultsPageMax), isLinear: false).ConfigureAwait(false);

@@ -36,4 +36,6 @@ internal static class CrawlNames
     public static string Urls(ulong id) => Keys(id) + "urls";
 
     public static string Results(ulong id) => Keys(id) + "results";
+
+    public static string Archive(ulong id) => Keys(id) + "archive";
 }

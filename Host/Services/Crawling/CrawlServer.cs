@@ -91,12 +91,12 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask ResultsAsync(CallContext<CrawlService.ResultsParams.Reader, CrawlService.ResultsResults.Builder> call) =>
         Guarded(async () =>
         {
-            var (id, next) = (call.Params.Id, call.Params.From);
+            var (id, next, isArchive) = (call.Params.Id, call.Params.From, call.Params.Archive);
             using var handler = call.Params.Handler.AddRef();
             RequireOwn((await book.FindAsync(id, isLinear: true).WaitAsync(call.Cancellation).ConfigureAwait(false)).Status);
             while (!call.Untyped.IsCanceled)
             {
-                var page = await book.ResultsAsync(id, next).WaitAsync(call.Cancellation).ConfigureAwait(false);
+                var page = await book.ResultsAsync(id, next, isArchive).WaitAsync(call.Cancellation).ConfigureAwait(false);
                 foreach (var entry in page.Entries)
                 {
                     await handler.RecvAsync(entry.Offset, entry.Payload.Span).ConfigureAwait(false);

@@ -37,6 +37,11 @@ internal sealed class CrawlStarter(CrawlBook book)
         {
             await _store.CreateAsync(CrawlNames.Urls(id), Frontier.Options(request), cancellationToken).ConfigureAwait(false);
             await _store.CreateAsync(CrawlNames.Results(id), QueueOptions.Default, cancellationToken).ConfigureAwait(false);
+            if (request.Fetch.Archive)
+            {
+                await _store.CreateAsync(CrawlNames.Archive(id), QueueOptions.Default, cancellationToken).ConfigureAwait(false);
+            }
+
             foreach (var (stage, rom) in roms.Index())
             {
                 foreach (var (number, piece) in rom.Chunk(Limits.CrawlValueBytesMax).Index())

@@ -103,7 +103,7 @@ internal sealed class CrawlStore(IQueueCommands commands, Func<ReadOnlyMemory<by
         {
             QueueStatus.QueuesFull => new(
                 FailureReason.Exhausted,
-                $"a crawl needs 2 queues, and the cluster has nearly {QueueLimits.QueuesMax}; delete old crawls or queues"
+                $"a crawl needs up to 3 queues, and the cluster has nearly {QueueLimits.QueuesMax}; delete old crawls or queues"
             )
             {
                 Limit = ExceededLimit.Of(QueueLimits.QueuesMax),

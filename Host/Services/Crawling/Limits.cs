@@ -24,7 +24,7 @@ internal static class Limits
     public const int CrawlRomBytesMax = 8 << 20;
 
     /// <summary>Crawls of one account: three quarters of those that fit into the cluster. Further ones are refused.</summary>
-    public const int AccountCrawlsMax = QueueLimits.AccountQueuesMax / 2;
+    public const int AccountCrawlsMax = QueueLimits.AccountQueuesMax / 3;
 
     /// <summary>Bytes of a crawl's options, or of one part of a program: the value of a key.</summary>
     public const int CrawlValueBytesMax = QueueLimits.ValueBytesMax;

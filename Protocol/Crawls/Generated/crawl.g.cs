@@ -47,6 +47,12 @@ internal static class UrlTask
         /// <summary>The targets of the redirects so far. The last one is requested next.</summary>
         public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Hops => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
+        /// <summary>Whether cookies is set.</summary>
+        public bool HasCookies => _raw.HasPointer(4);
+
+        /// <summary>The Cookie header for the last hop, which another node may request.</summary>
+        public global::Wetware.Capnp.TextReader Cookies => _raw.GetPointer(4).GetText();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -142,14 +148,32 @@ internal static class UrlTask
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownHops() => _raw.GetPointer(3).Disown();
 
+        /// <summary>Whether cookies is set.</summary>
+        public bool HasCookies => _raw.HasPointer(4);
+
+        /// <summary>The Cookie header for the last hop, which another node may request.</summary>
+        public global::Wetware.Capnp.TextBuilder Cookies => _raw.GetPointer(4).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetCookies(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(4).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetCookies(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(4).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptCookies(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownCookies() => _raw.GetPointer(4).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.UrlTask.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 5);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 4)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 5)));
     }
 }
 
@@ -295,6 +319,9 @@ internal static class PageItem
 
         /// <summary>The Last-Modified header, or empty.</summary>
         public global::Wetware.Capnp.TextReader LastModified => _raw.GetPointer(13).GetText();
+
+        /// <summary>For an unchanged page, when its body was last fetched, in Unix milliseconds.</summary>
+        public ulong UnchangedSince => _raw.GetUInt64(6);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -662,14 +689,21 @@ internal static class PageItem
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownLastModified() => _raw.GetPointer(13).Disown();
 
+        /// <summary>For an unchanged page, when its body was last fetched, in Unix milliseconds.</summary>
+        public ulong UnchangedSince
+        {
+            get => _raw.GetUInt64(6);
+            set => _raw.SetUInt64(6, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.PageItem.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 14);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 14);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 14)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 14)));
     }
 
     /// <summary>The enum Outcome.</summary>
@@ -683,5 +717,198 @@ internal static class PageItem
 
         /// <summary>The server or the network failed.</summary>
         Failed = 2,
+
+        /// <summary>The page is the same as in an earlier crawl.</summary>
+        Unchanged = 3,
+    }
+}
+
+/// <summary>A part of the WARC records of one response. The parts of a response follow each other in the archive's queue.</summary>
+internal static class ArchivePart
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xe9027a6df985897fUL;
+
+    /// <summary>Reads ArchivePart. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>Whether url is set.</summary>
+        public bool HasUrl => _raw.HasPointer(0);
+
+        /// <summary>The field url.</summary>
+        public global::Wetware.Capnp.TextReader Url => _raw.GetPointer(0).GetText();
+
+        /// <summary>The field fetchedAt.</summary>
+        public ulong FetchedAt => _raw.GetUInt64(0);
+
+        /// <summary>The field status.</summary>
+        public ushort Status => _raw.GetUInt16(4);
+
+        /// <summary>Whether mediaType is set.</summary>
+        public bool HasMediaType => _raw.HasPointer(1);
+
+        /// <summary>The field mediaType.</summary>
+        public global::Wetware.Capnp.TextReader MediaType => _raw.GetPointer(1).GetText();
+
+        /// <summary>Whether digest is set.</summary>
+        public bool HasDigest => _raw.HasPointer(2);
+
+        /// <summary>The field digest.</summary>
+        public global::Wetware.Capnp.TextReader Digest => _raw.GetPointer(2).GetText();
+
+        /// <summary>The bytes of the first record, which is the response or revisit.</summary>
+        public int ResponseLength => _raw.GetInt32(3);
+
+        /// <summary>The bytes in the parts before this one.</summary>
+        public int Start => _raw.GetInt32(4);
+
+        /// <summary>The field isLast.</summary>
+        public bool IsLast => _raw.GetBool(80);
+
+        /// <summary>Whether records is set.</summary>
+        public bool HasRecords => _raw.HasPointer(3);
+
+        /// <summary>One gzip member for each record.</summary>
+        public global::Wetware.Capnp.DataReader Records => _raw.GetPointer(3).GetData();
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes ArchivePart. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>Whether url is set.</summary>
+        public bool HasUrl => _raw.HasPointer(0);
+
+        /// <summary>The field url.</summary>
+        public global::Wetware.Capnp.TextBuilder Url => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetUrl(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetUrl(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptUrl(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownUrl() => _raw.GetPointer(0).Disown();
+
+        /// <summary>The field fetchedAt.</summary>
+        public ulong FetchedAt
+        {
+            get => _raw.GetUInt64(0);
+            set => _raw.SetUInt64(0, value);
+        }
+
+        /// <summary>The field status.</summary>
+        public ushort Status
+        {
+            get => _raw.GetUInt16(4);
+            set => _raw.SetUInt16(4, value);
+        }
+
+        /// <summary>Whether mediaType is set.</summary>
+        public bool HasMediaType => _raw.HasPointer(1);
+
+        /// <summary>The field mediaType.</summary>
+        public global::Wetware.Capnp.TextBuilder MediaType => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetMediaType(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetMediaType(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptMediaType(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownMediaType() => _raw.GetPointer(1).Disown();
+
+        /// <summary>Whether digest is set.</summary>
+        public bool HasDigest => _raw.HasPointer(2);
+
+        /// <summary>The field digest.</summary>
+        public global::Wetware.Capnp.TextBuilder Digest => _raw.GetPointer(2).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetDigest(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(2).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetDigest(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptDigest(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownDigest() => _raw.GetPointer(2).Disown();
+
+        /// <summary>The bytes of the first record, which is the response or revisit.</summary>
+        public int ResponseLength
+        {
+            get => _raw.GetInt32(3);
+            set => _raw.SetInt32(3, value);
+        }
+
+        /// <summary>The bytes in the parts before this one.</summary>
+        public int Start
+        {
+            get => _raw.GetInt32(4);
+            set => _raw.SetInt32(4, value);
+        }
+
+        /// <summary>The field isLast.</summary>
+        public bool IsLast
+        {
+            get => _raw.GetBool(80);
+            set => _raw.SetBool(80, value);
+        }
+
+        /// <summary>Whether records is set.</summary>
+        public bool HasRecords => _raw.HasPointer(3);
+
+        /// <summary>One gzip member for each record.</summary>
+        public global::Wetware.Capnp.DataBuilder Records => _raw.GetPointer(3).Get<global::Wetware.Capnp.DataBuilder>();
+
+        /// <summary>Copies bytes into the field.</summary>
+        public void SetRecords(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(3).SetData(value);
+
+        /// <summary>Creates new data of zeros.</summary>
+        public global::Wetware.Capnp.DataBuilder InitRecords(int count) => _raw.GetPointer(3).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptRecords(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(3).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownRecords() => _raw.GetPointer(3).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Crawls.Generated.ArchivePart.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 4)));
     }
 }

@@ -1,0 +1,83 @@
+using System.Text;
+using Wetware.Core;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Crawler;
+
+/// <summary>Turns the responses of a visit into WARC records that fit the command with which the visit ends.</summary>
+internal static class VisitArchive
+{
+    /// <summary>The messages for the crawl's archive.</summary>
+    public static List<byte[]> Messages(UrlTask task, Visit visit)
+    {
+        var (messages, room) = (new List<byte[]>(), Limits.ArchiveBytesMax);
+        foreach (var exchange in visit.Exchanges)
+        {
+            var (response, kept) = (Archive(task, visit, exchange), exchange.Body.Length);
+            while (response.Records.Length > room && kept > 0)
+            {
+                // If the start of the body compresses worse than its end, the second attempt counts on no compression.
+                kept = (int)(0.95 * (kept == exchange.Body.Length ? (double)kept * room / response.Records.Length : Math.Min(kept, room)));
+                response = Archive(task, visit, exchange with { Body = exchange.Body[..kept], IsCut = true });
+            }
+
+            room -= response.Records.Length;
+            Invariant.Check(room >= 0);
+            messages.AddRange(ArchiveCodec.Encode(response));
+        }
+
+        return messages;
+    }
+
+    private static ArchivedResponse Archive(UrlTask task, Visit visit, Exchange exchange)
+    {
+        var url = exchange.Url;
+        var earlier = exchange.Status == 304 ? PageVersion.Parse(task.Validators, url.Text) : null;
+        var digest = earlier is null ? Warc.Digest(exchange.Body.Span) : "";
+        (string, string?)[] common = [("WARC-Target-URI", url.Text), ("WARC-Date", Warc.Date(visit.FetchedAt))];
+        (string, string?)[] own = earlier is null
+            ? [("WARC-Payload-Digest", digest), ("WARC-Truncated", exchange.IsCut ? "length" : null)]
+            :
+            [
+                ("WARC-Profile", "http://netpreserve.org/warc/1.1/revisit/server-not-modified"),
+                ("WARC-Refers-To-Target-URI", url.Text),
+                ("WARC-Refers-To-Date", Warc.Date(earlier.FetchedAt)),
+            ];
+        var (response, id) = Warc.Record(
+            earlier is null ? "response" : "revisit",
+            "application/http; msgtype=response",
+            [.. common, .. own, ("WARC-Protocol", exchange.Version.Major == 2 ? "h2" : $"http/{exchange.Version}")],
+            [.. Encoding.Latin1.GetBytes(HeadOf(exchange)), .. exchange.Body.Span]
+        );
+        common = [.. common, ("WARC-Concurrent-To", id)];
+        var asked = $"GET {url.PathAndQuery} HTTP/1.1\r\n{Warc.Lines([("Host", url.Authority), .. exchange.Request])}\r\n";
+        var via =
+            !url.Equals(task.Url) ? task.Url.Text
+            : task.Referrer.Length > 0 ? task.Referrer
+            : null;
+        var facts = Warc.Lines([("via", via), ("depth", Warc.Number(task.Depth)), ("fetchTimeMs", Warc.Number(visit.ElapsedMilliseconds))]);
+        byte[] records =
+        [
+            .. response,
+            .. Warc.Record("request", "application/http; msgtype=request", common, Encoding.Latin1.GetBytes(asked)).Bytes,
+            .. Warc.Record("metadata", "application/warc-fields", common, Encoding.UTF8.GetBytes(facts)).Bytes,
+        ];
+        var type = earlier is null ? ContentType.MediaTypeOf(exchange.Headers.Joined("Content-Type")) : "warc/revisit";
+        return new ArchivedResponse(url.Text, visit.FetchedAt, exchange.Status, type, digest, records, response.Length);
+    }
+
+    /// <summary>The head in the syntax of HTTP/1. Headers that do not describe the stored body are renamed, as Common Crawl does.</summary>
+    private static string HeadOf(Exchange exchange)
+    {
+        var lines = exchange.Headers.Lines.Select(line =>
+            (
+                line.Name == "Transfer-Encoding" || (line.Name == "Content-Length" && exchange.IsCut)
+                    ? "X-Crawler-" + line.Name
+                    : line.Name,
+                (string?)line.Value
+            )
+        );
+        var version = exchange.Version is { Major: 1, Minor: 0 } ? "1.0" : "1.1";
+        return $"HTTP/{version} {Warc.Number(exchange.Status)} {exchange.Reason}\r\n{Warc.Lines(lines)}\r\n";
+    }
+}

@@ -1,0 +1,101 @@
+using System.Globalization;
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Wetware.Core;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Crawler;
+
+/// <summary>Writes records of WARC 1.1 (ISO 28500), each as one gzip member, and the lines of their CDXJ index.</summary>
+public static class Warc
+{
+    /// <summary>The warcinfo record with which a file begins.</summary>
+    /// <param name="collection">The name of the crawl.</param>
+    /// <param name="fileName">The name of the file; null for a stream.</param>
+    /// <param name="date">When the file was begun.</param>
+    public static byte[] Info(string collection, string? fileName, DateTimeOffset date)
+    {
+        var fields = Lines([("software", FetchSettings.Default.UserAgent), ("format", "WARC File Format 1.1"), ("isPartOf", collection)]);
+        return Record(
+            "warcinfo",
+            "application/warc-fields",
+            [("WARC-Date", Date((ulong)date.ToUnixTimeMilliseconds())), ("WARC-Filename", fileName)],
+            Encoding.UTF8.GetBytes(fields)
+        ).Bytes;
+    }
+
+    /// <summary>The line in a CDXJ index for a response that starts at an offset of a file. An index is sorted by its bytes.</summary>
+    public static string IndexLine(ArchivedResponse response, string fileName, long offset)
+    {
+        var fields = new JsonObject
+        {
+            ["url"] = response.Url,
+            ["mime"] = response.MediaType,
+            ["status"] = Number(response.Status),
+            ["digest"] = response.Digest.Length > 0 ? response.Digest : "-",
+            ["length"] = Number(response.ResponseLength),
+            ["offset"] = Number(offset),
+            ["filename"] = fileName,
+        };
+        return $"{Surt(response.Url)} {Date(response.FetchedAt, "yyyyMMddHHmmss")} {fields.ToJsonString()}";
+    }
+
+    /// <summary>Makes a record. Its id is a hash of all that it says, so that it needs no random numbers.</summary>
+    internal static (byte[] Bytes, string Id) Record(string type, string contentType, (string, string?)[] fields, ReadOnlySpan<byte> block)
+    {
+        var head = Lines([
+            ("WARC-Type", type),
+            .. fields,
+            ("WARC-Block-Digest", Digest(block)),
+            ("Content-Type", contentType),
+            ("Content-Length", Number(block.Length)),
+        ]);
+
+        // A UUID of version 8 (RFC 9562, appendix B.2).
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(head));
+        (hash[6], hash[8]) = ((byte)((hash[6] & 0x0F) | 0x80), (byte)((hash[8] & 0x3F) | 0x80));
+        var id = $"<urn:uuid:{new Guid(hash.AsSpan(0, 16), bigEndian: true)}>";
+        using var member = new MemoryStream();
+        using (var gzip = new GZipStream(member, CompressionLevel.Optimal))
+        {
+            gzip.Write(Encoding.UTF8.GetBytes($"WARC/1.1\r\nWARC-Record-ID: {id}\r\n{head}\r\n"));
+            gzip.Write(block);
+            gzip.Write("\r\n\r\n"u8);
+        }
+
+        return (member.ToArray(), id);
+    }
+
+    /// <summary>A line for each field that has a value. A value cannot start another line.</summary>
+    internal static string Lines(IEnumerable<(string Name, string? Value)> fields) =>
+        string.Concat(
+            fields.Where(one => one.Value is not null).Select(one => $"{one.Name}: {one.Value!.Replace('\r', ' ').Replace('\n', ' ')}\r\n")
+        );
+
+    internal static string Digest(ReadOnlySpan<byte> bytes) => "sha256:" + Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    internal static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    internal static string Date(ulong milliseconds, string format = "yyyy-MM-dd'T'HH:mm:ss.fff'Z'") =>
+        DateTimeOffset.FromUnixTimeMilliseconds((long)milliseconds).ToString(format, CultureInfo.InvariantCulture);
+
+    /// <summary>The key by which replay tools look a URL up: "org,example)/path?a&amp;b".</summary>
+    private static string Surt(string text)
+    {
+        if (!CanonicalUrl.TryParse(text, out var url))
+        {
+            return "-";
+        }
+
+        var labels = url.Host.TrimEnd('.').Split('.');
+        var host = string.Join(',', labels.Skip(labels.Length > 1 && labels[0].AsSpan().TrimEnd("0123456789") is "www" ? 1 : 0).Reverse());
+        var parts = url.Key(UrlNormalization.Escapes | UrlNormalization.Slash)[url.Origin.Length..].ToLowerInvariant().Split('?', 2);
+        Invariant.Check(parts[0].StartsWith('/'));
+        var query = parts is [_, not ""]
+            ? "?" + string.Join('&', parts[1].Split('&').OrderBy(one => one.Replace('=', '\0'), StringComparer.Ordinal))
+            : "";
+        return $"{host}{url.Authority[url.Host.Length..]}){parts[0]}{query}";
+    }
+}

@@ -1,0 +1,84 @@
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Protocol.Crawls;
+
+/// <summary>Divides archived responses into messages of a queue, and joins the messages of one reader again: <c>crawl.capnp</c>.</summary>
+internal sealed class ArchiveCodec
+{
+    /// <summary>Bytes of records in a message, so that the messages that wait for a slow reader take little memory.</summary>
+    public const int PartBytes = 248 << 10;
+
+    private readonly List<byte> _records = [];
+
+    /// <summary>The messages of a response. One transaction must enqueue them all, so that they follow each other.</summary>
+    public static List<byte[]> Encode(ArchivedResponse response)
+    {
+        var parts = new List<byte[]>();
+        for (var start = 0; start < response.Records.Length; start += PartBytes)
+        {
+            using var message = new MessageBuilder();
+            var wire = message.InitRoot<Generated.ArchivePart.Builder>();
+            var end = Math.Min(start + PartBytes, response.Records.Length);
+            wire.SetUrl(response.Url);
+            wire.FetchedAt = response.FetchedAt;
+            wire.Status = (ushort)response.Status;
+            wire.SetMediaType(response.MediaType);
+            wire.SetDigest(response.Digest);
+            wire.ResponseLength = response.ResponseLength;
+            wire.Start = start;
+            wire.IsLast = end == response.Records.Length;
+            wire.SetRecords(response.Records.Span[start..end]);
+            parts.Add(message.ToArray());
+            Invariant.Check(parts[^1].Length <= QueueLimits.PayloadBytesMax);
+        }
+
+        return parts;
+    }
+
+    /// <summary>
+    /// Takes the next message, and returns the response that it completes. A response whose start was not read is skipped.
+    /// </summary>
+    /// <exception cref="WetwareException">The message is malformed.</exception>
+    public ArchivedResponse? Take(ReadOnlyMemory<byte> part)
+    {
+        using var message = new MessageReader();
+        try
+        {
+            message.Open(part);
+            return Take(message.GetRoot<Generated.ArchivePart.Reader>());
+        }
+        catch (DecodeException failure)
+        {
+            throw new WetwareException("the node sent a malformed part of an archive", failure);
+        }
+    }
+
+    private ArchivedResponse? Take(Generated.ArchivePart.Reader wire)
+    {
+        if (wire.Start != _records.Count || wire.Start > QueueLimits.CommandBytesMax)
+        {
+            _records.Clear();
+            return null;
+        }
+
+        _records.AddRange(wire.Records.Span);
+        if (!wire.IsLast)
+        {
+            return null;
+        }
+
+        var records = _records.ToArray();
+        _records.Clear();
+        return new(
+            wire.Url.ToString(),
+            wire.FetchedAt,
+            wire.Status,
+            wire.MediaType.ToString(),
+            wire.Digest.ToString(),
+            records,
+            wire.ResponseLength
+        );
+    }
+}
