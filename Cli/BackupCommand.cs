@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Microsoft.Win32.SafeHandles;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Raft.Log;
@@ -10,9 +11,14 @@ internal static class BackupCommand
 {
     private const int PieceBytes = 1 << 20;
     private const int PiecesAhead = 8;
+    private const int AttemptsMax = 5;
+
+    /// <summary>The first bytes of a backup, which contain the checksum of all others.</summary>
+    private const int HeadBytes = 4096;
 
     // The node stores its state first. It has a shorter timeout of its own.
     private static readonly TimeSpan s_storing = TimeSpan.FromMinutes(11);
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(0.5);
 
     public static Command Create()
     {
@@ -41,7 +47,7 @@ internal static class BackupCommand
         if (file == "-")
         {
             using var backup = await OpenAsync(client, 0, cancellationToken).ConfigureAwait(false);
-            var output = Console.OpenStandardOutput();
+            var output = OpenOutput();
             await using (output.ConfigureAwait(false))
             {
                 await CopyAsync(backup, 0, output, connector.Timeout, cancellationToken).ConfigureAwait(false);
@@ -50,17 +56,65 @@ internal static class BackupCommand
             return ExitCode.Success;
         }
 
-        await SaveAsync(client, file, connector.Timeout, cancellationToken).ConfigureAwait(false);
-        return ExitCode.Success;
+        for (var attempt = 1; ; attempt++)
+        {
+            var (closed, isBegun) = (client.Closed, false);
+            try
+            {
+                await SaveAsync(client, file, () => isBegun = true, connector.Timeout, cancellationToken).ConfigureAwait(false);
+                return ExitCode.Success;
+            }
+            catch (WetwareException lost) when (attempt < AttemptsMax && lost is not LogException && (isBegun || closed.IsCompleted))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                Console.Error.WriteLine($"the copy was interrupted: {lost.Message}");
+                await UntilConnectedAsync(client, connector.Timeout, cancellationToken).ConfigureAwait(false);
+            }
+        }
     }
 
-    private static async Task SaveAsync(WetwareClient client, string file, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <summary>Gives the client time to notice the loss of its node, and to find another one.</summary>
+    private static async Task UntilConnectedAsync(WetwareClient client, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var since = TimeProvider.System.GetTimestamp();
+        do
+        {
+            await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+        } while (client.Closed.IsCompleted && TimeProvider.System.GetElapsedTime(since) < timeout);
+
+        if (client.Closed.IsCompleted)
+        {
+            throw new CommandException("no other node answers; run the same command again to resume the backup");
+        }
+    }
+
+    /// <summary>The stream of the console ignores a closed pipe. A backup that was not delivered must fail.</summary>
+    private static Stream OpenOutput()
+    {
+        var pipe = OperatingSystem.IsWindows() ? null : new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, 0);
+        if (pipe is { CanSeek: false })
+        {
+            return pipe;
+        }
+
+        pipe?.Dispose();
+        return Console.OpenStandardOutput();
+    }
+
+    private static async Task SaveAsync(
+        WetwareClient client,
+        string file,
+        Action begun,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         // The final name is only used for a complete backup.
         var partial = file + ".partial";
         var (from, backup) = await ResumeAsync(client, partial, cancellationToken).ConfigureAwait(false);
         using (backup)
         {
+            begun();
             var output = new FileStream(partial, from > 0 ? FileMode.Open : FileMode.Create, FileAccess.Write);
             await using (output.ConfigureAwait(false))
             {
@@ -91,8 +145,14 @@ internal static class BackupCommand
             try
             {
                 var kept = await OpenAsync(client, index, cancellationToken).ConfigureAwait(false);
-                Console.Error.WriteLine($"continuing after {from} of {kept.Bytes} bytes");
-                return (from, kept);
+                if (await IsSameAsync(kept, partial, cancellationToken).ConfigureAwait(false))
+                {
+                    Console.Error.WriteLine($"continuing after {from} of {kept.Bytes} bytes");
+                    return (from, kept);
+                }
+
+                kept.Dispose();
+                Console.Error.WriteLine("starting again: this node has another copy");
             }
             catch (WetwareException gone)
             {
@@ -101,6 +161,16 @@ internal static class BackupCommand
         }
 
         return (0, await OpenAsync(client, 0, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>Two nodes may encode the same state differently.</summary>
+    private static async Task<bool> IsSameAsync(RemoteBackup backup, string partial, CancellationToken cancellationToken)
+    {
+        var head = await backup.ReadAsync(0, HeadBytes, cancellationToken).ConfigureAwait(false);
+        var own = new byte[head.Length];
+        using var file = File.OpenHandle(partial);
+        await RandomAccess.ReadAsync(file, own, 0, cancellationToken).ConfigureAwait(false);
+        return head.AsSpan().SequenceEqual(own);
     }
 
     private static Task<RemoteBackup> OpenAsync(WetwareClient client, ulong index, CancellationToken cancellationToken) =>

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Http;
 using Wetware.Host.Admission;
+using Wetware.Host.Storage;
 
 namespace Wetware.Cli;
 
@@ -14,11 +15,11 @@ internal static class ConfigCommand
     public static Command Create(Func<Completion> completion) =>
         new("config", "Show the options that a node gets from flags, the environment and a file.")
         {
-            Create("check", "Check the options without starting anything.", (node, http, parsed) =>
+            Create("check", "Check the options without starting anything.", (_, _, parsed) =>
             {
                 completion().CheckVariables();
-                var all = node.All.Select(static one => one.Option).Concat(http.All);
-                Console.WriteLine($"ok: {all.Count(option => Origin(option, parsed, completion()) != Default)} options are set");
+                var count = parsed.CommandResult.Command.Options.Count(option => Origin(option, parsed, completion()) != Default);
+                Console.WriteLine($"ok: {count} options are set");
             }),
             Create("show", "Print each option, its value, and its source.", (node, http, parsed) =>
             {
@@ -39,6 +40,7 @@ internal static class ConfigCommand
         var node = NodeOptions.AddTo(command, SharedOptions.DefaultAddress);
         var http = new HttpOptions(command);
         command.Add(StartCommand.LogOption());
+        command.Add(StartCommand.JsonOption());
         command.Add(SharedOptions.Timeout());
         command.SetAction(parsed =>
         {
@@ -46,6 +48,7 @@ internal static class ConfigCommand
             options.Validate();
             Exposure.Check(options);
             http.Read(parsed, options);
+            _ = DataFolder.FindAbsent(Path.GetFullPath(options.DataFolder));
             print(node, http, parsed);
             return ExitCode.Success;
         });

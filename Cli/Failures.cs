@@ -15,7 +15,7 @@ internal static class Failures
             WetwareOptionsException or StorageException or LogException or WetwareException or CommandException => failure.Message,
             FileNotFoundException { FileName: { } file } => $"{file} does not exist",
             SocketException socket => socket.Message,
-            UnauthorizedAccessException or IOException => failure.Message,
+            UnauthorizedAccessException or IOException or InvalidDataException => failure.Message,
             AggregateException { InnerException: { } inner } => Explain(inner),
             _ => null,
         };

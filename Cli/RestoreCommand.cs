@@ -10,7 +10,7 @@ internal static class RestoreCommand
 {
     public static Command Create()
     {
-        var file = new Argument<string>("file") { Description = "The backup from 'ww backup'." };
+        var file = new Argument<string>("file") { Description = "The backup from 'ww backup'. '-' is standard input." };
         var command = new Command(
             "restore",
             "Create the data folder of a new cluster's first node from a backup, offline. Has the options of 'ww start'. Start the node "

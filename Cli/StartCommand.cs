@@ -17,7 +17,7 @@ internal static class StartCommand
     public static Command Create()
     {
         var log = LogOption();
-        var json = new Option<bool>("--json") { Description = "Print one JSON object when the node listens, and log JSON." };
+        var json = JsonOption();
         var command = new Command(
             "start",
             "Run a node. It joins the given peers, or founds a new cluster. Each option can also be set in the environment "
@@ -36,6 +36,9 @@ internal static class StartCommand
         );
         return command;
     }
+
+    /// <summary>The format of a node's output.</summary>
+    public static Option<bool> JsonOption() => new("--json") { Description = "Print one JSON object when the node listens, and log JSON." };
 
     /// <summary>How much a node logs.</summary>
     public static Option<LogLevel> LogOption() =>

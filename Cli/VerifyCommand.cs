@@ -10,18 +10,20 @@ internal static class VerifyCommand
     public static Command Create()
     {
         var path = new Argument<string>("path") { Description = "The data folder of a stopped node, or a backup." };
+        var identity = SharedOptions.Identity();
         var command = new Command(
             "verify",
             "Check a data folder or a backup, offline. Changes nothing. The exit code is 1 if there are errors."
         )
         {
             path,
+            identity,
         };
-        command.SetAction(parsed => Run(parsed.GetValue(path)!));
+        command.SetAction(parsed => Run(parsed.GetValue(path)!, parsed.GetValue(identity)));
         return command;
     }
 
-    private static int Run(string path)
+    private static int Run(string path, string? identity)
     {
         if (!File.Exists(path) && !Directory.Exists(path))
         {
@@ -32,8 +34,10 @@ internal static class VerifyCommand
         using (var progress = new ProgressLine())
         {
             var started = TimeProvider.System.GetTimestamp();
-            result = Verifier.Verify(path, (what, done, total) =>
-                progress.Show(what, done, total, TimeProvider.System.GetElapsedTime(started))
+            result = Verifier.Verify(
+                path,
+                (what, done, total) => progress.Show(what, done, total, TimeProvider.System.GetElapsedTime(started)),
+                identity
             );
         }
 

@@ -39,13 +39,15 @@ internal sealed class ClusterEntry(
             consensus.Self,
             dialer,
             note => consensus.Note = note,
-            () => consensus.Advice.Length > 0,
+            () => consensus.Advice.Length > 0 || group.Refusal.Length > 0,
             logger
         );
-        var founds = consensus.IsFresh && await membership.FoundsAsync(cancellationToken).ConfigureAwait(false);
+        // A node that has set its log aside has a cluster, and waits for it.
+        var isFirstStart = consensus.IsFresh && folder.DamagedLogs.Length == 0;
+        var founds = isFirstStart && await membership.FoundsAsync(cancellationToken).ConfigureAwait(false);
         // Other nodes may be waiting for this one to found the cluster.
         membership.Advertise();
-        if (consensus.IsFresh && membership.Told.Any())
+        if (isFirstStart && membership.Told.Any())
         {
             // At the first start, the user must learn that the address is wrong. Later, the node waits for its peers.
             await joiner.MeetAsync([.. membership.Told], AddressesOf, options.JoinTimeout, cancellationToken).ConfigureAwait(false);

@@ -132,6 +132,7 @@ public sealed class ClusterRecovery : IDisposable
     private void Read()
     {
         var stored = _log.Group(ConsensusStack.QueueGroup);
+        ConsensusStore.RequireSnapshot(stored, _folder.LogFolder);
         if (stored.LatestSnapshot is not { } snapshot)
         {
             throw new StorageException(

@@ -81,7 +81,10 @@ internal sealed class ConsensusStack : IDisposable
             [
                 trouble.Length > 0 ? $"this node stores no commands: {trouble}" : "",
                 hindrance.Length > 0 ? $"this cluster stores no commands: {hindrance}" : "",
-                Advice is { Length: > 0 } advice ? advice : Volatile.Read(ref _note),
+                Group.Refusal is { Length: > 0 } refusal ? refusal
+                : Advice is { Length: > 0 } advice ? advice
+                : Volatile.Read(ref _note),
+                Group.Fork.Others,
                 Unreached,
             ];
             var others = Links
@@ -110,7 +113,7 @@ internal sealed class ConsensusStack : IDisposable
     /// Whether this node stores no commands, because its disk is full, hangs or has failed, or leads voters most of whose disks are full or
     /// hang. Safe for concurrent use.
     /// </summary>
-    public bool IsBlocked => Loop.Trouble.Length > 0 || Group.Hindrance.Length > 0 || Loop.Ended.IsFaulted;
+    public bool IsBlocked => Loop.Trouble.Length > 0 || Group.Hindrance.Length > 0 || Group.Refusal.Length > 0 || Loop.Ended.IsFaulted;
 
     /// <summary>The last entry in the folder when the node started.</summary>
     public LogIndex LastAtStart { get; private init; }
@@ -148,6 +151,7 @@ internal sealed class ConsensusStack : IDisposable
         {
             var self = new MemberInfo(MemberInfo.NodeOf(peer, log.Identity.Incarnation), peer, [.. addresses], options.Votes);
             var stored = log.Group(QueueGroup);
+            ConsensusStore.RequireSnapshot(stored, folder);
             ConsensusStore.Mend(log, stored, folder);
             repair.Watch(log);
             data.RemoveScratch();
@@ -170,6 +174,11 @@ internal sealed class ConsensusStack : IDisposable
                     + "keep the folder, and see 'ww verify'",
                 failure
             );
+        }
+        catch (InconsistentStorageException failure)
+        {
+            log.Dispose();
+            throw new LogFormatException($"the log contradicts itself: {failure.Message}", failure);
         }
         catch
         {
@@ -222,6 +231,7 @@ internal sealed class ConsensusStack : IDisposable
                 ElectionTicks = options.ElectionTicks,
                 HeartbeatTicks = options.HeartbeatTicks,
                 WaitsAlone = !isFresh,
+                SkipsTerms = true,
             }
         );
         var election = options.RaftTick * options.ElectionTicks;

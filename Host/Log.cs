@@ -67,4 +67,15 @@ internal static partial class Log
             + "because the cluster uses it if all nodes restart"
     )]
     public static partial void ClockWentBack(ILogger logger, TimeSpan behind);
+
+    [LoggerMessage(243, LogLevel.Error, "{Damage}; for up to {Seconds} s, the node looks for a leader that can send it all data")]
+    public static partial void LogDamaged(ILogger logger, string damage, double seconds);
+
+    [LoggerMessage(
+        244,
+        LogLevel.Warning,
+        "the other voters have all data, so this node replaces itself as a new member; its damaged log is now {Folder}: delete it when "
+            + "the node is ready"
+    )]
+    public static partial void LogSetAside(ILogger logger, string folder);
 }

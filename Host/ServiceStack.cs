@@ -119,7 +119,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         );
         var known = new KnownSenders(consensus.Loop, TimeProvider.System);
         consensus.Links.NewWayBack = (other, route) => Capability.Serve(NewConsensusServer(consensus, desk, known, other, route));
-        _door = new PeeringDoor(other => NewConsensusServer(consensus, desk, known, other, null), new GossipServer(membership.Gossip));
+        _door = new PeeringDoor(other => NewConsensusServer(consensus, desk, known, other, null), membership.Gossip);
         _services = new NodeServices(
             new LocalNode(peer, server, _options.Namespace, Dns.GetHostName()),
             [

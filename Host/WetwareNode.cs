@@ -102,7 +102,7 @@ public sealed class WetwareNode : IAsyncDisposable
     public Task GroupsChanged => Consensus.Group.Changed;
 
     /// <summary>
-    /// Returns when every group knows its leader and has applied everything that was known to be committed at the start. Until then,
+    /// Returns when every group knows its leader and has applied everything that the leader had when they met. Until then,
     /// commands wait, and queries may find no majority.
     /// </summary>
     public async Task WhenReadyAsync(CancellationToken cancellationToken = default)
@@ -231,7 +231,9 @@ public sealed class WetwareNode : IAsyncDisposable
         _membership.Listen();
         _membership.Start(_key, Server, _pool, _services.Deliver);
         var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
-        _consensus = await repair.StartAsync(() => StartConsensus(repair), cancellationToken).ConfigureAwait(false);
+        _consensus = await new LogReplacement(_options, _folder, Peer, _membership, _pool, _logger)
+            .StartAsync(() => repair.StartAsync(() => StartConsensus(repair), cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
         _services.Open(_key, Server, _consensus, _membership, _pool);
         Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
         ConnectionServer[] servers =
@@ -309,7 +311,7 @@ public sealed class WetwareNode : IAsyncDisposable
         {
             await loop.ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is LogFailedException or DiskFullException or IOException)
+        catch (Exception failure) when (failure is LogFailedException or DiskFullException or IOException or UnauthorizedAccessException)
         {
             Consensus.Note = "consensus has stopped on this node: " + failure.Message;
             Log.ConsensusEnded(_logger, failure.Message);

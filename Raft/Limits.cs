@@ -35,9 +35,9 @@ public static class Limits
     public const ulong UncommittedBytesDefault = 64 * MessageBytesDefault;
 
     /// <summary>
-    /// A restarted member that is the only voter skips up to this many terms. So two copies of its disk hardly ever lead in the same one.
+    /// Terms that an election skips at most if a disk may be an older copy. So two leaders hardly ever have the same term.
     /// </summary>
-    public const ulong TermsAloneMax = 10_000;
+    public const ulong TermsSkippedMax = 1_000_000;
 
     /// <summary>
     /// Reads that wait at one leader for a quorum's confirmation. Further ones are dropped, and their requesters ask again.

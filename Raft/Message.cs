@@ -16,8 +16,8 @@ public struct Message
     public bool Reject { get; set; }
 
     /// <summary>
-    /// Of an answer to a heartbeat: why the member's host cannot store entries, in its own numbers; zero if it can. The core neither sets
-    /// nor reads it.
+    /// Of an answer to a heartbeat: why the member's host cannot store entries, in its own numbers; zero if it can. Of a heartbeat: the
+    /// same for the leader and its majority. The core neither sets nor reads it.
     /// </summary>
     public byte Trouble { get; set; }
 
@@ -33,7 +33,10 @@ public struct Message
     /// <summary>The term of the entry at <see cref="Index"/>, or at <see cref="RejectHint"/> in a rejection.</summary>
     public Term LogTerm { get; set; }
 
-    /// <summary>The entry before the first one of a MsgApp, the candidate's last entry, or the acknowledged index.</summary>
+    /// <summary>
+    /// The entry before the first one of a MsgApp, the candidate's last entry, or the acknowledged index. In a heartbeat, the host can name
+    /// an entry that the leader has applied, which the follower compares with its log.
+    /// </summary>
     public LogIndex Index { get; set; }
 
     /// <summary>The leader's commit index.</summary>
@@ -86,4 +89,7 @@ public struct Message
     /// <see cref="Context"/> of a MsgVote that the leader requested. Members answer it even if they still hear from the leader.
     /// </summary>
     public const ulong CampaignTransfer = 1;
+
+    /// <summary><see cref="Context"/> of a granted pre-vote from a member that may have forgotten votes in later terms.</summary>
+    public const ulong SkipTerms = 8;
 }

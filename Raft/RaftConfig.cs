@@ -109,6 +109,12 @@ public sealed record RaftConfig
     public bool AsksAfterRestart { get; init; }
 
     /// <summary>
+    /// Whether an election skips a random number of terms if a restarted member votes without an answer from every voter. Its disk may be
+    /// an older copy, and the next term may have had a leader already. Requires <see cref="AsksAfterRestart"/> and <see cref="PreVote"/>.
+    /// </summary>
+    public bool SkipsTerms { get; init; }
+
+    /// <summary>
     /// Whether a member that is the only voter waits for <see cref="RawNode.LeadAlone"/> or for a leader, because its disk may be a copy
     /// from before others joined.
     /// </summary>

@@ -120,7 +120,7 @@ public sealed class RawNode
         Core.MayLeadAlone = true;
         if (isNew && Core.Tracker.IsSingleton && Core.Role == Role.Follower && Core.Leader == NodeId.None)
         {
-            Core.BecomeFollower(new Term(Core.Term.Value + (Core.Config.Seed % Limits.TermsAloneMax)), NodeId.None);
+            Core.BecomeFollower(new Term(Core.Term.Value + (Core.Config.Seed % Limits.TermsSkippedMax)), NodeId.None);
         }
     }
 

@@ -19,8 +19,8 @@ public enum StepResult : byte
     Malformed = 4,
 
     /// <summary>
-    /// The leader's log contradicts entries that this node committed. So this node continued an older copy of its disk as the only voter,
-    /// while the others went on without it. It must stop: following the leader, it would count as having entries that it does not have.
+    /// The leader's log contradicts entries that this node committed, because an older copy of a disk has voted. The node must not follow
+    /// this leader: it would count as having entries that it does not have, or lose its own.
     /// </summary>
     Forked = 5,
 }

@@ -11,7 +11,7 @@ namespace Wetware.Host.Backup;
 public static class Restorer
 {
     /// <summary>Checks the whole backup, and then creates the folder. If it fails, nothing is left behind.</summary>
-    /// <param name="backup">The file.</param>
+    /// <param name="backup">The file or pipe; "-" for standard input. A pipe is copied to the data folder first.</param>
     /// <param name="options">The options of the node that will use the folder.</param>
     /// <param name="progress">Called with the number of written bytes and their total.</param>
     /// <returns>The log index from which the new cluster continues.</returns>
@@ -21,16 +21,25 @@ public static class Restorer
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
-        using var reader = SnapshotFile.Open(backup);
-        reader.Verify();
+        using var source = backup == "-" ? Console.OpenStandardInput() : File.OpenRead(backup);
         using var folder = DataFolder.Open(options.DataFolder);
         if (Directory.Exists(folder.LogFolder) && Directory.EnumerateFileSystemEntries(folder.LogFolder).Any())
         {
             throw new StorageException($"data folder {folder.FullPath} already has a log; restore into an empty folder");
         }
 
+        var copy = Path.Combine(folder.FullPath, "backup.restoring");
         try
         {
+            if (!source.CanSeek)
+            {
+                using var file = PrivateFile.Hold(copy);
+                file.SetLength(0);
+                source.CopyTo(file);
+            }
+
+            using var reader = SnapshotFile.Open(source.CanSeek ? backup : copy);
+            reader.Verify();
             using var key = IdentityFile.LoadOrCreate(options.IdentityFile ?? folder.IdentityFile);
             using var log = ConsensusStore.Open(folder.LogFolder, key.Peer, options.Namespace, NullLogger.Instance);
             var self = new MemberInfo(MemberInfo.NodeOf(key.Peer, log.Identity.Incarnation), key.Peer, [], Votes: true);
@@ -42,6 +51,10 @@ public static class Restorer
         {
             folder.ForgetNew();
             throw;
+        }
+        finally
+        {
+            File.Delete(copy);
         }
     }
 }

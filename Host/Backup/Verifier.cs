@@ -1,8 +1,10 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
+using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Members;
 using Wetware.Queue;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
@@ -29,8 +31,9 @@ public sealed class Verifier
     /// <summary>Checks a backup, or a data folder that no node uses.</summary>
     /// <param name="path">The path of the folder or file.</param>
     /// <param name="progress">Called with the part that is read, the number of bytes read so far, and their total.</param>
+    /// <param name="identityFile">The file of the node's key; null for the one in the data folder.</param>
     /// <exception cref="IOException">The path cannot be read at all.</exception>
-    public static Verifier Verify(string path, Action<string, long, long>? progress = null)
+    public static Verifier Verify(string path, Action<string, long, long>? progress = null, string? identityFile = null)
     {
         var verifier = new Verifier(progress);
         try
@@ -38,7 +41,11 @@ public sealed class Verifier
             if (Directory.Exists(path))
             {
                 var log = Path.Combine(path, "log");
-                verifier.VerifyLog(Directory.Exists(log) ? log : path);
+                var owner = verifier.VerifyLog(Directory.Exists(log) ? log : path);
+                if (Directory.Exists(log))
+                {
+                    verifier.VerifyKey(identityFile ?? Path.Combine(path, "identity.pem"), owner);
+                }
             }
             else
             {
@@ -48,13 +55,26 @@ public sealed class Verifier
         }
         catch (Exception failure) when (failure is LogException or StorageException or InvalidDataException)
         {
-            verifier._problems.Add(failure.Message);
+            var isLost = Directory.Exists(Path.Combine(path, "log")) && ConsensusStore.DamageIn(failure) is not null;
+            verifier._problems.Add(isLost ? $"{failure.Message}; {QuorumAdvice.LostLog}" : failure.Message);
         }
 
         return verifier;
     }
 
-    private void VerifyLog(string folder)
+    private void VerifyKey(string file, NodeId owner)
+    {
+        using var key = File.Exists(file) ? IdentityFile.Load(file) : null;
+        if (key is null || !MemberInfo.IsOf(owner, key.Peer))
+        {
+            _problems.Add(
+                $"{file} is {(key is null ? "missing" : "the key of another node")}; restore it, or name the key with --identity"
+            );
+        }
+    }
+
+    /// <returns>The node to which the log belongs.</returns>
+    private NodeId VerifyLog(string folder)
     {
         using var files = new OverlayFileSystem(folder);
         var options = new LogOptions
@@ -78,25 +98,21 @@ public sealed class Verifier
 
             Judge(log, group, folder);
         }
+
+        return log.Identity.Node;
     }
 
     private void Judge(WriteAheadLog log, GroupLog group, string folder)
     {
         var unknown = group.Unknown().ToArray();
-        try
+        ConsensusStore.RequireSnapshot(group, folder);
+        ConsensusStore.Mend(log, group, folder);
+        if (group.HasUnknown)
         {
-            ConsensusStore.Mend(log, group, folder);
-            if (group.HasUnknown)
-            {
-                _problems.Add(
-                    $"{unknown.Length} entries from {unknown[0].Index} to {unknown[^1].Index} are damaged; "
-                        + "when the node starts, the other members send them again"
-                );
-            }
-        }
-        catch (StorageException failure)
-        {
-            _problems.Add(failure.Message);
+            _problems.Add(
+                $"{unknown.Length} entries from {unknown[0].Index} to {unknown[^1].Index} are damaged; "
+                    + "when the node starts, the other members send them again"
+            );
         }
     }
 

@@ -4,7 +4,7 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus;
 
 /// <summary>The proposals that arrived in a turn. They are added to the log as one batch, or not at all.</summary>
-internal sealed class ArrivedProposals(RawNode node, PendingProposals pending)
+internal sealed class ArrivedProposals(RawNode node, PendingProposals pending, DiskReserve reserve)
 {
     private readonly List<Proposal> _arrived = [];
     private Entry[] _batch = [];
@@ -15,12 +15,20 @@ internal sealed class ArrivedProposals(RawNode node, PendingProposals pending)
 
     /// <summary>Proposes them. Those that are not accepted are dropped, and never applied.</summary>
     /// <param name="time">What all of them are stamped with.</param>
-    /// <param name="hindrance">Why no majority can store them; empty if one can.</param>
-    public void Propose(ulong time, string hindrance)
+    /// <param name="refusal">Why this member serves no client; empty if it does.</param>
+    public void Propose(ulong time, string refusal)
     {
-        if (hindrance.Length > 0)
+        if (refusal.Length > 0)
         {
-            End(Outcome.Refused($"no majority can store commands: {hindrance}"));
+            End(Outcome.Refused(refusal));
+        }
+        else if (reserve.IsInUse)
+        {
+            RefuseWithoutRoom();
+        }
+
+        if (IsEmpty)
+        {
             return;
         }
 
@@ -58,6 +66,23 @@ internal sealed class ArrivedProposals(RawNode node, PendingProposals pending)
         }
 
         _arrived.Clear();
+    }
+
+    private void RefuseWithoutRoom()
+    {
+        var bytes = 0L;
+        _arrived.RemoveAll(proposal =>
+        {
+            if (reserve.WhyNot(proposal.Payload[EntryHeader.Bytes..], bytes + proposal.Payload.Length) is not { } why)
+            {
+                bytes += proposal.Payload.Length;
+                return false;
+            }
+
+            proposal.Complete(Outcome.Refused(why));
+            proposal.Release();
+            return true;
+        });
     }
 
     private Memory<Entry> Fill(ulong time)

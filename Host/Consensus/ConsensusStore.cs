@@ -5,7 +5,6 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Identity;
 using Wetware.Core;
-using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
@@ -77,6 +76,26 @@ internal static class ConsensusStore
         }
     }
 
+    /// <exception cref="StorageException">The snapshot with which the log begins is missing.</exception>
+    public static void RequireSnapshot(GroupLog group, string folder)
+    {
+        if (group.LacksSnapshot)
+        {
+            throw Lost(folder, $"the snapshot of the entries up to {group.FirstIndex.Previous} is missing or damaged");
+        }
+    }
+
+    /// <summary>Finds the damage that has caused a failure; null if there is another cause, such as another version.</summary>
+    public static LogFormatException? DamageIn(Exception? failure) =>
+        failure switch
+        {
+            null or LogVersionException => null,
+            LogFormatException damage => damage,
+            _ => DamageIn(failure.InnerException),
+        };
+
+    private static StorageException Lost(string folder, string what) => new($"log {folder}: {what}", new LogFormatException(what));
+
     /// <summary>Whether a group has no stored data.</summary>
     public static bool IsEmpty(GroupLog group) =>
         group.LatestSnapshot is null && group.StoredLast == LogIndex.Zero && group.HardState.IsEmpty;
@@ -98,11 +117,7 @@ internal static class ConsensusStore
         if (group.IsHardStateUnknown || group.IsTailUncertain)
         {
             var what = group.IsHardStateUnknown ? "its last vote" : "the end of its acknowledged entries";
-            var voters = group.LatestSnapshot?.Metadata.ConfState.Voters.Length ?? 0;
-            throw new StorageException(
-                $"log {folder}: {what} is damaged, and other nodes cannot restore it; "
-                    + $"{QuorumAdvice.LostFolder(voters, Path.GetDirectoryName(folder) ?? folder)}"
-            );
+            throw Lost(folder, $"{what} is damaged");
         }
 
         group.DoubtBehindLost();

@@ -10,4 +10,7 @@ internal enum DiskTrouble : byte
 
     /// <summary>A write takes too long.</summary>
     Stalled = 2,
+
+    /// <summary>It contains committed entries that the leader lacks.</summary>
+    Forked = 3,
 }

@@ -13,10 +13,10 @@ internal sealed class DiskWatch(ILogger logger)
     private volatile LogSpace _space;
     private int _writingTicks;
 
-    /// <inheritdoc cref="ILogWriter.Trouble"/>
+    /// <inheritdoc cref="IDiskState.Trouble"/>
     public DiskTrouble Trouble => _trouble;
 
-    /// <inheritdoc cref="ILogWriter.Space"/>
+    /// <inheritdoc cref="IDiskState.Space"/>
     public LogSpace Space => _space;
 
     /// <summary>Describes the trouble of a node; empty if there is none.</summary>

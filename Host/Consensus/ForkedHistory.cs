@@ -1,15 +1,82 @@
+using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
 
-/// <summary>Ends the consensus of a node that continued an older copy of its data folder, while its cluster went on without it.</summary>
-internal static class ForkedHistory
+/// <summary>
+/// Keeps a member apart from a leader whose log lacks entries that the member has committed (decision 0218). The member keeps its data,
+/// serves no client, and does not count for that leader. Both sides say so. Owned by the loop, except for the properties.
+/// </summary>
+internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks links, ILogger logger)
 {
-    /// <exception cref="WetwareException">The message of a leader has proved it. The node must stop.</exception>
-    public static void Check(StepResult result)
+    /// <summary>Ticks until a leader is compared again. That may cost a snapshot, so the time doubles.</summary>
+    private const long PauseTicksMin = 200;
+
+    /// <summary>Ticks for which a leader remembers that a member refuses it.</summary>
+    private const long ReportTicks = 100;
+
+    private const string Advice =
+        "A node with an older copy of its data folder has voted, so acknowledged writes may exist only there. Stop it, keep its data "
+        + "folder, and start it with --join and a new, empty one (docs/backup.md says how to read the old one)";
+
+    // Each member is in them until a tick.
+    private readonly Dictionary<NodeId, long> _avoided = [];
+    private readonly Dictionary<NodeId, long> _reported = [];
+    private long _ticks;
+    private long _pause = PauseTicksMin;
+    private LogIndex _commit;
+    private volatile string _refusal = "";
+    private volatile string _others = "";
+
+    /// <summary>Why this member serves no client; empty if it does. Safe for concurrent use.</summary>
+    public string Refusal => _refusal;
+
+    /// <summary>Which members refuse this leader, and what to do; empty if none does. Safe for concurrent use.</summary>
+    public string Others => _others;
+
+    /// <summary>Passes a message to the core, unless it comes from the other side of a fork.</summary>
+    /// <returns>Whether the core has used it.</returns>
+    public bool Step(in Message message)
     {
-        if (result == StepResult.Forked)
+        if (message is { Type: MessageType.MsgHeartbeatResp, Trouble: (byte)DiskTrouble.Forked })
+        {
+            Report(message.From);
+            return false;
+        }
+
+        if (_avoided.Count > 0 && _avoided.ContainsKey(message.From))
+        {
+            Refuse(message);
+            return false;
+        }
+
+        if (node.Step(message) == StepResult.Forked)
+        {
+            Avoid(message.From);
+            return false;
+        }
+
+        // A heartbeat commits only entries that this member has compared with the leader's.
+        if (
+            _refusal.Length > 0
+            && message.Type == MessageType.MsgHeartbeat
+            && message.From == node.SoftState.Leader
+            && message.Commit >= _commit
+        )
+        {
+            End();
+        }
+
+        return true;
+    }
+
+    /// <summary>Called when the log of a leader has proved to be another one.</summary>
+    /// <exception cref="WetwareException">This member is the only voter, and would lead again. The node must stop.</exception>
+    public void Avoid(NodeId leader)
+    {
+        Invariant.Check(leader != NodeId.None && _pause >= PauseTicksMin);
+        if (node.ConfState.Voters is [var only] && only == node.Id)
         {
             throw new WetwareException(
                 FailureReason.Conflict,
@@ -17,5 +84,89 @@ internal static class ForkedHistory
                     + "merged. Keep the folder if something is only there, and start the node with an empty one and --join"
             );
         }
+
+        (_avoided[leader], _commit) = (_ticks + _pause, node.HardState.Commit);
+        _pause = Math.Min(2 * _pause, int.MaxValue);
+        _refusal = $"this node has diverged: leader {leader} lacks entries that it has committed, so it serves no data. {Advice}";
+        node.ForgetLeader();
+        Log.Diverged(logger, group.Value, _refusal);
     }
+
+    public void Tick()
+    {
+        _ticks++;
+        _ = Expire(_avoided);
+        if (Expire(_reported))
+        {
+            Describe();
+        }
+
+        if (_refusal.Length > 0 && node.HardState.Commit > _commit)
+        {
+            End();
+        }
+    }
+
+    private bool Expire(Dictionary<NodeId, long> members)
+    {
+        var before = members.Count;
+        foreach (var (member, until) in members)
+        {
+            if (until <= _ticks)
+            {
+                members.Remove(member);
+            }
+        }
+
+        return members.Count < before;
+    }
+
+    private void End()
+    {
+        Invariant.Check(_refusal.Length > 0 && node.HardState.Commit >= _commit);
+        _avoided.Clear();
+        (_refusal, _pause) = ("", PauseTicksMin);
+        Log.AgreesAgain(logger, group.Value);
+    }
+
+    private void Refuse(in Message message)
+    {
+        if (message.Type == MessageType.MsgHeartbeat)
+        {
+            // It has no term, so no core counts it as an answer.
+            links.Send(
+                group,
+                new Message
+                {
+                    Type = MessageType.MsgHeartbeatResp,
+                    From = node.Id,
+                    To = message.From,
+                    Trouble = (byte)DiskTrouble.Forked,
+                }
+            );
+        }
+    }
+
+    private void Report(NodeId member)
+    {
+        if (!node.ConfState.Contains(member))
+        {
+            return;
+        }
+
+        var isNew = !_reported.ContainsKey(member);
+        _reported[member] = _ticks + ReportTicks;
+        if (isNew)
+        {
+            Describe();
+            Invariant.Check(_others.Length > 0);
+            Log.Diverged(logger, group.Value, _others);
+        }
+    }
+
+    private void Describe() =>
+        _others = string.Join(
+            "; ",
+            _reported.Keys.Select(static member => $"member {member} has diverged: it has committed entries that this node lacks. {Advice}")
+        );
 }

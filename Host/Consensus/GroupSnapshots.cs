@@ -24,6 +24,9 @@ internal sealed class GroupSnapshots(
     /// <summary>The number of ticks before a snapshot that could not be written is tried again.</summary>
     private const int PauseTicks = 10;
 
+    /// <summary>Bytes that a snapshot must free on a full disk to be worth its writing.</summary>
+    private const long FreedBytesMin = 1 << 20;
+
     /// <summary>The interval at which the size of the state is checked, in ticks.</summary>
     private const int MeasureTicks = 10;
 
@@ -52,6 +55,12 @@ internal sealed class GroupSnapshots(
         && machine.SharedBytes == 0
         && _stateBytes <= Limits.TrimStateBytesMax
         && machine.BytesHeld > Math.Max((4 * _stateBytes) + Limits.StateBytesIdleMax, 2 * _renewedBytes);
+
+    // The disk is full, and much of what it holds was removed from the state.
+    private bool FreesRoom =>
+        log.Trouble == DiskTrouble.Full
+        && !_isCompacting
+        && _latestBytes + log.BytesOf(id) - _lentBytes > (machine.Bytes / 4 * 5) + FreedBytesMin;
 
     private bool IsWitness => node.ConfState.Witnesses.Contains(node.Id);
 
@@ -109,13 +118,14 @@ internal sealed class GroupSnapshots(
     /// can send nonsense, after which this node could neither continue nor start again.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
-    /// <param name="then">Called on the loop, with the reason if the snapshot is unusable.</param>
-    public void Check(Snapshot snapshot, Action<string?> then) => log.LoadSnapshot(id, snapshot, state =>
+    /// <param name="then">Called on the loop, with the reason if the snapshot is unusable, and with its terms.</param>
+    public void Check(Snapshot snapshot, Action<string?, TermHistory> then) => log.LoadSnapshot(id, snapshot, state =>
         {
             string? reason = null;
+            var members = new MemberDirectory();
             try
             {
-                new MemberDirectory().Load(MemberDirectory.Cut(state, out var rest));
+                members.Load(MemberDirectory.Cut(state, out var rest));
                 if (rest.Length == 0)
                 {
                     rest.Dispose();
@@ -131,7 +141,7 @@ internal sealed class GroupSnapshots(
                 reason = failure.Message;
             }
 
-            return () => then(reason);
+            return () => then(reason, members.Terms);
         });
 
     private Action Read(Snapshot snapshot, IStoredBytes state)
@@ -186,6 +196,7 @@ internal sealed class GroupSnapshots(
             && _wanted.Count == 0
             && !IsSlack
             && !_policy.IsDue(applied - _latest, log.BytesOf(id) - _lentBytes, _stateBytes, _isCompacting ? 0 : _latestBytes)
+            && !FreesRoom
         )
         {
             return;
@@ -195,6 +206,7 @@ internal sealed class GroupSnapshots(
         directory.Save(members);
         var capture = IsWitness ? null : machine.Capture();
         var keep = _policy.Keep(_stateBytes);
+        keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
         var before = _latest;
         (_latest, _isStoring) = (applied, true);
         void Write(IBufferWriter<byte> output)

@@ -1,12 +1,11 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Raft;
-using Wetware.Raft.Log;
 
 namespace Wetware.Host.Consensus;
 
 /// <summary>Makes data durable, in the order of the calls. Called only by the loop.</summary>
-internal interface ILogWriter
+internal interface ILogWriter : IDiskState
 {
     /// <summary>
     /// Persists the content of a Ready. The job returns through <see cref="RaftGroup.Appended"/>, during a later call of <see cref="Pump"/>
@@ -47,12 +46,6 @@ internal interface ILogWriter
     /// loop ends first.
     /// </param>
     void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load);
-
-    /// <summary>Whether there is disk space for more commands. Safe for concurrent use.</summary>
-    LogSpace Space { get; }
-
-    /// <summary>Why commands cannot be written to the disk now. Safe for concurrent use.</summary>
-    DiskTrouble Trouble => DiskTrouble.None;
 
     /// <summary>Called at each tick of the loop.</summary>
     void Tick();

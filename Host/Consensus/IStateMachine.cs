@@ -34,6 +34,9 @@ internal interface IStateMachine
     /// <param name="reply">Receives the answer.</param>
     void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply);
 
+    /// <summary>What a command does for a full disk.</summary>
+    SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => SpaceEffect.Fills;
+
     /// <summary>Answers a query on the current state, without changing it.</summary>
     void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer);
 

@@ -157,4 +157,13 @@ internal static partial class Log
 
     [LoggerMessage(205, LogLevel.Warning, "{Advice}")]
     public static partial void Leaderless(ILogger logger, string advice);
+
+    [LoggerMessage(240, LogLevel.Critical, "group {Group}: {Advice}")]
+    public static partial void Diverged(ILogger logger, ulong group, string advice);
+
+    [LoggerMessage(241, LogLevel.Information, "group {Group}: the leader has all committed entries of this node, which serves again")]
+    public static partial void AgreesAgain(ILogger logger, ulong group);
+
+    [LoggerMessage(245, LogLevel.Information, "group {Group}: {Comes} votes instead of {Leaves}, because its zone has fewer voters")]
+    public static partial void VoteMoves(ILogger logger, ulong group, string comes, string leaves);
 }

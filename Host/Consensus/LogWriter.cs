@@ -34,8 +34,8 @@ internal sealed class LogWriter : ILogWriter
     private int _reclaimPause;
     private uint _ticks;
 
-    // Some data was removed. This frees disk space only after the removal is on disk.
-    private bool _isCompacted;
+    // The open batch must be written, although no job waits for it. A removal frees disk space only after it is on disk.
+    private bool _isFlushDue;
     private Exception? _failure;
 
     public LogWriter(WriteAheadLog log, ILogWork work, ILogger logger)
@@ -50,6 +50,8 @@ internal sealed class LogWriter : ILogWriter
     public LogSpace Space => _disk.Space;
 
     public DiskTrouble Trouble => _disk.Trouble;
+
+    public long ReserveBytes => _log.Room.ReserveBytes;
 
     public void Append(AppendJob job)
     {
@@ -123,7 +125,7 @@ internal sealed class LogWriter : ILogWriter
         }
 
         _log.Snapshots.Prune(log);
-        _isCompacted = true;
+        _isFlushDue = true;
         return true;
     }
 
@@ -167,6 +169,8 @@ internal sealed class LogWriter : ILogWriter
         }
 
         Look();
+        // After a crash, the commit index decides which voters this member knows, and which entries it defends.
+        _isFlushDue |= Space == LogSpace.Enough && _log.PendingBytes > 0;
     }
 
     public bool Pump()
@@ -195,19 +199,21 @@ internal sealed class LogWriter : ILogWriter
             return false;
         }
 
-        var isAnyUrgent = _isCompacted || (Space == LogSpace.Enough && _log.Room.IsSparse && _log.Room.MoveOldest(Limits.LogMoveBytesMax));
+        // A move that frees a segment can use a part of the reserve. Otherwise, the disk could stay full because of that segment.
+        var mayMove = Space == LogSpace.Enough || (Space == LogSpace.Short && ReserveBytes > 2L * Limits.LogMoveBytesMax);
+        var isAnyUrgent = _isFlushDue || (mayMove && _log.Room.IsSparse && _log.Room.MoveOldest(Limits.LogMoveBytesMax));
         foreach (var job in _waiting)
         {
             isAnyUrgent |= job.Ready.MustSync || job.Ready.Snapshot is not null;
         }
 
         var bytes = _log.PendingBytes;
-        // A commit index alone is not worth a sync. It is written with the next batch.
+        // A commit index alone is not worth a sync. It is written with the next batch, or after a second.
         if (isAnyUrgent && _log.BeginFlush())
         {
             (_waiting, _flushing) = (_flushing, _waiting);
             _flushingBytes = bytes;
-            _isCompacted = false;
+            _isFlushDue = false;
             Start(_flush);
             return false;
         }

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Net;
-using Wetware.Protocol;
 
 namespace Wetware.Host.Consensus;
 
@@ -102,39 +101,8 @@ internal sealed class LoneVoter(RaftGroup group, LogIndex last, PeerPool pool, F
     /// Whether a node has committed something in the same group that this one lacks, with other voters. A removed member may still know
     /// other voters, but has nothing new.
     /// </summary>
-    private async Task<bool> ContinuesAsync(Multiaddr address, CancellationToken limit)
-    {
-        try
-        {
-            var remote = await pool.MeetAsync(address).WaitAsync(limit).ConfigureAwait(false);
-            try
-            {
-                using var answer = remote.Consensus.Status(limit);
-                foreach (var status in (await answer.ConfigureAwait(false)).Groups)
-                {
-                    if (
-                        status.History == group.Directory.History
-                        && status.Commit > last.Value
-                        && NodeList.Read(status.Voters).Any(voter => voter != group.Status.Node)
-                    )
-                    {
-                        return true;
-                    }
-                }
-            }
-            finally
-            {
-                if (address.Peer.IsNone)
-                {
-                    await remote.DisposeAsync().ConfigureAwait(false);
-                }
-            }
-        }
-        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
-        {
-            // A peer that does not answer does not keep this node from its work.
-        }
-
-        return false;
-    }
+    private async Task<bool> ContinuesAsync(Multiaddr address, CancellationToken limit) =>
+        (await PeerStatus.AskAsync(pool, address, limit).ConfigureAwait(false)).Exists(status =>
+            status.History == group.Directory.History && status.Commit > last && status.Voters.Any(voter => voter != group.Status.Node)
+        );
 }

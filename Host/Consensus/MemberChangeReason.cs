@@ -11,4 +11,7 @@ internal enum MemberChangeReason
 
     /// <summary>A machine returned with another data folder.</summary>
     NewDisk,
+
+    /// <summary>A learner is in a zone with too few voters.</summary>
+    Zones,
 }

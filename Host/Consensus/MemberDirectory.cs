@@ -62,6 +62,9 @@ internal sealed class MemberDirectory
     /// </summary>
     public IReadOnlyList<Multiaddr> Places => _places;
 
+    /// <summary>The terms of the applied entries. Must be used on the loop.</summary>
+    public TermHistory Terms { get; set; } = new([]);
+
     public MemberInfo? Find(NodeId node) => _members.GetValueOrDefault(node);
 
     public void Set(MemberInfo member) => _members[member.Node] = member;
@@ -96,8 +99,8 @@ internal sealed class MemberDirectory
     }
 
     /// <summary>
-    /// Writes the history, all members in the order of their numbers, the removed members, the earlier histories and the places, each list
-    /// with its length first.
+    /// Writes the history, all members in the order of their numbers, the removed members, the earlier histories, the places and the terms,
+    /// each list with its length first.
     /// </summary>
     public void Save(IBufferWriter<byte> output)
     {
@@ -119,6 +122,7 @@ internal sealed class MemberDirectory
         }
 
         WriteBlock(all, body.WrittenSpan);
+        WriteNumbers(all, Terms.Numbers);
         WriteBlock(output, all.WrittenSpan);
     }
 
@@ -138,6 +142,7 @@ internal sealed class MemberDirectory
         // Earlier versions wrote no more than that.
         var former = all.IsEmpty ? [] : ReadNumbers(ref all);
         var sites = all.IsEmpty ? default : ReadBlock(ref all);
+        var terms = all.IsEmpty ? [] : ReadNumbers(ref all);
         var (loaded, places) = (new List<MemberInfo>(), new List<Multiaddr>());
         while (body.Length > 0)
         {
@@ -158,6 +163,7 @@ internal sealed class MemberDirectory
         _retired = [.. retired.Select(static number => new NodeId(number))];
         _histories = history == 0 ? [] : [history, .. former];
         _places = [.. places];
+        Terms = new(terms);
     }
 
     /// <summary>The number of bytes that <see cref="Save"/> wrote, from the first of them.</summary>

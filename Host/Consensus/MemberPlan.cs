@@ -13,7 +13,7 @@ namespace Wetware.Host.Consensus;
 internal sealed class MemberPlan(RawNode node, MemberDirectory directory, MemberWatch watch, MemberPolicy policy)
 {
     /// <summary>The next change and its reason; null if there is nothing to change.</summary>
-    public PlannedChange? Next() => TakePlaces() ?? ReplaceDead() ?? Grow() ?? ForgetDead();
+    public PlannedChange? Next() => TakePlaces() ?? ReplaceDead() ?? Grow() ?? Spread() ?? ForgetDead();
 
     /// <summary>
     /// Finds a learner that can replace a voter now: preferably in the zone with the fewest other voters, then in the voter's own zone.
@@ -147,6 +147,29 @@ internal sealed class MemberPlan(RawNode node, MemberDirectory directory, Member
         return changes.Length == needed
             ? new(MemberChangeReason.Growth, new(ConfChangeTransition.Auto, changes, default), default, changes[0].NodeId)
             : null;
+    }
+
+    /// <summary>Moves a vote to a zone with at least two voters less. The former voter stays as a learner.</summary>
+    private PlannedChange? Spread()
+    {
+        var voters = node.ConfState.Voters;
+        if (node.ConfState.Learners.IsEmpty || !voters.All(voter => IsUp(voter) && ZoneOf(voter).Length > 0))
+        {
+            return null;
+        }
+
+        var zones = voters.ToLookup(ZoneOf, StringComparer.Ordinal);
+        var crowded = zones.MaxBy(static zone => zone.Count())!;
+        var learner = Fit().Where(one => policy.ZoneOf(one).Length > 0).MinBy(one => zones[policy.ZoneOf(one)].Count());
+        if (learner is null || zones[policy.ZoneOf(learner)].Count() + 2 > crowded.Count())
+        {
+            return null;
+        }
+
+        var leaves = crowded.First(voter => voter != node.Id);
+        Invariant.Check(leaves != learner.Node);
+        ImmutableArray<ConfChangeSingle> changes = [new(ConfChangeType.AddNode, learner.Node), new(ConfChangeType.AddLearnerNode, leaves)];
+        return new(MemberChangeReason.Zones, new(ConfChangeTransition.Auto, changes, default), leaves, learner.Node);
     }
 
     /// <summary>Removes dead learners, so that others can take their places. A learner that returns asks to be admitted again.</summary>

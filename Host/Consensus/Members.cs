@@ -33,6 +33,9 @@ internal sealed class Members
     /// <inheritdoc cref="QuorumWatch.Hindrance"/>
     public string Hindrance => _quorum.Hindrance;
 
+    /// <inheritdoc cref="QuorumWatch.CanDrain"/>
+    public bool CanDrain => _quorum.CanDrain;
+
     /// <inheritdoc cref="QuorumWatch.Hear"/>
     public void Hear(NodeId member, DiskTrouble trouble) => _quorum.Hear(member, trouble);
 
@@ -155,6 +158,9 @@ internal sealed class Members
         {
             case MemberChangeReason.Growth:
                 Log.MembersGrow(_logger, _group.Value, string.Join(" and ", planned.Change.Changes.Select(change => change.NodeId)));
+                break;
+            case MemberChangeReason.Zones:
+                Log.VoteMoves(_logger, _group.Value, planned.Comes.ToString(), planned.Leaves.ToString());
                 break;
             case MemberChangeReason.NewDisk:
                 Log.MemberReturns(_logger, _group.Value, planned.Comes.ToString(), planned.Leaves.ToString());

@@ -22,6 +22,9 @@ internal sealed class QuorumWatch(GroupId group, RawNode node, MemberWatch watch
     /// <summary>Why no majority of the voters can store commands; empty if one can, or on a follower. Safe for concurrent use.</summary>
     public string Hindrance => _hindrance;
 
+    /// <summary>Whether a majority can store commands with the reserves of full disks.</summary>
+    public bool CanDrain => node.ConfState.Voters.Count(HasReserve) > node.ConfState.Voters.Length / 2;
+
     /// <summary>Handles what a member says about its disk.</summary>
     public void Hear(NodeId member, DiskTrouble trouble)
     {
@@ -66,6 +69,9 @@ internal sealed class QuorumWatch(GroupId group, RawNode node, MemberWatch watch
     }
 
     private bool IsShort(ImmutableArray<NodeId> voters) => voters.Length > 0 && voters.Count(CanStore) <= voters.Length / 2;
+
+    private bool HasReserve(NodeId voter) =>
+        _troubles.GetValueOrDefault(voter) is DiskTrouble.None or DiskTrouble.Full && watch.SilentTicks(voter) < goneTicks;
 
     private bool CanStore(NodeId voter) => !_troubles.ContainsKey(voter) && watch.SilentTicks(voter) < goneTicks;
 

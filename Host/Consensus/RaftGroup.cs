@@ -29,7 +29,9 @@ internal sealed class RaftGroup
     private readonly Succession _succession;
     private readonly GroupSnapshots _snapshots;
     private readonly StatusBoard _board;
-    private readonly CommandClock _clock;
+    private readonly Heartbeats _heartbeats;
+    private readonly DiskReserve _reserve;
+    private volatile string? _superseded;
     private LogIndex _applied;
     private Term _appliedTerm;
     private int _appendsInFlight;
@@ -56,18 +58,25 @@ internal sealed class RaftGroup
         _links = links;
         _log = log;
         _settings = settings;
-        _arrived = new ArrivedProposals(node, _pending);
         _reads = new PendingReads(node, settings.ReadRetryMilliseconds, settings.ReadsFrom);
         _members = new Members(id, node, directory, settings.Members, logger);
-        _succession = new Succession(node, log);
+        _reserve = new DiskReserve(node.Id, machine, log, _members);
+        _arrived = new ArrivedProposals(node, _pending, _reserve);
+        _succession = new Succession(node, log, _members);
         _snapshots = new GroupSnapshots(id, node, machine, directory, log, settings, logger);
         _board = new StatusBoard(id, node, machine, logger);
-        _clock = new CommandClock(settings.TimeAtZero);
+        _heartbeats = new Heartbeats(node, machine, log, _members, _reserve, _board, new CommandClock(settings.TimeAtZero));
+        Fork = new ForkedHistory(id, node, links, logger);
     }
 
     public GroupId Id { get; }
 
     public MemberDirectory Directory { get; }
+
+    public ForkedHistory Fork { get; }
+
+    /// <summary>Why this member refuses commands and reads; empty if it does not. Safe for concurrent use.</summary>
+    public string Refusal => _superseded ?? Fork.Refusal;
 
     /// <summary>The status after the last step of the loop. Safe for concurrent use.</summary>
     public GroupStatus Status => _board.Status;
@@ -96,7 +105,7 @@ internal sealed class RaftGroup
         _snapshots.Load(snapshot, state);
         (_applied, _appliedTerm) = (snapshot.Metadata.Index, snapshot.Metadata.Term);
         Invariant.Check(_node.Applied == _applied);
-        _board.Publish(_applied);
+        _board.Publish(_applied, _appliedTerm, serves: Refusal.Length == 0);
     }
 
     public void Handle(in RaftEvent happened, long now)
@@ -110,10 +119,9 @@ internal sealed class RaftGroup
                 _idleTicks = 0;
                 _arrived.Add((Proposal)happened.Subject!);
                 break;
-            case RaftEventKind.Read when IsWitness:
-                ((LinearRead)happened.Subject!).Fail(
-                    new WetwareException(FailureReason.Unavailable, "this member is a witness and holds no state")
-                );
+            case RaftEventKind.Read when IsWitness || Refusal.Length > 0:
+                var why = IsWitness ? "this member is a witness and holds no state" : Refusal;
+                ((LinearRead)happened.Subject!).Fail(new WetwareException(FailureReason.Unavailable, why));
                 break;
             case RaftEventKind.Read:
                 _idleTicks = 0;
@@ -147,6 +155,7 @@ internal sealed class RaftGroup
         _members.Tick();
         _snapshots.Tick(_applied);
         _succession.Tick();
+        Fork.Tick();
         if (_settings.QuiesceTicks > 0 && Hindrance.Length == 0 && ++_idleTicks >= _settings.QuiesceTicks)
         {
             _ = _node.TryQuiesce();
@@ -164,7 +173,7 @@ internal sealed class RaftGroup
     {
         if (!_arrived.IsEmpty)
         {
-            _arrived.Propose(ReadClock(now), Hindrance);
+            _arrived.Propose(_heartbeats.Time(now), Refusal);
         }
 
         for (var isFirst = true; HasWork && (isFirst || effort > 0); isFirst = false)
@@ -175,13 +184,9 @@ internal sealed class RaftGroup
             RequireProgress(ready);
             foreach (ref readonly var message in ready.Messages)
             {
-                if (message.Type == MessageType.MsgHeartbeat)
+                if (message.Type is MessageType.MsgHeartbeat or MessageType.MsgHeartbeatResp)
                 {
-                    _links.Send(Id, message with { Time = ReadClock(now) });
-                }
-                else if (message.Type == MessageType.MsgHeartbeatResp)
-                {
-                    _links.Send(Id, message with { Trouble = (byte)_log.Trouble });
+                    _links.Send(Id, _heartbeats.Fill(message, _applied, _appliedTerm, now));
                 }
                 else
                 {
@@ -209,7 +214,7 @@ internal sealed class RaftGroup
             _snapshots.MaybeStore(_applied, _appliedTerm);
         }
 
-        _board.Publish(_applied);
+        _board.Publish(_applied, _appliedTerm, serves: Refusal.Length == 0);
     }
 
     /// <summary>The snapshots of the group. Must be used on the loop.</summary>
@@ -223,7 +228,7 @@ internal sealed class RaftGroup
     public IReadOnlyList<MemberStatus> DescribeMembers(TimeSpan tick) => _members.Describe(tick);
 
     /// <summary>The time for commands. A test cluster moves it forward with <paramref name="floor"/>.</summary>
-    public ulong ReadClock(long now, ulong floor = 0) => _clock.Read(now, Math.Max(floor, _machine.Clock));
+    public ulong ReadClock(long now, ulong floor = 0) => _heartbeats.Time(now, floor);
 
     /// <inheritdoc cref="Succession.Transfer"/>
     public void TransferLeadership() => _succession.Transfer();
@@ -232,6 +237,12 @@ internal sealed class RaftGroup
     public void AbandonProposals() => _pending.Abandon("the leadership changed while the command was in progress");
 
     public void LeadAlone() => _node.LeadAlone();
+
+    /// <summary>Refuses all further commands and reads, because another cluster continues this one. Safe for concurrent use.</summary>
+    public void Supersede(string reason) => _superseded = reason;
+
+    /// <summary>Whether a snapshot with these terms would replace applied entries by others. Must be called on the loop.</summary>
+    public bool WouldLose(LogIndex snapshot, TermHistory terms) => _applied <= snapshot && terms.Contradicts(_applied, _appliedTerm);
 
     public void Stop(string reason)
     {
@@ -243,7 +254,7 @@ internal sealed class RaftGroup
 
     private void Take(Envelope envelope, long now)
     {
-        if (_log.Space == LogSpace.Full && envelope.Message is { Type: MessageType.MsgApp, Entries.IsEmpty: false })
+        if (!_reserve.HasRoomFor(envelope.Message))
         {
             // The message is dropped. The leader sends it again, and continues with the members that have room.
             envelope.Return();
@@ -254,17 +265,9 @@ internal sealed class RaftGroup
         {
             _snapshots.StoreBare(envelope.Message);
         }
-        else
+        else if (Fork.Step(envelope.Message))
         {
-            ForkedHistory.Check(_node.Step(envelope.Message));
-            if (envelope.Message.Type == MessageType.MsgHeartbeat && envelope.Message.From == _node.SoftState.Leader)
-            {
-                _clock.Hear(envelope.Message.Time, now);
-            }
-            else if (envelope.Message.Type == MessageType.MsgHeartbeatResp)
-            {
-                _members.Hear(envelope.Message.From, (DiskTrouble)envelope.Message.Trouble);
-            }
+            _heartbeats.Hear(envelope.Message, now);
         }
 
         envelope.Return();
@@ -304,8 +307,12 @@ internal sealed class RaftGroup
                 _members.Apply(entry);
             }
 
-            _applied = entry.Index;
-            _appliedTerm = entry.Term;
+            if (entry.Term != _appliedTerm)
+            {
+                Directory.Terms = Directory.Terms.With(entry.Index, entry.Term);
+            }
+
+            (_applied, _appliedTerm) = (entry.Index, entry.Term);
         }
 
         _ = _node.StepLocal(ready.AfterApply);

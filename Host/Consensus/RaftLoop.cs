@@ -142,7 +142,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     private ValueTask<Outcome> Prepare(GroupId group, ReadOnlyMemory<byte> command, TimeSpan timeout, out RaftEvent? arrived)
     {
         ValueTask<Outcome> outcome;
-        if (Trouble is { Length: > 0 } trouble)
+        // The loop itself may be waiting for a disk that hangs.
+        if (_log.Trouble == DiskTrouble.Stalled && Trouble is { Length: > 0 } trouble)
         {
             arrived = null;
             outcome = ValueTask.FromResult(Outcome.Refused($"member {_groups.Find(group)?.Status.Node} refuses commands: {trouble}"));

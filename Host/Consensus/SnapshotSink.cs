@@ -42,16 +42,22 @@ internal sealed class SnapshotSink(RaftLoop loop, SnapshotStore store, GroupId g
 
     private bool Begin(Snapshot stored, Action<string?> then)
     {
-        loop.Find(group)!
-            .Snapshots.Check(stored, reason =>
+        var member = loop.Find(group)!;
+        member.Snapshots.Check(stored, (reason, terms) =>
+        {
+            if (reason is null && member.WouldLose(stored.Metadata.Index, terms))
             {
-                if (reason is not null)
-                {
-                    store.Drop(group, stored);
-                }
+                reason = "it lacks entries that this member has committed";
+                member.Fork.Avoid(message.From);
+            }
 
-                then(reason);
-            });
+            if (reason is not null)
+            {
+                store.Drop(group, stored);
+            }
+
+            then(reason);
+        });
         return true;
     }
 }

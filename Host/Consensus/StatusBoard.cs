@@ -19,6 +19,9 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     private readonly ChangeSignal _membersChanged = new();
     private bool _hasToldOfRepair;
 
+    // What the leader had applied at its first heartbeat; null before that.
+    private (Term Term, LogIndex Applied)? _goal;
+
     /// <summary>The status after the last step of the loop.</summary>
     public GroupStatus Status { get; private set; } = Make(id, node, machine, LogIndex.Zero, isReady: false);
 
@@ -33,13 +36,21 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     /// </summary>
     public CancellationToken Leadership => _leadership.Token;
 
+    /// <summary>Called with the applied index in a heartbeat of the leader.</summary>
+    public void Hear(LogIndex applied) => _goal = _goal?.Term == node.HardState.Term ? _goal : (node.HardState.Term, applied);
+
     /// <summary>Publishes whatever is different.</summary>
-    public void Publish(LogIndex applied)
+    public void Publish(LogIndex applied, Term appliedTerm, bool serves)
     {
         var before = Status;
         var soft = node.SoftState;
+        _goal = soft.Leader == NodeId.None ? null : _goal;
+        // Only an entry of the leader's own term proves that all earlier ones are known.
+        var isCurrent = applied >= _start && appliedTerm == node.HardState.Term && !node.IsRepairing;
+        var isReady = serves && isCurrent && (soft.Role == Role.Leader || applied >= _goal?.Applied);
         if (
-            before.Applied == applied
+            before.IsReady == isReady
+            && before.Applied == applied
             && before.Leader == soft.Leader
             && before.IsLeader == (soft.Role == Role.Leader)
             && before.Term == node.HardState.Term
@@ -50,7 +61,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
             return;
         }
 
-        Status = Make(id, node, machine, applied, soft.Leader != NodeId.None && applied >= _start);
+        Status = Make(id, node, machine, applied, isReady);
         if (Status.IsReady && !before.IsReady)
         {
             Log.Ready(logger, id.Value, soft.Leader.ToString(), applied.Value);
@@ -73,13 +84,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
             }
         }
 
-        if (node.IsRepairing && !_hasToldOfRepair)
-        {
-            Log.FolderIsOld(logger, id.Value, node.RepairsUpTo.Value, node.LastIndex.Value);
-            Metrics.Repairs.Add(1, new KeyValuePair<string, object?>("seen_by", "member"));
-        }
-
-        _hasToldOfRepair = node.IsRepairing;
+        TellOfRepair();
         // Callers that read the status from here on see the new one.
         _changed.Raise();
         if (
@@ -99,6 +104,17 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
         Status = Status with { Leader = NodeId.None, IsLeader = false, IsReady = false };
         _changed.Raise();
         _membersChanged.Raise();
+    }
+
+    private void TellOfRepair()
+    {
+        if (node.IsRepairing && !_hasToldOfRepair)
+        {
+            Log.FolderIsOld(logger, id.Value, node.RepairsUpTo.Value, node.LastIndex.Value);
+            Metrics.Repairs.Add(1, new KeyValuePair<string, object?>("seen_by", "member"));
+        }
+
+        _hasToldOfRepair = node.IsRepairing;
     }
 
     private static GroupStatus Make(GroupId id, RawNode node, IStateMachine machine, LogIndex applied, bool isReady) =>

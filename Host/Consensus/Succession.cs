@@ -4,7 +4,7 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus;
 
 /// <summary>Transfers the leadership of a group from this node to another voter. Owned by the loop.</summary>
-internal sealed class Succession(RawNode node, ILogWriter log)
+internal sealed class Succession(RawNode node, ILogWriter log, Members members)
 {
     private int _pause;
 
@@ -12,7 +12,9 @@ internal sealed class Succession(RawNode node, ILogWriter log)
     public void Tick()
     {
         _pause = Math.Max(0, _pause - 1);
-        if (log.Trouble != DiskTrouble.None && _pause == 0 && node.SoftState.Role == Role.Leader)
+        // If most disks are full, another leader would not help, and the changes would disturb the removal of data.
+        var isFutile = log.Trouble == DiskTrouble.Full && members.Hindrance.Length > 0;
+        if (log.Trouble != DiskTrouble.None && !isFutile && _pause == 0 && node.SoftState.Role == Role.Leader)
         {
             _pause = Limits.TransferTicks;
             Transfer();

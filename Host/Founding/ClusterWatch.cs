@@ -44,6 +44,8 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
     /// <param name="stop">Ends the work.</param>
     public async Task RunAsync(Action<Lineage> announce, CancellationToken stop)
     {
+        var supersession = new Supersession(_group, folder, logger);
+        supersession.Resume();
         Lineage? announced = null;
         using var timer = new PeriodicTimer(s_interval);
         do
@@ -57,6 +59,11 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
 
             var evidence = ClusterEvidence.Judge(own, _group.Status, _group.Directory, Others(), folder);
             consensus.Advice = evidence.Advice;
+            if (evidence.Kinship == Kinship.Predecessor)
+            {
+                supersession.Begin(evidence.Advice);
+            }
+
             if (evidence.Kinship == Kinship.Yields && await HasGivenWayAsync().ConfigureAwait(false))
             {
                 return;

@@ -23,4 +23,11 @@ internal static partial class Log
 
     [LoggerMessage(224, LogLevel.Error, "a part of this node's membership has failed; restart the node")]
     public static partial void Failed(ILogger logger, Exception failure);
+
+    [LoggerMessage(
+        242,
+        LogLevel.Error,
+        "{Advice}. If the recovery was a mistake, stop the recovered nodes, delete {File}, and restart this node"
+    )]
+    public static partial void Superseded(ILogger logger, string advice, string file);
 }

@@ -31,6 +31,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     private readonly PeerPool _pool;
     private readonly ILogger _logger;
     private readonly GossipSockets _sockets = new();
+    private readonly DatagramWatch _datagrams;
     private byte[] _remembered = [];
     private ulong _rememberAt;
     private readonly TaskCompletionSource _yielded = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -40,6 +41,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     {
         _pool = pool;
         _logger = logger;
+        _datagrams = new DatagramWatch(logger);
         _endpoint = new GossipEndpoint(identity, options, seed, now: 0);
         _loop = new EventLoop<GossipEvent>("gossip", this, TimeSpan.FromMilliseconds(options.TickMs), FramesMax);
         _news = new MemberNews(_endpoint, logger);
@@ -90,12 +92,16 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
             _endpoint.AddSeed(seed);
         }
 
-        _sockets.Start(Deliver, boot);
+        _sockets.Start(Hear, boot);
         _loop.Start();
     }
 
-    /// <summary>Passes on a received frame. The frame is copied.</summary>
-    public void Deliver(ReadOnlySpan<byte> frame) => _loop.Offer(GossipEvent.Came(frame.ToArray()));
+    /// <summary>Passes on a frame from the connection of a peer. The frame is copied.</summary>
+    public void Deliver(in PeerId peer, ReadOnlySpan<byte> frame)
+    {
+        _datagrams.Receive(peer, frame.IsEmpty, Now);
+        Offer(frame);
+    }
 
     /// <summary>Adds an address where another member may listen. Safe for concurrent use.</summary>
     public void AddSeed(Multiaddr seed) => _loop.Offer(GossipEvent.Met(seed));
@@ -160,6 +166,20 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         }
 
         SendAll();
+    }
+
+    private void Hear(ReadOnlySpan<byte> datagram)
+    {
+        _datagrams.Hear();
+        Offer(datagram);
+    }
+
+    private void Offer(ReadOnlySpan<byte> frame)
+    {
+        if (!frame.IsEmpty)
+        {
+            _loop.Offer(GossipEvent.Came(frame.ToArray()));
+        }
     }
 
     private void GiveOut()
@@ -255,11 +275,27 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
             // Where connections need a relay, datagrams have no way at all.
             var isRelayed = _pool.Find(member.Peer) is { IsRelayed: true };
-            if (frame.IsLong || isRelayed || !_sockets.TrySend(member.Addresses, frame.Bytes.Span))
+            if (frame.IsLong || isRelayed || !TrySendDatagram(member, frame.Bytes.Span))
             {
                 _ = SendOverConnectionAsync(member, frame.Bytes.ToArray());
             }
         }
+    }
+
+    private bool TrySendDatagram(Profile member, ReadOnlySpan<byte> frame)
+    {
+        var (isDeaf, isPeerDeaf) = _datagrams.Send(member.Peer, Now);
+        if (!isDeaf && !isPeerDeaf)
+        {
+            return _sockets.TrySend(member.Addresses, frame);
+        }
+
+        if (_sockets.TrySend(member.Addresses, []) && isDeaf)
+        {
+            _ = SendOverConnectionAsync(member, []);
+        }
+
+        return false;
     }
 
     /// <summary>Sends a frame to the node at an address, over a connection of its own unless the address names a peer.</summary>
@@ -270,6 +306,11 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
             var remote = await _pool.MeetAsync(address).ConfigureAwait(false);
             try
             {
+                if (_datagrams.Send(remote.Peer, Now).IsDeaf)
+                {
+                    await remote.Gossip.DeliverAsync(Array.Empty<byte>()).ConfigureAwait(false);
+                }
+
                 await remote.Gossip.DeliverAsync(frame).ConfigureAwait(false);
             }
             finally

@@ -24,4 +24,11 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1802, Message = "node {Name} {News}")]
     public static partial void News(ILogger logger, LogLevel level, string name, string news);
+
+    [LoggerMessage(
+        246,
+        LogLevel.Warning,
+        "no UDP datagram reaches this node, so it gossips over connections, which costs more; open or map its port for UDP too"
+    )]
+    public static partial void NoDatagrams(ILogger logger);
 }

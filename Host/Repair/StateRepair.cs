@@ -43,6 +43,8 @@ internal sealed class StateRepair(
     /// <param name="cancellationToken">Cancels the repair. The next one continues its transfer.</param>
     public async Task<T> StartAsync<T>(Func<T> start, CancellationToken cancellationToken)
     {
+        // An earlier call may have failed with a log that was replaced since.
+        (_isTried, _failedAt, _damage) = (false, null, new(TaskCreationOptions.RunContinuationsAsynchronously));
         try
         {
             return start();

@@ -47,6 +47,9 @@ internal sealed class DataFolder : IDisposable
     /// <summary>Whether a node ran with this folder before.</summary>
     public bool WasUsed => _before.Contains(LogFolder);
 
+    /// <summary>The damaged logs that were set aside. Only an operator deletes them.</summary>
+    public string[] DamagedLogs => Directory.GetDirectories(FullPath, "log.damaged-*");
+
     private string SequenceFile => Path.Combine(FullPath, "sequence");
 
     /// <summary>The file with the remembered peers.</summary>
@@ -56,15 +59,14 @@ internal sealed class DataFolder : IDisposable
 
     private string PolicyFile => Path.Combine(FullPath, "policy");
 
-    private string ProbeFile => Path.Combine(FullPath, "probe");
+    private string ProbeFile => Path.Combine(LogFolder, "probe");
 
     private string RevocationsFile => Path.Combine(FullPath, "revocations");
 
-    /// <summary>Opens the folder for this process. Creates it if it does not exist.</summary>
-    /// <exception cref="StorageException">The folder cannot be created or written, or another process uses it.</exception>
-    public static DataFolder Open(string path)
+    /// <summary>The folders of an absolute path that do not exist, the deepest first.</summary>
+    /// <exception cref="StorageException">A file is in the way.</exception>
+    public static List<string> FindAbsent(string full)
     {
-        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
         var absent = new List<string>();
         for (var above = full; above is not null; above = Path.GetDirectoryName(above))
         {
@@ -79,6 +81,16 @@ internal sealed class DataFolder : IDisposable
                 throw new StorageException($"data folder {full}: {above} is a file, not a folder; choose another with --data");
             }
         }
+
+        return absent;
+    }
+
+    /// <summary>Opens the folder for this process. Creates it if it does not exist.</summary>
+    /// <exception cref="StorageException">The folder cannot be created or written, or another process uses it.</exception>
+    public static DataFolder Open(string path)
+    {
+        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        var absent = FindAbsent(full);
 
         try
         {
@@ -111,7 +123,7 @@ internal sealed class DataFolder : IDisposable
     /// </returns>
     public (int Count, string? Failure) Close()
     {
-        string[] own = [LockName, "peers", "sequence", "revocations", "policy", "alone", "log", "payloads", "blobs"];
+        string[] own = [LockName, "peers", "sequence", "revocations", "policy", "alone", "superseded", "log", "payloads", "blobs"];
         var entries = own.Select(name => Path.Combine(FullPath, name)).Where(Path.Exists).ToList();
         entries.AddRange(entries.ToArray().SelectMany(FolderModes.Within));
         var isShared =
@@ -181,6 +193,11 @@ internal sealed class DataFolder : IDisposable
         {
             PrivateFile.Write(ProbeFile, new byte[1]);
             File.Delete(ProbeFile);
+            foreach (var file in Directory.GetFiles(LogFolder).Where(static file => Path.GetFileName(file) != LockName))
+            {
+                File.OpenHandle(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete).Dispose();
+            }
+
             return !needsRoom || new DriveInfo(FullPath).AvailableFreeSpace > 2L * LogLimits.SegmentBytesDefault;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or StorageException)
@@ -215,6 +232,17 @@ internal sealed class DataFolder : IDisposable
         {
             // The folder will not seem to be in use.
         }
+    }
+
+    /// <summary>Renames the closed log, so that the node starts without one.</summary>
+    /// <returns>Its new path.</returns>
+    public string SetLogAside(DateTimeOffset now)
+    {
+        var kept = $"{LogFolder}.damaged-{now.UtcDateTime.ToString("yyyyMMddTHHmmssZ", CultureInfo.InvariantCulture)}";
+        // A start that fails later must not take it for a new folder, and remove it.
+        _before.Add(kept);
+        Directory.Move(LogFolder, kept);
+        return kept;
     }
 
     /// <summary>Saves the peers for the next start.</summary>

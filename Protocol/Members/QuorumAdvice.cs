@@ -22,19 +22,10 @@ public static class QuorumAdvice
                 + "have replaced meanwhile with --join and the address of a member. Only if "
                 + $"{voters - Majority(voters) + 1} or more of them are gone for good: 'ww recover --help'";
 
-    /// <summary>What to do with a damaged data folder whose node can no longer vote.</summary>
-    /// <param name="voters">The number of voters when the folder was last written.</param>
-    /// <param name="folder">The node's data folder.</param>
-    public static string LostFolder(int voters, string folder) =>
-        voters switch
-        {
-            < 2 => $"no other voter has a copy of it: keep the folder, and save what can be read with 'ww recover --data {folder}'",
-            2 => "the other voter has a copy, and cannot lead alone: keep this folder, stop the other node and continue from its folder "
-                + "with 'ww recover', then start this one with an empty folder and --join",
-            _ => $"if {Majority(voters)} of the other {voters - 1} voters are up ('ww member ls' on one of them shows a leader), move "
-                + $"{folder}/log away and start again with --join: the cluster brings this machine up again, in place of its "
-                + "former self. If not, keep it and see 'ww recover --help'",
-        };
+    /// <summary>What to do with a data folder whose log is so damaged that its node cannot start.</summary>
+    public static string LostLog =>
+        "keep the folder. If the other voters have a leader, start this node with --join: it then fetches all data by itself. If they "
+        + "cannot elect one, use 'ww recover' on the folder of one of them. If there are none, try it on this one, or use 'ww restore'";
 
     private static int Majority(int voters) => (voters / 2) + 1;
 }

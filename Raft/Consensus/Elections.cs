@@ -54,7 +54,8 @@ internal static class Elections
 
         // Learners vote too: a promoted learner may not know of its promotion, and the candidate knows the voters. The answer has the term
         // of the request. A pre-candidate has not entered that term yet, and would ignore an answer with an older one.
-        core.Send(answer, message.From).Term = message.Term;
+        ref var grant = ref core.Send(answer, message.From);
+        (grant.Term, grant.Context) = (message.Term, isPreVote && core.MayLackVotes ? Message.SkipTerms : 0);
         if (!isPreVote)
         {
             core.CastVote(message.From);
@@ -65,6 +66,7 @@ internal static class Elections
     public static void HandleResponse(RaftCore core, in Message message)
     {
         core.Tracker.RecordVote(message.From, !message.Reject);
+        core.HasUnsureVoter |= message.Context == Message.SkipTerms;
         switch (core.Tracker.TallyVotes())
         {
             case VoteResult.Won when core.Tracker.Find(core.Id) is not { IsLearner: false, IsWitness: false }:

@@ -12,6 +12,8 @@ internal static class FollowerSteps
             case MessageType.MsgApp:
                 core.Follow(message.From);
                 return HandleAppend(core, message);
+            case MessageType.MsgHeartbeat when core.Log.Contradicts(message.Index, message.LogTerm, []):
+                return StepResult.Forked;
             case MessageType.MsgHeartbeat:
                 core.Follow(message.From);
                 HandleHeartbeat(core, message);
@@ -44,14 +46,14 @@ internal static class FollowerSteps
     private static StepResult HandleAppend(RaftCore core, in Message message)
     {
         var log = core.Log;
+        if (log.Contradicts(message.Index, message.LogTerm, message.Entries.Span))
+        {
+            return StepResult.Forked;
+        }
+
         if (message.RejectHint > log.Committed)
         {
             core.Debt.Claim(message.RejectHint, message.Term);
-        }
-
-        if (core.Tracker.IsSingleton && log.Contradicts(message.Index, message.LogTerm, message.Entries.Span))
-        {
-            return StepResult.Forked;
         }
 
         if (message.Index < log.Committed)
@@ -137,7 +139,7 @@ internal static class FollowerSteps
             return StepResult.Malformed;
         }
 
-        if (core.Tracker.IsSingleton && core.Log.Contradicts(snapshot.Metadata.Index, snapshot.Metadata.Term, []))
+        if (core.Log.Contradicts(snapshot.Metadata.Index, snapshot.Metadata.Term, []))
         {
             return StepResult.Forked;
         }

@@ -126,6 +126,12 @@ internal sealed class RaftCore
     /// <summary>What this node does not know about its own disk after a restart.</summary>
     public RollCall RollCall { get; }
 
+    /// <summary>Whether an election with the vote of this node must skip terms (see <see cref="RaftConfig.SkipsTerms"/>).</summary>
+    public bool MayLackVotes => Config.SkipsTerms && RollCall.MayLackVotes(Tracker);
+
+    /// <summary>Whether a member that may have forgotten votes has granted this node a pre-vote.</summary>
+    public bool HasUnsureVoter { get; set; }
+
     /// <summary>Whether this node can elect itself if it is the only voter.</summary>
     public bool MayLeadAlone { get; set; }
 
@@ -188,7 +194,8 @@ internal sealed class RaftCore
     public void BecomeCandidate()
     {
         Invariant.Check(Role != Role.Leader);
-        Reset(Term.Next);
+        Reset(HasUnsureVoter || MayLackVotes ? new(Term.Next.Value + _random.Below(Limits.TermsSkippedMax)) : Term.Next);
+        Invariant.Check(Vote == NodeId.None);
         (Vote, Role) = (Id, Role.Candidate);
     }
 
@@ -303,7 +310,7 @@ internal sealed class RaftCore
         PendingConfIndex = LogIndex.Zero;
         UncommittedBytes = 0;
         (IsQuiescent, NeedsNewerSnapshot, HeardRound) = (false, false, 0);
-        IsLeaseVoid = false;
+        (IsLeaseVoid, HasUnsureVoter) = (false, false);
         Reads.Reset();
     }
 }

@@ -144,16 +144,29 @@ internal sealed class RaftLog
         return AppendOutcome.Appended;
     }
 
-    /// <summary>Whether committed entries differ from those that a leader sends. Compacted entries are not compared.</summary>
+    /// <summary>Whether a log with these entries cannot contain all that are committed here.</summary>
     public bool Contradicts(LogIndex prev, Term prevTerm, ReadOnlySpan<Entry> entries)
     {
-        var isOther = prev <= Committed && TryTerm(prev, out var here) && here != prevTerm;
+        var isOther = Contradicts(prev, prevTerm);
         for (var i = 0; !isOther && i < entries.Length && entries[i].Index <= Committed; i++)
         {
-            isOther = TryTerm(entries[i].Index, out here) && here != entries[i].Term;
+            isOther = Contradicts(entries[i].Index, entries[i].Term);
         }
 
         return isOther;
+    }
+
+    /// <summary>Terms never decrease along a log. So an entry can also contradict one that is compacted, or has another index.</summary>
+    private bool Contradicts(LogIndex index, Term term)
+    {
+        var isKnown = TryTerm(index, out var here);
+        if (isKnown && here == term)
+        {
+            return false;
+        }
+
+        Invariant.Check(Committed <= LastIndex);
+        return TryTerm(Committed, out var last) && (index > Committed ? term < last : isKnown || term > last);
     }
 
     /// <summary>Raises the commit index. Invariant: the log contains the entry.</summary>

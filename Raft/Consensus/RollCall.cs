@@ -23,9 +23,13 @@ internal sealed class RollCall(NodeId self, int electionTicks)
 
     // Counted from the start, or from the last sign of a leader.
     private int _ticks;
+    private bool _hasExpired;
 
     /// <summary>Whether this member does not know yet that its disk is current.</summary>
     public bool IsOpen { get; private set; }
+
+    /// <summary>Whether no leader and not all voters have confirmed the disk since the start. Then it may lack votes.</summary>
+    public bool MayLackVotes(ProgressTracker members) => _hasExpired || (IsOpen && !HaveAllAnswered(members));
 
     /// <summary>Called at the start of a member that has run before.</summary>
     public void Open() => IsOpen = true;
@@ -33,7 +37,7 @@ internal sealed class RollCall(NodeId self, int electionTicks)
     /// <summary>Called when a leader has confirmed the log.</summary>
     public void Close()
     {
-        IsOpen = false;
+        (IsOpen, _hasExpired) = (false, false);
         _answers.Clear();
     }
 
@@ -50,6 +54,7 @@ internal sealed class RollCall(NodeId self, int electionTicks)
         if (IsOpen && ++_ticks >= RespectTimeouts * electionTicks)
         {
             Close();
+            _hasExpired = true;
         }
     }
 

@@ -51,6 +51,9 @@ public sealed class GroupLog : IRaftStorage
     /// <summary>The snapshot that replaces the start of the log; null if there is none.</summary>
     public Snapshot? LatestSnapshot { get; internal set; }
 
+    /// <summary>Whether entries were compacted that no snapshot contains.</summary>
+    public bool LacksSnapshot => (LatestSnapshot?.Metadata.Index ?? LogIndex.Zero) < FirstIndex.Previous;
+
     /// <summary>
     /// Whether the log may have lost a term or a vote. The node must not vote or campaign in this group until the cluster has reached a
     /// later term, which <see cref="SetHardState"/> records.

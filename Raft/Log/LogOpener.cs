@@ -63,11 +63,14 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         else
         {
             ReadIdentity();
+            Require(names.Contains(FileNames.State), $"its file {FileNames.State}");
             _state = StateFile.Open(files, _options.SectorBytes, _options.Identity.Incarnation, _slots);
         }
 
         _loader = new SegmentLoader(files, _options.SegmentBytes);
         FindChain(names);
+        // The first batch is written before any snapshot.
+        Require(_chain.Count > 0 || !names.Any(name => FileNames.TrySnapshot(name, out _, out _, out _, out _)), "its segments");
         var log = new WriteAheadLog(files, folderLock, _options, _segments, _state!);
         foreach (var (pair, slot) in _slots)
         {
@@ -85,7 +88,9 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         // them.
         files.SyncFolder();
         _state!.WriteAgain(_slots);
-        foreach (var name in _garbage)
+        // The remains of a lost snapshot may be the only copy of the data.
+        var isWhole = !log.Groups.Any(static group => group.LacksSnapshot);
+        foreach (var name in _garbage.Where(name => isWhole || name.EndsWith(FileNames.Temporary, StringComparison.Ordinal)))
         {
             files.Delete(name);
         }
@@ -138,6 +143,14 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         }
     }
 
+    private void Require(bool isThere, string what)
+    {
+        if (!isThere)
+        {
+            throw new LogFormatException($"{files.Name} lacks {what}");
+        }
+    }
+
     private static void RestoreSlot(WriteAheadLog log, int pair, in StateSlot slot)
     {
         var group = log.Group(slot.Group);
@@ -160,9 +173,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     {
         if (names.FirstOrDefault(name => FileNames.TrySegment(name, out _)) is { } segment)
         {
-            throw new LogFormatException(
-                $"{files.Name} has segments ({segment}) but no file {FileNames.Identity}; put it back, or use an empty folder"
-            );
+            throw new LogFormatException($"{files.Name} has segments ({segment}) but no file {FileNames.Identity}");
         }
 
         _state = StateFile.Create(files, _options.SectorBytes, _options.Identity.Incarnation);

@@ -39,6 +39,9 @@ public sealed class LogRoom
     /// <summary>Whether there is room for the next segment, as of the last <see cref="Look"/>.</summary>
     public LogSpace Space => _tail.Space;
 
+    /// <inheritdoc cref="LogTail.ReserveBytes"/>
+    public int ReserveBytes => _tail.ReserveBytes;
+
     /// <summary>Checks whether there is room for the next segment. Call it from time to time.</summary>
     /// <exception cref="LogFailedException">The disk failed.</exception>
     public void Look() => _tail.LookForRoom();

@@ -9,6 +9,6 @@ public enum LogSpace
     /// <summary>There is no room for the next segment. The rest of the current one is reserved for essential writes.</summary>
     Short,
 
-    /// <summary>The current segment is nearly full too. Only votes and terms are written.</summary>
+    /// <summary>The current segment is nearly full too. Only votes, terms and commands that free space are written.</summary>
     Full,
 }

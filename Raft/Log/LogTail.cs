@@ -57,6 +57,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     public bool IsLookDue =>
         _lookedAt.Segment != _nextSegment || _position - _lookedAt.Position > options.SegmentBytes / LogLimits.SegmentPartBeforeNext;
 
+    /// <summary>Bytes that can still be written without another segment.</summary>
+    public int ReserveBytes => options.SegmentBytes - _position - PendingBytes;
+
     private bool IsPastBeginning => _position > options.SegmentBytes / LogLimits.SegmentPartBeforeNext;
 
     /// <summary>Payload bytes of the largest entry that fits.</summary>

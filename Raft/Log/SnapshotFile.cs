@@ -19,6 +19,11 @@ public static class SnapshotFile
                 ? reader
                 : throw new LogFormatException($"{path} has {file.Length} bytes instead of {reader.FileBytes}: it was cut");
         }
+        catch (NotSupportedException failure)
+        {
+            file.Dispose();
+            throw new IOException($"{path} is a pipe; save the backup in a file first", failure);
+        }
         catch
         {
             file.Dispose();

@@ -113,8 +113,7 @@ internal sealed class StateFile : IDisposable
         {
             throw new LogFormatException(
                 $"file {FileNames.State} of {files.Name} is damaged in both slots of pair {pair}: a vote may be lost, "
-                    + "which other members cannot restore; this member must be replaced: delete that folder, keep the identity, and start "
-                    + "again; it then joins as a new member"
+                    + "which other members cannot restore; this member must be replaced"
             );
         }
 

@@ -203,4 +203,42 @@ public class OldCopyTests
         };
         Assert.Equal(expected, raft.Step(message));
     }
+
+    /// <summary>The copy has forgotten its vote for member 1, and elects the member that never heard of that term.</summary>
+    [Theory]
+    [InlineData(2UL)]
+    [InlineData(3UL)]
+    public void AnOlderCopyDoesNotLetTwoMembersWinOneTerm(ulong winner)
+    {
+        var cluster = new TestCluster(3, static config => config with { AsksAfterRestart = true, SkipsTerms = true });
+        cluster.Elect(2);
+        var backup = cluster.BackUp(3);
+        cluster.Cut(2);
+        cluster[3].Raft.ForgetLeader();
+        cluster.Elect(1);
+        cluster.Propose(1, "precious");
+        cluster.Tick(30, only: 2);
+        cluster.Restore(3, backup);
+        cluster.Cut(3);
+        cluster.Tick(30, only: 3);
+        cluster.Cut(1);
+        cluster.Elect(winner);
+        Assert.True(cluster[winner].Raft.HardState.Term > cluster[1].Raft.HardState.Term);
+
+        cluster[1].Compact();
+        cluster.Heal();
+        cluster[winner]
+            .Raft.Step(
+                new()
+                {
+                    Type = MessageType.MsgHeartbeatResp,
+                    From = new(1),
+                    To = new(winner),
+                    Term = cluster[winner].Raft.HardState.Term,
+                }
+            );
+        cluster.Collect();
+        Assert.Equal(StepResult.Forked, cluster[1].Raft.Step(cluster.Take(static message => message.To.Value == 1)[0]));
+        Assert.Equal(["precious"], cluster[1].Data);
+    }
 }

@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Host.Membership;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -5,11 +6,11 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Members;
 
 /// <summary>Receives membership frames over a connection.</summary>
-internal sealed class GossipServer(GossipLoop loop) : Gossip.IServer
+internal sealed class GossipServer(GossipLoop loop, PeerId peer) : Gossip.IServer
 {
     public ValueTask DeliverAsync(CallContext<Gossip.DeliverParams.Reader, StreamResult.Builder> call)
     {
-        loop.Deliver(call.Params.Frame.Span);
+        loop.Deliver(peer, call.Params.Frame.Span);
         return ValueTask.CompletedTask;
     }
 }

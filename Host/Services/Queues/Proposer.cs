@@ -111,6 +111,15 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
             this
         );
 
+    /// <exception cref="WetwareException">The state of this replica is not that of the cluster.</exception>
+    public void RequireServing()
+    {
+        if (group.Refusal is { Length: > 0 } refusal)
+        {
+            throw new WetwareException(FailureReason.Unavailable, refusal);
+        }
+    }
+
     private bool Post(Action action) => loop.Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = action });
 
     /// <summary>Sends a command to the leader once.</summary>
@@ -118,6 +127,7 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     {
         var status = group.Status;
         return loop.Failure is { } failure ? ValueTask.FromResult(Outcome.Refused($"consensus has stopped on this node: {failure.Message}"))
+            : group.Refusal is { Length: > 0 } refusal ? ValueTask.FromResult(Outcome.Refused(refusal))
             : status.Leader == NodeId.None && loop.Trouble is { Length: > 0 } trouble
                 ? ValueTask.FromResult(Outcome.Refused($"no leader is known, and this node cannot lead: {trouble}"))
             : status.Leader == NodeId.None ? ValueTask.FromResult(Outcome.Dropped("no leader is known"))

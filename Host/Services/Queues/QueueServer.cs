@@ -56,6 +56,7 @@ internal sealed class QueueServer(
         var queue = new QueueId(call.Params.Queue);
         var time = TimeSpan.FromMilliseconds(Math.Min(call.Params.Milliseconds, WaitMillisecondsMax));
         await gate.CheckAsync(queue).ConfigureAwait(false);
+        proposer.RequireServing();
         call.Results.Ready = await ready.WaitAsync(queue, time, call.Cancellation).ConfigureAwait(false);
     }
 
@@ -66,6 +67,7 @@ internal sealed class QueueServer(
         var (queue, offset) = (new QueueId(call.Params.Queue), call.Params.Offset);
         var time = TimeSpan.FromMilliseconds(Math.Min(call.Params.Milliseconds, WaitMillisecondsMax));
         await gate.CheckAsync(queue).ConfigureAwait(false);
+        proposer.RequireServing();
         call.Results.Reached = await offsets.WaitAsync(queue, offset, time, call.Cancellation).ConfigureAwait(false);
     }
 
@@ -76,6 +78,7 @@ internal sealed class QueueServer(
         var query = Copy(call.Params.Query.Span);
         var time = TimeSpan.FromMilliseconds(Math.Min(call.Params.Milliseconds, WaitMillisecondsMax));
         var (prefix, from) = gate.CheckChanges(query);
+        proposer.RequireServing();
         call.Results.SetReply(await changes.WaitAsync(prefix, from, query, time, call.Cancellation).ConfigureAwait(false));
     }
 

@@ -36,6 +36,8 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
         Observed?.Invoke(_machine);
     }
 
+    public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => CommandEffects.Of(command);
+
     public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
 
     public bool Compact() => _machine.Compact();

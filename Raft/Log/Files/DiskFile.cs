@@ -11,6 +11,10 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
 
     public long Length => RandomAccess.GetLength(handle);
 
+    /// <summary>The base library has an exception of its own for a denied access. For the log, it is a failure like any other.</summary>
+    public static IOException Denied(string path, UnauthorizedAccessException failure) =>
+        new($"{path}: permission denied; the user that runs this node must be able to write there", failure);
+
     public int ReadAt(Span<byte> destination, long offset)
     {
         var total = 0;
@@ -87,6 +91,10 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
         catch (IOException failure) when (NativeDisk.IsFull(failure))
         {
             throw new DiskFullException($"no room for {source.Length} bytes at {offset} of {path}", failure);
+        }
+        catch (UnauthorizedAccessException failure)
+        {
+            throw Denied(path, failure);
         }
         catch (ArgumentOutOfRangeException failure)
         {

@@ -45,14 +45,15 @@ public sealed class DiskFileSystem : IFileSystem
         new DiskFile(File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete), path);
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> List() => [.. Directory.EnumerateFiles(_folder).Select(path => Path.GetFileName(path))];
+    public IReadOnlyList<string> List() =>
+        Access("", static folder => Directory.GetFiles(folder).Select(path => Path.GetFileName(path)).ToArray());
 
     /// <inheritdoc/>
     public IFile Open(string name) =>
-        new DiskFile(
-            File.OpenHandle(PathOf(name), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete),
-            PathOf(name)
-        );
+        Access(name, static path => new DiskFile(
+            File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete),
+            path
+        ));
 
     /// <inheritdoc/>
     public IFile Create(string name, long bytes)
@@ -73,13 +74,17 @@ public sealed class DiskFileSystem : IFileSystem
         {
             throw new DiskFullException($"no room for {name} ({bytes} bytes) in {_folder}", failure);
         }
+        catch (UnauthorizedAccessException failure)
+        {
+            throw DiskFile.Denied(PathOf(name), failure);
+        }
     }
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => File.Move(PathOf(from), PathOf(to), overwrite: true);
+    public void Rename(string from, string to) => Change(from, path => File.Move(path, PathOf(to), overwrite: true));
 
     /// <inheritdoc/>
-    public void Delete(string name) => File.Delete(PathOf(name));
+    public void Delete(string name) => Change(name, File.Delete);
 
     /// <inheritdoc/>
     public void SyncFolder() => NativeDisk.SyncFolder(_folder);
@@ -113,6 +118,24 @@ public sealed class DiskFileSystem : IFileSystem
 
         return file;
     }
+
+    private T Access<T>(string name, Func<string, T> use)
+    {
+        try
+        {
+            return use(PathOf(name));
+        }
+        catch (UnauthorizedAccessException failure)
+        {
+            throw DiskFile.Denied(PathOf(name), failure);
+        }
+    }
+
+    private void Change(string name, Action<string> change) => Access(name, path =>
+        {
+            change(path);
+            return true;
+        });
 
     private string PathOf(string name) => Path.Combine(_folder, name);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Cli.Tests.Crashes;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Protocol.Queues;
@@ -29,7 +30,7 @@ public sealed class BackupTests : IDisposable
 
         Assert.EndsWith("sound\n", (await Ww.RunAsync("verify", backup)).Succeeded().Output, StringComparison.Ordinal);
         using var fresh = new WwNode("fresh", _folder.FullPath);
-        (await Ww.RunAsync("restore", backup, "--data", fresh.Data)).Succeeded();
+        (await Ww.RunUnderAsync(["sh", "-c", "cat \"$0\" | \"$@\"", backup], "restore", "-", "--data", fresh.Data)).Succeeded();
         await fresh.StartAsync();
         Assert.Equal(before, await DigestAsync(fresh));
         Assert.NotEqual(old.Peer, fresh.Peer);
@@ -73,6 +74,23 @@ public sealed class BackupTests : IDisposable
         var errors = piped.StandardError.ReadToEndAsync(Limit);
         await piped.StandardOutput.BaseStream.CopyToAsync(copy, Limit);
         Assert.True(bytes.AsSpan().SequenceEqual(copy.ToArray()), await errors);
+
+        string[] closing = ["bash", "-o", "pipefail", "-c", "\"$@\" | true", "bash"];
+        (await Ww.RunUnderAsync(closing, "backup", "-", "--join", node.Address)).Refused(ExitCode.Failure, "pipe");
+    }
+
+    [Fact]
+    public async Task A_backup_goes_on_through_another_node()
+    {
+        var backup = _folder.File("state.backup");
+        using var trio = await Trio.StartAsync(
+            new Dictionary<string, string>(StringComparer.Ordinal) { ["WW_SNAPSHOT_BYTES_PER_SECOND"] = "1MiB" }
+        );
+        await FillAsync(trio.Nodes[0], bytesEach: 100_000);
+        var running = Ww.RunAsync(["backup", backup, .. trio.Join]);
+        await Patience.Until(() => Task.FromResult(File.Exists(backup + ".partial") || running.IsCompleted), static has => has, "the copy");
+        trio.Nodes[0].Kill();
+        (await running).Succeeded();
     }
 
     [Fact]

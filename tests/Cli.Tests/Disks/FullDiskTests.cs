@@ -37,12 +37,16 @@ public sealed class FullDiskTests : IDisposable
         Assert.True(node.IsRunning);
         Assert.Equal(acknowledged, (await commands.QueryAsync(QueueQuery.Stats(queue), Limit)).Stats.Ready);
 
+        (await Ww.RunAsync("queue", "sub", "t", "-n", "1", "--join", node.Address)).Succeeded();
+        acknowledged--;
+
         // It has kept room for a start.
         node.Kill();
         await node.StartAsync();
         Assert.Equal(acknowledged, (await commands.QueryAsync(QueueQuery.Stats(queue), Limit)).Stats.Ready);
 
         disk.MakeRoom();
+        await Patience.Until(node.StatusAsync, static status => status is { Note: "" }, "the end of the note");
         await PublishAsync(commands, queue);
         node.Kill();
         await node.StartAsync();
@@ -77,11 +81,14 @@ public sealed class FullDiskTests : IDisposable
             StringComparison.Ordinal
         );
 
+        (await Ww.RunAsync("queue", "purge", "t", "--yes", "--join", leader.Address)).Succeeded();
+
         // One more disk is enough for a majority.
         disk.MakeRoom();
         await Patience.Until(leader.StatusAsync, static status => status is { Note: "" }, "the end of the note");
         await PublishAsync(commands, queue);
-        Assert.Equal(acknowledged + 1, (await commands.QueryAsync(QueueQuery.Stats(queue), Limit)).Stats.Ready);
+        Assert.True(acknowledged > 0);
+        Assert.Equal(1UL, (await commands.QueryAsync(QueueQuery.Stats(queue), Limit)).Stats.Ready);
     }
 
     private static async Task RefusesAsync(WwNode node, string reason)

@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Protocol.Members;
 
@@ -127,6 +128,21 @@ public class MembersTests
         var inC = lab.Start("c");
         lab.Until(() => lab.Voters.Contains(inC), "a substitute in the zone that lost its voter");
         Assert.Equal(["a", "b", "c"], lab.Voters.Select(lab.ZoneOf).Order());
+    }
+
+    [Fact]
+    public void A_vote_moves_to_a_zone_without_one()
+    {
+        var lab = new MemberLab();
+        NodeId[] first = [lab.Start("a"), lab.Start("a"), lab.Start("a")];
+        lab.Until(() => first.All(lab.Voters.Contains), "three voters");
+        var other = lab.Start("b");
+        lab.Until(() => lab.Voters.Contains(other) && lab.Learners.Count == 1, "a voter in the other zone");
+        lab.Write();
+        var (last, until) = (lab.Leader.Raft.LastIndex, lab.Now + 5000);
+        lab.Until(() => lab.Now > until, "five seconds");
+        Assert.Equal(last, lab.Leader.Raft.LastIndex);
+        Assert.Equal(["a", "a", "b"], lab.Voters.Select(lab.ZoneOf).Order());
     }
 
     [Fact]

@@ -12,6 +12,20 @@ public sealed class DiskFileTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    public void ADeniedAccessIsAFailureOfTheDisk()
+    {
+        var files = new DiskFileSystem(_folder);
+        // Not even root can use a folder as a file, or write to a file that is open for reading.
+        Directory.CreateDirectory(Path.Combine(_folder, "folder"));
+        files.Create("file", 0).Dispose();
+        using var file = DiskFileSystem.OpenToRead(Path.Combine(_folder, "file"));
+        Assert.Throws<IOException>(() => file.WriteDurably([1], 0));
+        Assert.Throws<IOException>(() => files.Open("folder"));
+        Assert.Throws<IOException>(() => files.Create("folder", 0));
+        Assert.Throws<IOException>(() => files.Delete("folder"));
+    }
+
+    [Fact]
     public void WhatWasWrittenDurablyIsReadBackHoweverItLies()
     {
         (int InMemory, int Bytes, int InFile)[] layouts =

@@ -1,0 +1,16 @@
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Consensus;
+
+/// <summary>Whether the disk of the log can be written.</summary>
+internal interface IDiskState
+{
+    /// <summary>Whether there is disk space for more commands. Safe for concurrent use.</summary>
+    LogSpace Space { get; }
+
+    /// <summary>Why commands cannot be written to the disk now. Safe for concurrent use.</summary>
+    DiskTrouble Trouble => DiskTrouble.None;
+
+    /// <summary>Bytes that can still be written if the disk is full.</summary>
+    long ReserveBytes => 0;
+}

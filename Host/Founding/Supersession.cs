@@ -1,0 +1,55 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client.Identity;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+
+namespace Wetware.Host.Founding;
+
+/// <summary>
+/// Ends the service of a node whose cluster was replaced by 'ww recover'. What clients wrote there would be lost. The node records it in
+/// its data folder, because the recovered cluster may be out of reach later.
+/// </summary>
+internal sealed class Supersession(RaftGroup group, string folder, ILogger logger)
+{
+    private readonly string _file = Path.Combine(folder, "superseded");
+    private bool _isBegun;
+
+    private string Cluster => Lineage.Text(group.Directory.History);
+
+    /// <summary>Continues the refusal of an earlier run, if the log is still that of the same cluster.</summary>
+    public void Resume()
+    {
+        Invariant.Check(!_isBegun);
+        if (File.Exists(_file) && File.ReadAllLines(_file) is [var cluster, var advice] && cluster == Cluster)
+        {
+            Refuse(advice);
+        }
+    }
+
+    /// <summary>Called while a node of the recovered cluster is known.</summary>
+    public void Begin(string advice)
+    {
+        Invariant.Check(advice.Length > 0 && group.Directory.History != 0);
+        if (_isBegun)
+        {
+            return;
+        }
+
+        Refuse(advice);
+        try
+        {
+            PrivateFile.Write(_file, $"{Cluster}\n{advice}\n");
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Log.ClusterAdvice(logger, $"{_file}: {StorageFault.Explain(failure)}");
+        }
+    }
+
+    private void Refuse(string advice)
+    {
+        _isBegun = true;
+        group.Supersede($"{advice}. Until then it refuses commands and reads");
+        Log.Superseded(logger, group.Refusal, _file);
+    }
+}

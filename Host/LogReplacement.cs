@@ -1,0 +1,106 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Consensus;
+using Wetware.Host.Net;
+using Wetware.Host.Storage;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host;
+
+/// <summary>
+/// Replaces a log that is so damaged that the node cannot start. If the other voters work without this one, they have all committed
+/// entries. Then the log is set aside, and the node joins as a new member, which has made no promises (decision 0208).
+/// </summary>
+/// <param name="options">The options of the node.</param>
+/// <param name="folder">Its data folder.</param>
+/// <param name="self">This node.</param>
+/// <param name="membership">Knows the addresses of other nodes.</param>
+/// <param name="pool">The connections to them.</param>
+/// <param name="logger">The log.</param>
+internal sealed class LogReplacement(
+    WetwareOptions options,
+    DataFolder folder,
+    PeerId self,
+    MembershipStack membership,
+    PeerPool pool,
+    ILogger logger
+)
+{
+    /// <summary>Damaged logs in a folder. With more, the disk is failing, and copies would only fill it.</summary>
+    private const int KeptMax = 3;
+    private const int AskedMax = 16;
+
+    /// <summary>Starts the consensus, with a new log if necessary.</summary>
+    /// <exception cref="StorageException">The log is damaged, and may be the only copy. It stays in its place.</exception>
+    public async Task<ConsensusStack> StartAsync(Func<Task<ConsensusStack>> start, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await start().ConfigureAwait(false);
+        }
+        catch (Exception failure) when (ConsensusStore.DamageIn(failure) is { } damage)
+        {
+            var what = $"log {folder.LogFolder}: {damage.Message}";
+            if (folder.DamagedLogs.Length >= KeptMax)
+            {
+                throw new StorageException(
+                    $"{what}; {KeptMax} logs were damaged before: replace the disk, or move the folders log.damaged-* away",
+                    failure
+                );
+            }
+
+            if (!await DoOthersWorkAsync(what, cancellationToken).ConfigureAwait(false))
+            {
+                throw new StorageException($"{what}; {QuorumAdvice.LostLog}", failure);
+            }
+        }
+
+        var kept = folder.SetLogAside(TimeProvider.System.GetUtcNow());
+        Log.LogSetAside(logger, kept);
+        var consensus = await start().ConfigureAwait(false);
+        Invariant.Check(consensus.IsFresh);
+        return consensus;
+    }
+
+    private async Task<bool> DoOthersWorkAsync(string damage, CancellationToken cancellationToken)
+    {
+        if (!membership.Known.Any() && options.Discover.Count == 0)
+        {
+            return false;
+        }
+
+        Log.LogDamaged(logger, damage, options.JoinTimeout.TotalSeconds);
+        var (since, before) = (Stopwatch.GetTimestamp(), 0UL);
+        do
+        {
+            var term = await FindLedTermAsync(cancellationToken).ConfigureAwait(false);
+            if (term != 0 && term == before)
+            {
+                return true;
+            }
+
+            // A leader without a majority steps down within two election timeouts, and its followers notice that within two more.
+            before = term;
+            await Task.Delay(options.RaftTick * options.ElectionTicks * 4, cancellationToken).ConfigureAwait(false);
+        } while (Stopwatch.GetElapsedTime(since) < options.JoinTimeout);
+
+        return false;
+    }
+
+    /// <summary>The term in which another node has a leader and is up to date; zero if there is no such node.</summary>
+    private async Task<ulong> FindLedTermAsync(CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(options.DialTimeout);
+        var asked = membership.Known.Distinct().Shuffle().Take(AskedMax).Select(address => AskAsync(address, limit.Token));
+        return (await Task.WhenAll(asked).ConfigureAwait(false)).DefaultIfEmpty().Max();
+    }
+
+    private async Task<ulong> AskAsync(Multiaddr address, CancellationToken limit)
+    {
+        var groups = await PeerStatus.AskAsync(pool, address, limit).ConfigureAwait(false);
+        return groups is [{ IsReady: true } status, ..] && !MemberInfo.IsOf(status.Leader, self) ? status.Term.Value : 0;
+    }
+}

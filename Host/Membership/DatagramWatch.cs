@@ -1,0 +1,80 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+
+namespace Wetware.Host.Membership;
+
+/// <summary>
+/// Notices that no datagram reaches this node, for example because only its TCP port is mapped. It then gossips over connections, and asks
+/// its peers to do the same. They still send empty datagrams, so it notices when those arrive again. Safe for concurrent use.
+/// </summary>
+internal sealed class DatagramWatch(ILogger logger)
+{
+    /// <summary>Milliseconds from a sent datagram until one must have arrived. Records live several times as long.</summary>
+    private const ulong SilenceMs = 3_000;
+
+    /// <summary>Milliseconds for which the request of a peer counts. It repeats the request with each frame.</summary>
+    private const ulong RequestMs = 15_000;
+
+    /// <summary>Peers that are served over connections. Further ones receive datagrams.</summary>
+    private const int PeersMax = 1_024;
+
+    /// <summary>Frames that arrive over connections, with no datagram between them, before an operator is told.</summary>
+    private const int FramesBeforeWarning = 20;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<PeerId, ulong> _askedAt = [];
+    private ulong? _waitsSince;
+    private long _frames;
+
+    /// <summary>Called for each received datagram.</summary>
+    public void Hear()
+    {
+        lock (_gate)
+        {
+            (_waitsSince, _frames) = (null, 0);
+        }
+    }
+
+    /// <summary>Called before each short frame is sent.</summary>
+    /// <returns>Whether this node receives no datagrams, and whether the peer has said so of itself.</returns>
+    public (bool IsDeaf, bool IsPeerDeaf) Send(in PeerId peer, ulong now)
+    {
+        lock (_gate)
+        {
+            _waitsSince ??= now;
+            return (now > _waitsSince + SilenceMs, _askedAt.TryGetValue(peer, out var at) && now < at + RequestMs);
+        }
+    }
+
+    /// <summary>Called for each frame that arrives over a connection. An empty one asks for the answers to come the same way.</summary>
+    public void Receive(in PeerId peer, bool isRequest, ulong now)
+    {
+        lock (_gate)
+        {
+            if (now > _waitsSince + SilenceMs && ++_frames == FramesBeforeWarning)
+            {
+                Log.NoDatagrams(logger);
+            }
+
+            if (isRequest && (_askedAt.ContainsKey(peer) || HasRoom(now)))
+            {
+                _askedAt[peer] = now;
+            }
+
+            Invariant.Check(_askedAt.Count <= PeersMax);
+        }
+    }
+
+    private bool HasRoom(ulong now)
+    {
+        foreach (var (peer, at) in _askedAt)
+        {
+            if (now >= at + RequestMs)
+            {
+                _askedAt.Remove(peer);
+            }
+        }
+
+        return _askedAt.Count < PeersMax;
+    }
+}

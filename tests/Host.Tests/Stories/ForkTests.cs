@@ -1,0 +1,75 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Tests.Stories;
+
+/// <summary>A node whose data is not that of its cluster serves no client, and keeps the data.</summary>
+public sealed class ForkTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_member_with_writes_that_an_older_copy_has_voted_away_stays_apart(bool isCompacted)
+    {
+        await using var cluster = new RestartedCluster(WetwareOptions.Default with { SnapshotEntries = isCompacted ? 16UL : 1000 });
+        await cluster.FoundAsync();
+        await cluster.StopAsync(0, 1);
+        var copy = Directory.CreateDirectory(cluster.Log(1) + ".copy").FullName;
+        Array.ForEach(Directory.GetFiles(cluster.Log(1)), file => File.Copy(file, Path.Combine(copy, Path.GetFileName(file))));
+        await cluster.StartAsync(1);
+        await cluster.PutAsync(2, "precious");
+        await cluster.PutAsync(2, "more");
+        await cluster.StopAsync(1, 2);
+        Directory.Delete(cluster.Log(1), recursive: true);
+        Directory.Move(copy, cluster.Log(1));
+        await cluster.StartAsync(0, 1);
+        for (var i = 0; i < (isCompacted ? 100 : 1); i++)
+        {
+            await cluster.PutAsync(0, "other");
+        }
+
+        await cluster.StartAsync(2);
+        await cluster.UntilAsync(2, static status => status.Note.Contains("this node has diverged", StringComparison.Ordinal));
+        await RefusesAsync(cluster, 2, "diverged");
+        await cluster.UntilAsync(0, status => (status.Note + cluster[1].Note).Contains("this node lacks", StringComparison.Ordinal));
+        await cluster.PutAsync(0, "later");
+
+        await cluster.StopAsync(0, 1, 2);
+        await RecoverAsync(cluster, 2);
+        Assert.True(await cluster.HasAsync(2, "precious"));
+    }
+
+    [Fact]
+    public async Task Nodes_that_know_of_a_recovery_refuse_clients_also_after_a_restart()
+    {
+        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        await cluster.FoundAsync();
+        await cluster.StopAsync(0, 1, 2);
+        await RecoverAsync(cluster, 0);
+        await cluster.StartAsync(1, 2);
+        await cluster.UntilAsync(1, static status => status.Note.Contains("it refuses", StringComparison.Ordinal));
+        await RefusesAsync(cluster, 1, "ww recover");
+        await cluster.PutAsync(0, "new");
+        await cluster.StopAsync(0, 1);
+        await cluster.StartAsync(1);
+        await RefusesAsync(cluster, 1, "ww recover");
+    }
+
+    private static async Task RecoverAsync(RestartedCluster cluster, int node)
+    {
+        using (var recovery = ClusterRecovery.Open(cluster.Data(node), null, WetwareOptions.Default.Namespace))
+        {
+            recovery.Run();
+        }
+
+        await cluster.StartAsync(node);
+        await cluster.UntilAsync(node, static status => status.IsReady);
+    }
+
+    private static async Task RefusesAsync(RestartedCluster cluster, int node, string why)
+    {
+        var write = await Assert.ThrowsAnyAsync<WetwareException>(() => cluster.PutAsync(node, "refused"));
+        var read = await Assert.ThrowsAnyAsync<WetwareException>(() => cluster.HasAsync(node, "whole"));
+        Assert.All([write.Message, read.Message], message => Assert.Contains(why, message, StringComparison.Ordinal));
+        await cluster.UntilAsync(node, static status => !status.IsReady);
+    }
+}
