@@ -35,6 +35,7 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
 
     private async Task<WetwareClient> DialAsync(CancellationToken cancellationToken)
     {
+        RootCertificates.Skip();
         if (discover.Count > 0)
         {
             _found ??= await BootFinder.FindAsync(discover, options, cancellationToken).ConfigureAwait(false);
