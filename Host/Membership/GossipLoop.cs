@@ -308,7 +308,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
             {
                 if (_datagrams.Send(remote.Peer, Now).IsDeaf)
                 {
-                    await remote.Gossip.DeliverAsync(Array.Empty<byte>()).ConfigureAwait(false);
+                    await remote.Gossip.DeliverAsync([]).ConfigureAwait(false);
                 }
 
                 await remote.Gossip.DeliverAsync(frame).ConfigureAwait(false);

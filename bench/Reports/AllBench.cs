@@ -99,6 +99,7 @@ internal static class AllBench
         var start = new ProcessStartInfo("dotnet", [typeof(AllBench).Assembly.Location, .. line.Split(' ')])
         {
             RedirectStandardOutput = true,
+            UseShellExecute = false,
         };
         using var process = Process.Start(start)!;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);

@@ -99,6 +99,7 @@ internal static class QueueMutants
             var start = new ProcessStartInfo("dotnet", [Path.Combine(copy, $"Wetware.{project}.dll"), "-noColor", "-method", test])
             {
                 RedirectStandardOutput = true,
+                UseShellExecute = false,
                 Environment = { ["WW_SEED"] = seed.ToString(CultureInfo.InvariantCulture) },
             };
             using var tests = Process.Start(start)!;

@@ -21,7 +21,7 @@ public partial class DeadCodeTests
     public void Every_internal_member_is_used_by_what_ships()
     {
         var live = new Liveness(CodeGraph.Instance);
-        var (programs, tests) = (Words("Cli/"), Words("tests/", "fuzz/", "bench/"));
+        var (programs, tests) = (Words("Cli/", "Testing/"), Words("tests/", "fuzz/", "bench/"));
         var dead =
             from method in CodeGraph.Instance.Methods
             where !live.IsLive(method) && IsWritten(method)

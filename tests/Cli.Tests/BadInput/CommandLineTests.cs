@@ -14,7 +14,11 @@ public class CommandLineTests
     [InlineData("crawl", "cancel", "1")]
     [InlineData("demo")]
     public async Task An_unknown_flag(params string[] command) =>
-        (await Ww.RunAsync([.. command, "--nope"])).Refused(2, "unknown option '--nope'", $"ww {command[0]} --help");
+        (await Ww.RunAsync([.. command, "--nope"])).Refused(
+            2,
+            "unknown option '--nope'",
+            $"ww {string.Join(' ', command.TakeWhile(static word => word.All(char.IsLetter)))} --help"
+        );
 
     [Fact]
     public async Task An_unknown_command() => (await Ww.RunAsync("fly")).Refused(2, "unknown command 'fly'", "ww --help");
