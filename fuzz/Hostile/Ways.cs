@@ -63,6 +63,8 @@ internal static class Ways
         ["Closer"] = new([0], s_channel),
         ["Registry"] = new([0, 10]),
         ["Registry.Registration"] = new([0], s_provided),
+        ["ProcessNames"] = new([0, 12]),
+        ["BlobStore"] = new([0, 13]),
         ["Relay"] = new(null),
         ["Relay.Bytes"] = new([0], s_relayed),
         ["Guide"] = new([2]),
