@@ -179,7 +179,7 @@ public sealed class CancellationTests(QueueNode shared) : IClassFixture<QueueNod
             var type when type == typeof(ProcessRequest) => new ProcessRequest(),
             var type when type == typeof(CrawlRequest) => new CrawlRequest(["http://127.0.0.1/"]),
             var type when type == typeof(ServiceLocation) => ServiceLocation.AtAnchor("s", "/x"),
-            var type when type == typeof(int) && parameter.HasDefaultValue => parameter.DefaultValue,
+            var type when type == typeof(int) => parameter.HasDefaultValue ? parameter.DefaultValue : 1,
             var type when type == typeof(Cid) => Cid.Of([]),
             var type when type.IsValueType => Activator.CreateInstance(type),
             _ => null,

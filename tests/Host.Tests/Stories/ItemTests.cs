@@ -227,7 +227,7 @@ public sealed class ItemTests : IDisposable
         listener.SetMeasurementEventCallback<long>(
             (_, value, tags, _) =>
             {
-                keys += tags[0].Value is string peer && peer == node.Peer.ToString() ? value : 0;
+                keys += tags[0].Value is string name && name == NodeName.Of(node.Peer) ? value : 0;
             }
         );
         listener.Start();
