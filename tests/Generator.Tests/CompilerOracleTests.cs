@@ -42,7 +42,7 @@ public sealed class CompilerOracleTests
             StringSplitOptions.RemoveEmptyEntries
         );
         var files =
-            from root in foreign.Append(Schemas).Append(Path.GetDirectoryName(Language)!)
+            from root in foreign.Append(Schemas).Append(Path.GetDirectoryName(Language))
             from path in Directory.EnumerateFiles(root, "*.capnp", SearchOption.AllDirectories)
             select (Root: root, Path: path);
         var accepted = 0;
