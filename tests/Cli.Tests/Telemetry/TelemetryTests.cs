@@ -47,13 +47,18 @@ public sealed class TelemetryTests(ExportedStory story) : IClassFixture<Exported
     [Fact]
     public void A_visit_of_a_crawl_and_a_run_of_a_program_are_traces_too()
     {
-        var visit = story.Spans.First(static span => span.Name == "crawl.visit");
-        // The robots.txt of its site may be fetched too.
-        var fetch = Assert.Single(story.Spans, span =>
-            span.Parent == visit.Id && span.Name == "GET" && span.Attributes["url.full"] == visit.Attributes["url.full"]
+        // The first turn of a site fetches only its robots.txt, and the nodes export in any order. So start from the pages.
+        var pages = story.Spans.Where(static span => span.Name == "GET" && !IsRobots(span)).ToArray();
+        foreach (var page in pages)
+        {
+            Assert.Equal("crawl.visit", Assert.Single(story.Spans, span => span.Id == page.Parent).Name);
+        }
+
+        Assert.Contains(pages, page =>
+            page.Attributes.GetValueOrDefault("http.response.status_code") == "200"
+            && story.Spans.Any(span => span.Id == page.Parent && span.Attributes["url.full"] == page.Attributes["url.full"])
+            && story.Spans.Any(span => span.Trace == page.Trace && span.Name == "raft.propose")
         );
-        Assert.Equal("200", fetch.Attributes["http.response.status_code"]);
-        Assert.Contains(story.Spans, span => span.Trace == visit.Trace && span.Name == "raft.propose");
 
         var run = story.Spans.First(static span => span.Attributes.GetValueOrDefault("wetware.program.parent_pid") == "1");
         Assert.Equal("Executor/exec", Assert.Single(story.Spans, span => span.Id == run.Parent).Name);
@@ -118,6 +123,8 @@ public sealed class TelemetryTests(ExportedStory story) : IClassFixture<Exported
             );
         }
     }
+
+    private static bool IsRobots(ExportedSpan fetch) => fetch.Attributes["url.full"].EndsWith("/robots.txt", StringComparison.Ordinal);
 
     private static void RequireSame(string name, string[] documented, IEnumerable<string> seen)
     {
