@@ -21,11 +21,7 @@ internal static class Commands
     public static async Task<int> RunAsync(string[] args)
     {
         Completion? completion = null;
-        var start = StartCommand.Create();
-        var config = ConfigCommand.Create(() => completion!);
-        var root = Root(start, config, args);
-        RepeatedList.AddTo(root);
-        var parsed = root.Parse(args);
+        var parsed = Root(args, () => completion!).Parse(args);
         if (parsed.Action is not HelpAction && UsageError.Find(parsed) is { } error)
         {
             return Complain(error, ExitCode.Usage);
@@ -35,7 +31,7 @@ internal static class Commands
         {
             if (parsed.Action is not HelpAction)
             {
-                completion = Completion.Of(args, parsed, [.. start.Options, SharedOptions.Timeout()]);
+                completion = Completion.Of(args, parsed, static () => [.. StartCommand.Create().Options, SharedOptions.Timeout()]);
                 parsed = completion.Parsed;
                 if (UsageError.Find(parsed, completion) is { } misconfigured)
                 {
@@ -83,50 +79,69 @@ internal static class Commands
         Task<int> OnceAsync() => parsed.InvokeAsync(invocation, interruption.Token);
     }
 
-    private static RootCommand Root(Command start, Command config, string[] args) =>
-        new(Description)
+    /// <summary>Creates only the command that the first argument names, if it names one. All of them would slow down each start.</summary>
+    private static RootCommand Root(string[] args, Func<Completion> completion)
+    {
+        var (root, all) = (new RootCommand(Description) { Completion.FileOption }, All(completion));
+        var named = Array.FindAll(all, entry => args.Length > 0 && entry.Word == args[0]);
+        foreach (var entry in named.Length > 0 || args is ["--version"] ? named : all)
         {
-            Completion.FileOption,
-            start,
-            config,
-            ContextCommand.Create(),
-            ListCommand.Create(),
-            ClusterCommand.Create(),
-            StatusCommand.Create(),
-            HealthCommand.Create(),
-            MemberCommand.Create(),
-            AuthCommand.Create(),
-            PolicyCommand.Create(),
-            WhoAmICommand.Create(),
-            RecoverCommand.Create(),
-            BackupCommand.Create(),
-            RestoreCommand.Create(),
-            VerifyCommand.Create(),
-            CrawlCommand.Create(),
-            ResultsCommand.Create(),
-            RunCommand.Create(),
-            ExecCommand.Create(),
-            ProcessesCommand.Create(),
-            KillCommand.Create(),
-            RegistryCommand.Create(),
-            BlobCommand.Create(),
-            QueuesCommand.Create(),
-            KeyCommand.Create(),
-            PublishCommand.Create(),
-            SubscribeCommand.Create(),
-            AnchorCommand.Create(),
-            ChannelCommand.Create(),
-            ProvideCommand.Create(),
-            FindCommand.Create(),
-            Schemas.CapnpCommand.Create(args),
-            DemoCommand.Create(),
-            CompletionCommand.Create(),
-            HelpCommand.Create(),
-        };
+            var command = entry.Create();
+            Invariant.Check(entry.Word is null || entry.Word == command.Name || command.Aliases.Contains(entry.Word));
+            root.Add(command);
+        }
+
+        RepeatedList.AddTo(root);
+        return root;
+    }
+
+    private static Entry[] All(Func<Completion> completion) =>
+        [
+            new("start", StartCommand.Create),
+            new("config", () => ConfigCommand.Create(completion)),
+            new("context", ContextCommand.Create),
+            new("ls", ListCommand.Create),
+            new("cluster", ClusterCommand.Create),
+            new("status", StatusCommand.Create),
+            new("health", HealthCommand.Create),
+            new("member", MemberCommand.Create),
+            new("auth", AuthCommand.Create),
+            new("policy", PolicyCommand.Create),
+            new("whoami", WhoAmICommand.Create),
+            new("recover", RecoverCommand.Create),
+            new("backup", BackupCommand.Create),
+            new("restore", RestoreCommand.Create),
+            new("verify", VerifyCommand.Create),
+            new("crawl", CrawlCommand.Create),
+            new("results", ResultsCommand.Create),
+            new("run", RunCommand.Create),
+            new("exec", ExecCommand.Create),
+            new("ps", ProcessesCommand.Create),
+            new("kill", KillCommand.Create),
+            new("registry", RegistryCommand.Create),
+            new("blob", BlobCommand.Create),
+            new("queue", QueuesCommand.Create),
+            new("kv", KeyCommand.Create),
+            new("pub", PublishCommand.Create),
+            new("sub", SubscribeCommand.Create),
+            new("anchor", AnchorCommand.Create),
+            new("channel", ChannelCommand.Create),
+            new("provide", ProvideCommand.Create),
+            new("find", FindCommand.Create),
+            new("capnp", Schemas.CapnpCommand.Create),
+            new("demo", DemoCommand.Create),
+            new(null, CompletionCommand.Create),
+            new(null, HelpCommand.Create),
+        ];
 
     private static int Complain(string line, int code)
     {
         Console.Error.WriteLine(Paint.Error("ww: ") + line.ReplaceLineEndings(" "));
         return code;
     }
+
+    /// <summary>A command that is not created yet.</summary>
+    /// <param name="Word">Its name; null if it describes the others, and so needs them all.</param>
+    /// <param name="Create">Creates it.</param>
+    private sealed record Entry(string? Word, Func<Command> Create);
 }

@@ -25,6 +25,9 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
 
     /// <summary>How long another node can take over from one that refuses commands, because its disk is full or has failed.</summary>
     private static readonly TimeSpan s_refusedMax = TimeSpan.FromSeconds(1.5);
+
+    /// <summary>How long the last attempt may outlast <see cref="OutageMax"/>. A node that is alive gives its reason in this time.</summary>
+    private static readonly TimeSpan s_lastAnswerMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
     private readonly Lock _gate = new();
     private readonly QueueTelemetry _telemetry = new();
@@ -152,7 +155,7 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
             Outcome outcome;
             try
             {
-                outcome = await propose(bytes.WrittenMemory, cancellationToken).ConfigureAwait(false);
+                outcome = await AttemptAsync(bytes.WrittenMemory, started, cancellationToken).ConfigureAwait(false);
             }
             catch (WetwareException failure) when (isInDoubt && failure.Reason != FailureReason.OutcomeUnknown)
             {
@@ -188,6 +191,20 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
             }
 
             await Task.Delay(s_pause, time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask<Outcome> AttemptAsync(ReadOnlyMemory<byte> command, long started, CancellationToken cancellationToken)
+    {
+        var left = (OutageMax - time.GetElapsedTime(started)).TotalMilliseconds;
+        var patience = TimeSpan.FromMilliseconds(Math.Clamp(left, 0, int.MaxValue)) + s_lastAnswerMax;
+        try
+        {
+            return await propose(command, cancellationToken).WaitAsync(patience, time, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return Outcome.Unknown("no node has answered");
         }
     }
 

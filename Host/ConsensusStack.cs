@@ -231,7 +231,6 @@ internal sealed class ConsensusStack : IDisposable
                 ElectionTicks = options.ElectionTicks,
                 HeartbeatTicks = options.HeartbeatTicks,
                 WaitsAlone = !isFresh,
-                SkipsTerms = true,
             }
         );
         var election = options.RaftTick * options.ElectionTicks;

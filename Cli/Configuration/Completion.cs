@@ -13,10 +13,10 @@ internal sealed class Completion
 {
     private const string Prefix = "WW_";
 
-    private readonly IReadOnlyCollection<string> _known;
+    private readonly Lazy<HashSet<string>> _known;
     private readonly Dictionary<string, string> _origins;
 
-    private Completion(ParseResult parsed, IReadOnlyCollection<string> known, Dictionary<string, string> origins) =>
+    private Completion(ParseResult parsed, Lazy<HashSet<string>> known, Dictionary<string, string> origins) =>
         (Parsed, _known, _origins) = (parsed, known, origins);
 
     /// <summary>The command line, including the added options.</summary>
@@ -43,26 +43,26 @@ internal sealed class Completion
     /// <summary>Completes a command line.</summary>
     /// <param name="arguments">The arguments from the user.</param>
     /// <param name="parsed">The result of parsing them.</param>
-    /// <param name="configurable">The options of all commands that can be configured elsewhere.</param>
+    /// <param name="configurable">Returns the options of all commands that can be configured elsewhere. Called only if needed.</param>
     /// <exception cref="WetwareOptionsException">The file cannot be used.</exception>
-    public static Completion Of(string[] arguments, ParseResult parsed, IEnumerable<Option> configurable)
+    public static Completion Of(string[] arguments, ParseResult parsed, Func<IEnumerable<Option>> configurable)
     {
-        var known = configurable.Select(Name).ToHashSet(StringComparer.Ordinal);
+        var known = new Lazy<HashSet<string>>(() => configurable().Select(Name).ToHashSet(StringComparer.Ordinal));
         var path = parsed.GetValue(FileOption) ?? Environment.GetEnvironmentVariable(Variable(Name(FileOption)));
         // A context on the command line must not lose against a forgotten variable, or the command goes to another cluster.
         var isChosen = parsed.GetResult(Contexts.Option) is not null;
         path = (isChosen || string.IsNullOrEmpty(path)) && ContextOf(parsed) is { } context ? Contexts.Find(context) : path;
-        var file = string.IsNullOrEmpty(path) ? [] : ConfigurationFile.Read(path, known);
+        var file = string.IsNullOrEmpty(path) ? [] : ConfigurationFile.Read(path, known.Value);
         var origins = new Dictionary<string, string>(StringComparer.Ordinal);
         var added = new List<string>();
         AddSpec(parsed, origins, added);
         foreach (var option in parsed.CommandResult.Command.Options)
         {
             var name = Name(option);
-            if (known.Contains(name) && !origins.ContainsKey(name) && parsed.GetResult(option) is not { Implicit: false })
+            if (!origins.ContainsKey(name) && parsed.GetResult(option) is not { Implicit: false })
             {
                 var variable = isChosen && name != "timeout" ? null : FromEnvironment(option);
-                if ((variable ?? file.FirstOrDefault(value => value.Name == name)) is { Texts.Count: > 0 } value)
+                if ((variable ?? file.FirstOrDefault(value => value.Name == name)) is { Texts.Count: > 0 } value && known.Value.Contains(name))
                 {
                     origins[name] = value.Where;
                     added.AddRange(value.Texts.Select(text => $"{option.Name}={text}"));
@@ -82,7 +82,7 @@ internal sealed class Completion
     /// <exception cref="WetwareOptionsException">A variable does not belong to an option. The message names the first one.</exception>
     public void CheckVariables()
     {
-        string[] known = [.. _known.Append(Name(FileOption)).Append(Name(Contexts.Option)).Select(Variable)];
+        string[] known = [.. _known.Value.Append(Name(FileOption)).Append(Name(Contexts.Option)).Select(Variable)];
         foreach (var name in Environment.GetEnvironmentVariables().Keys.OfType<string>().Order(StringComparer.Ordinal))
         {
             if (name.StartsWith(Prefix, StringComparison.Ordinal) && !known.Contains(name))

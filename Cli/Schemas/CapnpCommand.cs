@@ -10,19 +10,18 @@ namespace Wetware.Cli.Schemas;
 /// <summary><c>ww capnp</c>: tools for Cap'n Proto schemas and messages. They need no cluster.</summary>
 internal static class CapnpCommand
 {
-    private const string Name = "capnp";
-
-    /// <summary>The subcommands exist only if the arguments can mean them, so that other commands do not load the compiler.</summary>
-    public static Command Create(string[] arguments)
-    {
-        var command = new Command(Name, "Compile, format and compare Cap'n Proto schemas, and convert messages.");
-        if (Array.Exists(arguments, argument => argument == "help" || argument.Contains(Name, StringComparison.Ordinal)))
+    public static Command Create() =>
+        new("capnp", "Compile, format and compare Cap'n Proto schemas, and convert messages.")
         {
-            AddSubcommands(command);
-        }
-
-        return command;
-    }
+            CompileCommand.Create(),
+            MessageCommands.Convert(),
+            MessageCommands.Text("decode", "Print the binary messages of standard input as text.", binary => (binary, "text")),
+            MessageCommands.Text("encode", "Write the text messages of standard input in binary form.", binary => ("text", binary)),
+            MessageCommands.Eval(),
+            SchemaCommands.Id(),
+            SchemaCommands.Format(),
+            SchemaCommands.Diff(),
+        };
 
     public static Option<string[]> ImportOption() =>
         new("--import-path", "-I")
@@ -53,19 +52,5 @@ internal static class CapnpCommand
         {
             throw new CommandException(fault.Message);
         }
-    }
-
-    private static void AddSubcommands(Command command)
-    {
-        command.Add(CompileCommand.Create());
-        command.Add(MessageCommands.Convert());
-        command.Add(MessageCommands.Text("decode", "Print the binary messages of standard input as text.", binary => (binary, "text")));
-        command.Add(
-            MessageCommands.Text("encode", "Write the text messages of standard input in binary form.", binary => ("text", binary))
-        );
-        command.Add(MessageCommands.Eval());
-        command.Add(SchemaCommands.Id());
-        command.Add(SchemaCommands.Format());
-        command.Add(SchemaCommands.Diff());
     }
 }

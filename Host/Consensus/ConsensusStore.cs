@@ -147,6 +147,7 @@ internal static class ConsensusStore
             ForwardProposals = false,
             ApplyingBytesMax = Limits.ApplyingBytesMax,
             AsksAfterRestart = true,
+            SkipsTerms = true,
             LostUpTo = stored.HasUnknown ? stored.StoredLast : LogIndex.Zero,
         };
 

@@ -7,7 +7,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>
-/// Sends commands to the leader of the group, and queries to this replica. A dropped command is retried until the timeout. A
+/// Sends commands to the leader of the group, and queries to this replica. A dropped command is retried for a moment. A
 /// command that may have been applied is reported as unknown and never retried. Safe for concurrent use.
 /// </summary>
 /// <param name="loop">The loop of the group.</param>
@@ -17,6 +17,8 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="note">Returns why there is no leader; empty if it is unknown.</param>
 internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forwarder, TimeSpan timeout, Func<string> note)
 {
+    /// <summary>Then the sender learns the reason, and decides by its own deadline whether to try again.</summary>
+    private static readonly TimeSpan s_retriesMax = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
     private readonly Action _abandon = group.AbandonProposals;
     private static readonly TimeSpan s_readingMax = TimeSpan.FromSeconds(1);
@@ -33,7 +35,7 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
             if (
                 outcome.Kind != OutcomeKind.Dropped
                 || command.Length > Consensus.Limits.CommandBytesMax
-                || TimeProvider.System.GetElapsedTime(started) > timeout
+                || TimeProvider.System.GetElapsedTime(started) > s_retriesMax
             )
             {
                 return outcome.Kind == OutcomeKind.Dropped && group.Status.Leader == NodeId.None && note() is { Length: > 0 } why

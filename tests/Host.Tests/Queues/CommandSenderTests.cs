@@ -26,6 +26,18 @@ public class CommandSenderTests
         Assert.Equal(2, attempts);
     }
 
+    [Fact]
+    public async Task An_attempt_without_an_answer_does_not_outlive_the_deadline()
+    {
+        var sender = new CommandSender(static (_, _) => new TaskCompletionSource<Outcome>().Task, TimeProvider.System)
+        {
+            OutageMax = TimeSpan.FromMilliseconds(10),
+        };
+        var cancellation = TestContext.Current.CancellationToken;
+        var call = sender.ExecuteAsync(QueueCommand.OpenSession, cancellation).AsTask().WaitAsync(TimeSpan.FromMinutes(1), cancellation);
+        Assert.Equal(FailureReason.OutcomeUnknown, (await Assert.ThrowsAsync<WetwareException>(() => call)).Reason);
+    }
+
     /// <summary>Another member may take over from one whose disk is full. If none does, the caller learns the reason soon.</summary>
     [Fact]
     public async Task A_command_that_a_full_disk_refuses_is_sent_again_for_a_moment()
