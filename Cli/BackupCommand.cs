@@ -115,7 +115,13 @@ internal static class BackupCommand
         using (backup)
         {
             begun();
-            var output = new FileStream(partial, from > 0 ? FileMode.Open : FileMode.Create, FileAccess.Write);
+            var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write };
+            if (!OperatingSystem.IsWindows())
+            {
+                options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+            }
+
+            var output = new FileStream(partial, options);
             await using (output.ConfigureAwait(false))
             {
                 output.SetLength(from);

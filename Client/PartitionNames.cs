@@ -17,6 +17,16 @@ internal static class PartitionNames
         return all.Select(info => firsts.GetValueOrDefault(info.Name)).FirstOrDefault(static count => count > 0);
     }
 
+    /// <summary>The queue of a partition; null if the name is not that of a partition.</summary>
+    public static string? QueueOf(string name) =>
+        name.LastIndexOf('#') is > 0 and var mark
+        && name[(mark + 1)..].Split("of") is [var first, var second]
+        && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && int.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+        && number <= count
+            ? name[..mark]
+            : null;
+
     private static string Of(string queue, int number, int count) =>
         count == 1 ? queue : string.Create(CultureInfo.InvariantCulture, $"{queue}#{number}of{count}");
 }

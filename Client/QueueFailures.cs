@@ -117,17 +117,18 @@ internal static class QueueFailures
             QueueStatus.AccountFull => new(
                 FailureReason.Exhausted,
                 $"no room for '{queue}': this client has created as many queues ({QueueLimits.AccountQueuesMax}) or keys "
-                    + $"({QueueLimits.AccountKeysMax}) as one client can; delete some"
+                    + $"({QueueLimits.AccountKeysMax}, with {QueueLimits.AccountKeyBytesMax >> 20} MiB) as one client can; delete some"
             ),
             QueueStatus.LeaseLost => new(
                 FailureReason.Conflict,
                 $"a lease on queue '{queue}' is lost: it expired or was ended, and another consumer may have the message"
             ),
             QueueStatus.Conflict => new(FailureReason.Invalid, "two operations of the transaction refer to the same message"),
-            QueueStatus.Full => Exhausted(
-                $"no room for another message of queue '{queue}': all queues together are full",
-                nameof(QueueLimits.PayloadBytesTotalMax),
-                QueueLimits.PayloadBytesTotalMax
+            QueueStatus.Full => new(
+                FailureReason.Exhausted,
+                $"no room for '{queue}': all queues together are full ({QueueLimits.MessagesMax} messages or "
+                    + $"{QueueLimits.PayloadBytesTotalMax >> 30} GiB), or all keys ({QueueLimits.KeyValuesMax} or "
+                    + $"{QueueLimits.KeyValueBytesTotalMax >> 20} MiB); delete some"
             ),
             QueueStatus.QueueMessagesFull => Full(queue, "messages", nameof(QueueOptions.MessagesMax), options.MessagesMax),
             QueueStatus.QueueBytesFull => Full(queue, "bytes", nameof(QueueOptions.BytesMax), options.BytesMax),

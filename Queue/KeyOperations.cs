@@ -34,7 +34,8 @@ internal sealed class KeyOperations(QueueState state)
             return QueueStatus.Malformed;
         }
 
-        if (state.Keys.Find(key) == 0)
+        var slot = state.Keys.Find(key);
+        if (slot == 0)
         {
             _added++;
             if (state.Keys.Count + _added > QueueLimits.KeyValuesMax)
@@ -50,7 +51,10 @@ internal sealed class KeyOperations(QueueState state)
 
         // The old value is freed only afterwards, so there must be room for both.
         BytesAdded += key.Length + valueLength;
-        return QueueStatus.Ok;
+        var owner = slot == 0 ? _account : state.Keys[slot].Account;
+        return owner != 0 && state.Keys.BytesOf(owner) + BytesAdded > QueueLimits.AccountKeyBytesMax
+            ? QueueStatus.AccountFull
+            : QueueStatus.Ok;
     }
 
     public static QueueStatus CheckDelete(ReadOnlySpan<byte> key) => IsKey(key) ? QueueStatus.Ok : QueueStatus.Malformed;

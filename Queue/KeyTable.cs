@@ -16,6 +16,7 @@ internal sealed class KeyTable(Arena bytes)
     private readonly byte[] _probe = new byte[QueueLimits.KeyNameBytesMax + 1];
     private int _probeLength;
     private readonly Dictionary<uint, int> _byAccount = [];
+    private readonly Dictionary<uint, long> _bytesByAccount = [];
     private SortedSet<int>? _byKey;
     private SortedSet<int>? _byTime;
     private int _used = 1;
@@ -45,6 +46,9 @@ internal sealed class KeyTable(Arena bytes)
 
     /// <summary>The number of keys that an account has created.</summary>
     public int CountOf(uint account) => _byAccount.GetValueOrDefault(account);
+
+    /// <summary>The bytes of these keys and their values.</summary>
+    public long BytesOf(uint account) => _bytesByAccount.GetValueOrDefault(account);
 
     /// <summary>The slot of a key; 0 if it does not exist.</summary>
     public int Find(ReadOnlySpan<byte> key)
@@ -224,6 +228,7 @@ internal sealed class KeyTable(Arena bytes)
         }
 
         HashSum -= record.Hash;
+        Charge(record.Account, -record.Key.Length - record.Value.Length);
         bytes.Free(record.Value);
         (record.Value, record.Hash) = (Block.Empty, 0);
     }
@@ -233,6 +238,17 @@ internal sealed class KeyTable(Arena bytes)
         var hash = StateHash.Mix(StateHash.Of(bytes.Read(record.Key)), StateHash.Of(bytes.Read(record.Value)));
         record.Hash = StateHash.Mix(hash ^ record.Revision, record.Expires ^ ((ulong)record.Account << 32));
         HashSum += record.Hash;
+        Charge(record.Account, record.Key.Length + record.Value.Length);
+    }
+
+    private void Charge(uint account, int change)
+    {
+        _bytesByAccount.Remove(account, out var before);
+        Invariant.Check(before + change >= 0);
+        if (before + change > 0)
+        {
+            _bytesByAccount.Add(account, before + change);
+        }
     }
 
     private void Probe(ReadOnlySpan<byte> key)

@@ -62,7 +62,10 @@ internal sealed class Completion
             if (!origins.ContainsKey(name) && parsed.GetResult(option) is not { Implicit: false })
             {
                 var variable = isChosen && name != "timeout" ? null : FromEnvironment(option);
-                if ((variable ?? file.FirstOrDefault(value => value.Name == name)) is { Texts.Count: > 0 } value && known.Value.Contains(name))
+                if (
+                    (variable ?? file.FirstOrDefault(value => value.Name == name)) is { Texts.Count: > 0 } value
+                    && known.Value.Contains(name)
+                )
                 {
                     origins[name] = value.Where;
                     added.AddRange(value.Texts.Select(text => $"{option.Name}={text}"));

@@ -3,8 +3,10 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Http;
 
@@ -17,7 +19,9 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, NodeT
     private const string EventStream = "text/event-stream";
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
-    private int _streams;
+    private readonly HttpConnections _connections = routes.ServiceProvider.GetRequiredService<HttpConnections>();
+    private readonly Allowance _requests = new(ExceededLimit.Of(HttpLimits.RequestsMax), "HTTP requests in progress");
+    private readonly Allowance _streams = new(ExceededLimit.Of(HttpLimits.StreamsMax), "live pages");
 
     /// <summary>Adds a route that chooses its response.</summary>
     public void Map(string method, string pattern, Func<HttpCall, CancellationToken, Task<IResult>> answer) =>
@@ -67,7 +71,16 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, NodeT
             var nodeEnded = tenure.Ended;
             using var call = await gate.AdmitAsync(context);
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, call.RightsChanged, nodeEnded);
-            await serve(call, stop.Token);
+            _requests.Take(call.Account, 1);
+            try
+            {
+                _connections.Keep(context);
+                await serve(call, stop.Token);
+            }
+            finally
+            {
+                _requests.Return(call.Account, 1);
+            }
         }
         catch (Exception failure) when (StatusOf(failure) is { } status)
         {
@@ -84,13 +97,9 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, NodeT
 
     private async Task SendEventsAsync(HttpCall call, Func<CancellationToken, IAsyncEnumerable<object>> events, CancellationToken stop)
     {
+        _streams.Take(call.Account, 1);
         try
         {
-            if (Interlocked.Increment(ref _streams) > HttpLimits.StreamsMax)
-            {
-                throw new WetwareException(FailureReason.Exhausted, $"this node serves {HttpLimits.StreamsMax} live pages; close one");
-            }
-
             using var life = CancellationTokenSource.CreateLinkedTokenSource(stop);
             life.CancelAfter(TimeSpan.FromTicks(Math.Clamp(call.Valid.Ticks, 0, HttpLimits.StreamTimeMax.Ticks)));
             var response = call.Context.Response;
@@ -104,7 +113,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, NodeT
         }
         finally
         {
-            Interlocked.Decrement(ref _streams);
+            _streams.Return(call.Account, 1);
         }
     }
 

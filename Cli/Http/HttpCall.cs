@@ -25,6 +25,9 @@ internal sealed class HttpCall(HttpContext context, WetwareNode node, HeldSessio
     /// <summary>The capabilities of the caller.</summary>
     public WetwareSession Session { get; } = held is null ? node.Session : new WetwareSession(held);
 
+    /// <summary>The account of the token; none without a login.</summary>
+    public PeerId Account => rights?.Account ?? PeerId.None;
+
     /// <summary>How much longer the login is valid.</summary>
     public TimeSpan Valid => valid;
 

@@ -3,11 +3,17 @@ namespace Wetware.Cli.Http;
 /// <summary>The limits of a node's HTTP port.</summary>
 internal static class HttpLimits
 {
-    /// <summary>Open connections. Further ones are closed at once, so that descriptors remain for the cluster.</summary>
-    public const int ConnectionsMax = 512;
+    /// <summary>Connections without an admitted request. A further one closes the oldest, so that probes still get in.</summary>
+    public const int StrangersMax = 512;
 
-    /// <summary>Open connections from one address or IPv6 network, so that one machine cannot keep probes out.</summary>
-    public const int ConnectionsPerAddressMax = 128;
+    /// <summary>Such connections from one address or IPv6 network. A further one closes the oldest of that address.</summary>
+    public const int StrangersPerAddressMax = 128;
+
+    /// <summary>Admitted requests in progress. One account can have three quarters. Further ones get status 429.</summary>
+    public const int RequestsMax = 128;
+
+    /// <summary>Bytes of messages or values after which a list ends, because they are read whole, every second.</summary>
+    public const int ValuesBytesMax = 2 << 20;
 
     /// <summary>Event streams. Each one asks the cluster once a second. Further ones get status 429.</summary>
     public const int StreamsMax = 32;

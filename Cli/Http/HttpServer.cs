@@ -2,10 +2,13 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
@@ -69,10 +72,11 @@ internal sealed class HttpServer : IAsyncDisposable
         // Only bugs are logged: a stranger can cause any number of the other messages.
         builder.Logging.AddProvider(new Forwarded(logs)).SetMinimumLevel(LogLevel.None).AddFilter("Microsoft.AspNetCore", LogLevel.Error);
         builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.MaxReadBufferSize = HttpLimits.RequestBytesMax);
+        builder.Services.RemoveAll<IConnectionListenerFactory>().AddSingleton<SocketTransportFactory>().AddSingleton<HttpConnections>();
+        builder.Services.AddSingleton<IConnectionListenerFactory>(static services => services.GetRequiredService<HttpConnections>());
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxConcurrentConnections = HttpLimits.ConnectionsMax;
             kestrel.Limits.MaxRequestBodySize = HttpLimits.RequestBytesMax;
             kestrel.Limits.RequestHeadersTimeout = HttpLimits.HeadersTimeout;
             kestrel.Limits.KeepAliveTimeout = HttpLimits.IdleTimeout;
@@ -80,7 +84,8 @@ internal sealed class HttpServer : IAsyncDisposable
             {
                 // With one request at a time, the limit on connections also limits requests.
                 listen.Protocols = HttpProtocols.Http1;
-                listen.Use(static next => new AddressLimiter(next).ServeAsync);
+                var connections = kestrel.ApplicationServices.GetRequiredService<HttpConnections>();
+                listen.Use(next => connection => connections.ServeAsync(connection, next));
                 if (https is not null)
                 {
                     listen.UseHttps(https);

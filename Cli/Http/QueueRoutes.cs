@@ -21,12 +21,12 @@ internal static class QueueRoutes
         api.View("/api/queue", async (call, stop) =>
         {
             var queue = await call.Session.Queues.FindAsync(call.Text("name"), stop);
-            var messages = queue.ScanAsync(0, deadOnly: call.Text("state", "") == "dead", stop).Select(Describe);
+            var messages = queue.ScanAsync(0, deadOnly: call.Text("state", "") == "dead", stop);
             var mayRead = call.May(ServiceNames.Queues, GrantText.Consume, queue.Name);
             return new
             {
                 queue = Describe(call, await call.Session.Queues.DescribeAsync(queue.Name, stop)),
-                messages = mayRead ? await Rows.OfAsync(messages, ValuesMax, stop) : null,
+                messages = mayRead ? await FirstAsync(messages, Describe, static message => message.Payload.Length) : null,
             };
         });
         api.Action("/api/queue/retry", async (call, stop) =>
@@ -38,8 +38,25 @@ internal static class QueueRoutes
         api.View("/api/keys", async (call, stop) =>
         {
             var keys = call.Session.Keys.ListAsync(call.Text("prefix", ""), stop);
-            return await Rows.OfAsync(keys.Select(Describe), ValuesMax, stop);
+            return await FirstAsync(keys, Describe, static entry => entry.Value.Length);
         });
+    }
+
+    private static async Task<Rows> FirstAsync<T>(IAsyncEnumerable<T> all, Func<T, object> describe, Func<T, int> bytesOf)
+    {
+        var (rows, bytes) = (new List<object>(), 0L);
+        await foreach (var item in all)
+        {
+            if (rows.Count == ValuesMax || bytes > HttpLimits.ValuesBytesMax)
+            {
+                return new Rows(rows, More: true);
+            }
+
+            rows.Add(describe(item));
+            bytes += bytesOf(item);
+        }
+
+        return new Rows(rows, More: false);
     }
 
     private static object Describe(HttpCall call, QueueInfo queue) =>

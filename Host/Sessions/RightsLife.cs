@@ -11,6 +11,9 @@ internal sealed class RightsLife
     private readonly CancellationTokenSource _over = new();
     private volatile string _reason = "";
 
+    /// <summary>Shared by all sessions with these rights.</summary>
+    public AnswerTurns Turns { get; } = new();
+
     /// <summary>Canceled at its end.</summary>
     public CancellationToken Over => _over.Token;
 

@@ -91,7 +91,7 @@ internal sealed class SessionRights
 
     /// <summary>Whether an action with a name of a service is allowed, for example publishing to a queue.</summary>
     public bool Allows(string service, string action, string name) =>
-        _grant.Allows(service, action, name) && _part.Allows(service, action, name);
+        Allows(_grant, service, action, name) && Allows(_part, service, action, name);
 
     /// <summary>Whether an action is allowed with a path of a service, or with one below it.</summary>
     public bool LeadsTo(string service, string action, string path) =>
@@ -143,6 +143,16 @@ internal sealed class SessionRights
             TextList.Write(wire.InitRoles(certificate.Roles.Count), certificate.Roles);
         }
     }
+
+    /// <summary>The right to a queue includes its partitions. Keys belong to the same service, and have none.</summary>
+    private static bool Allows(SessionGrant grant, string service, string action, string name) =>
+        grant.Allows(service, action, name)
+        || (
+            service == ServiceNames.Queues
+            && action is not (GrantText.Read or GrantText.Write)
+            && PartitionNames.QueueOf(name) is { } queue
+            && grant.Allows(service, action, queue)
+        );
 
     private sealed class Refusing(WetwareException denied) : ICapabilityServer
     {

@@ -78,6 +78,9 @@ public static class QueueLimits
     /// <summary>Keys that one account can have created, so that others can create some too. Then it cannot create another one.</summary>
     public const int AccountKeysMax = KeyValuesMax / 4 * 3;
 
+    /// <summary>Bytes of the keys that one account has created, with their values, so that others have room. Then puts are refused.</summary>
+    public const long AccountKeyBytesMax = KeyValueBytesTotalMax / 4 * 3;
+
     /// <summary>Keys in an answer, so that a query takes little time. The answer says where the next query continues.</summary>
     public const int KeyAnswerCountMax = 32 << 10;
 

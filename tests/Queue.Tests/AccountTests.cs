@@ -60,6 +60,24 @@ public sealed class AccountTests : IDisposable
     }
 
     [Fact]
+    public void An_account_leaves_room_for_the_values_of_others()
+    {
+        var (value, count) = (new byte[QueueLimits.ValueBytesMax], 0);
+        while (Store(Greedy, $"{count}") == QueueStatus.Ok)
+        {
+            count++;
+        }
+
+        Assert.Equal(QueueStatus.AccountFull, Store(Greedy, "one more"));
+        Assert.Equal(QueueStatus.Ok, Store(Modest, "modest"));
+        _queue.Do(QueueCommand.Transact(QueueOperation.Delete("1"u8.ToArray())));
+        Assert.Equal(QueueStatus.Ok, Store(Greedy, "one more"));
+
+        QueueStatus Store(uint account, string key) =>
+            Do(account, QueueCommand.Transact(QueueOperation.Put(Encoding.UTF8.GetBytes(key), value))).Status;
+    }
+
+    [Fact]
     public void The_replies_of_an_account_end_only_its_own_sessions()
     {
         var others = Do(Modest, QueueCommand.OpenSession).Session;

@@ -9,6 +9,9 @@ internal static class Limits
     /// <summary>Names in the cluster, because nodes read all of them when a named process ends. Further ones are refused.</summary>
     public const int NamesMax = 16_384;
 
+    /// <summary>Names in one environment, so that the users of others have room. Further ones are refused.</summary>
+    public const int EnvironmentNamesMax = NamesMax / 4 * 3;
+
     /// <summary>Milliseconds for which the names of a silent node last: longer than an election. Then others can take them.</summary>
     public const int LeaseMilliseconds = 5_000;
 

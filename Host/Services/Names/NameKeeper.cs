@@ -16,11 +16,9 @@ internal sealed class NameKeeper : IAsyncDisposable
     private readonly IHosts _hosts;
     private readonly Chore _chore;
     private readonly ConcurrentDictionary<ulong, bool> _watched = new();
+    private readonly NameCount _count = new();
     private bool _needsSweep;
     private bool _hasNames;
-
-    // The names of the cluster at the last sweep, and the puts on this node since then.
-    private int _count;
 
     public NameKeeper(NameBook book, ProcessTable processes, IHosts hosts, ILogger logger)
     {
@@ -48,14 +46,7 @@ internal sealed class NameKeeper : IAsyncDisposable
 
         try
         {
-            if (Interlocked.Increment(ref _count) > Limits.NamesMax)
-            {
-                throw new WetwareException(FailureReason.Exhausted, $"the registry already has {Limits.NamesMax} names")
-                {
-                    Limit = ExceededLimit.Of(Limits.NamesMax),
-                };
-            }
-
+            using var counted = _count.Begin(environment);
             // Not cancelled, because the sweep must come after the write.
             await _book.PutAsync($"{environment}/{name}", process, CancellationToken.None).ConfigureAwait(false);
         }
@@ -113,12 +104,13 @@ internal sealed class NameKeeper : IAsyncDisposable
     /// <summary>Removes the names of this node's ended processes, and of nodes that are gone. Returns false after a conflict.</summary>
     private async Task<bool> SweepAsync(CancellationToken stop)
     {
+        _count.BeginSweep();
         var ended = (await _book.ListAsync("").ConfigureAwait(false)).ToLookup(entry =>
             entry.Process.Node == _processes.Server
                 ? _processes.Find(entry.Process.Process) is null
                 : !entry.Counts && _hosts.Resolve(entry.Process.Node.ToString()).IsNone
         );
-        Volatile.Write(ref _count, ended[false].Count());
+        _count.EndSweep(ended[false].Select(static entry => entry.Path.Split('/', 2)[0]));
         _hasNames = ended[false].Any(entry => entry.Process.Node == _processes.Server);
         var removals = ended[true].Chunk(Limits.SweepCountMax).Select(some => _book.RemoveAsync(some, stop));
         return !(await Task.WhenAll(removals).ConfigureAwait(false)).Contains(false);

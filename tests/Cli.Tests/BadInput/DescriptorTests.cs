@@ -13,6 +13,26 @@ public sealed class DescriptorTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    public async Task A_node_survives_them_at_its_HTTP_port_too()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux() && File.Exists("/usr/bin/prlimit"), "needs prlimit");
+        using var node = new WwNode("a", _folder.FullPath) { Launcher = ["prlimit", "--nofile=400"] };
+        await node.StartAsync(null, "--http", "http://127.0.0.1:0");
+        var silent = new List<TcpClient>();
+        while (silent.Count < 400)
+        {
+            silent.Add(new TcpClient(IPEndPoint.Parse($"127.0.0.{9 + (silent.Count % 8)}:0")));
+            await silent[^1].ConnectAsync(IPAddress.Loopback, new Uri(node.Http!).Port);
+        }
+
+        using var probe = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        Assert.Equal("ok\n", await probe.GetStringAsync(node.Http + "/healthz"));
+        (await Ww.RunAsync("kv", "put", "a", "b", "--join", node.Address)).Succeeded();
+        silent.ForEach(static client => client.Dispose());
+        Assert.Equal(0, await node.StopAsync());
+    }
+
     /// <summary>With the lower limit, the idle node has little more than its reserve.</summary>
     [Theory]
     [InlineData(256)]

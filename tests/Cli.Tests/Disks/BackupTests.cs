@@ -25,6 +25,7 @@ public sealed class BackupTests : IDisposable
         await FillAsync(old);
         var told = (await Ww.RunAsync("backup", backup, "--join", old.Address)).Succeeded();
         Assert.Contains($"bytes in {backup}", told.Output, StringComparison.Ordinal);
+        Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(backup) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
         var before = await DigestAsync(old);
         old.Kill();
 

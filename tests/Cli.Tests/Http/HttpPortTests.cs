@@ -78,19 +78,17 @@ public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
         );
     }
 
-    [Fact]
-    public async Task Silent_connections_of_one_address_do_not_keep_probes_out()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(8)]
+    public async Task Silent_connections_do_not_keep_probes_out(int addresses)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs a second loopback address");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs more loopback addresses");
         var flood = new List<TcpClient>();
-        while (flood.Count < HttpLimits.ConnectionsMax + 10)
+        while (flood.Count < HttpLimits.StrangersMax + 10)
         {
-            flood.Add(new TcpClient(IPEndPoint.Parse("127.0.0.9:0")));
+            flood.Add(new TcpClient(IPEndPoint.Parse($"127.0.0.{9 + (flood.Count % addresses)}:0")));
             await flood[^1].ConnectAsync(IPAddress.Loopback, new Uri(served.Node.Http!).Port);
-            if (flood.Count > 2 * HttpLimits.ConnectionsPerAddressMax)
-            {
-                Assert.Equal(0, await Patience.For(flood[^1].Client.ReceiveAsync(new byte[1]), "the end of a connection beyond the limit"));
-            }
         }
 
         using var probe = new HttpClient(new SocketsHttpHandler { UseProxy = false });

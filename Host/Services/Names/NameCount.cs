@@ -1,0 +1,74 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Services.Names;
+
+/// <summary>
+/// Bounds the names of the cluster and of each environment. It counts those of the last sweep, and the puts of this node that the sweep
+/// may have missed. Safe for concurrent use.
+/// </summary>
+internal sealed class NameCount
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
+    private readonly List<Put> _puts = [];
+    private int _total;
+
+    /// <summary>Counts a put before it starts.</summary>
+    /// <exception cref="WetwareException">There is no room.</exception>
+    public Put Begin(string environment)
+    {
+        lock (_lock)
+        {
+            if (_total >= Limits.NamesMax || _counts.GetValueOrDefault(environment) >= Limits.EnvironmentNamesMax)
+            {
+                var (what, limit) =
+                    _total >= Limits.NamesMax
+                        ? ("the registry", ExceededLimit.Of(Limits.NamesMax))
+                        : ($"environment '{environment}'", ExceededLimit.Of(Limits.EnvironmentNamesMax));
+                throw new WetwareException(FailureReason.Exhausted, $"{what} already has {limit.Value} names") { Limit = limit };
+            }
+
+            Add(environment);
+            _puts.Add(new Put(environment));
+            Invariant.Check(_puts.Count <= _total);
+            return _puts[^1];
+        }
+    }
+
+    /// <summary>Called before the names are read. They will include the puts that have ended.</summary>
+    public void BeginSweep()
+    {
+        lock (_lock)
+        {
+            _puts.RemoveAll(static put => put.HasEnded);
+        }
+    }
+
+    /// <summary>Called with the environment of each name that was read.</summary>
+    public void EndSweep(IEnumerable<string> environments)
+    {
+        lock (_lock)
+        {
+            _counts.Clear();
+            _total = 0;
+            foreach (var environment in environments.Concat(_puts.Select(static put => put.Environment)))
+            {
+                Add(environment);
+            }
+        }
+    }
+
+    private void Add(string environment) => (_counts[environment], _total) = (_counts.GetValueOrDefault(environment) + 1, _total + 1);
+
+    /// <summary>A put. Dispose it when it has ended.</summary>
+    public sealed class Put(string environment) : IDisposable
+    {
+        private volatile bool _hasEnded;
+
+        public string Environment => environment;
+
+        public bool HasEnded => _hasEnded;
+
+        public void Dispose() => _hasEnded = true;
+    }
+}

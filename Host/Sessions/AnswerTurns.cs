@@ -1,0 +1,61 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core;
+
+namespace Wetware.Host.Sessions;
+
+/// <summary>
+/// Limits the answers that are being made for one account. A connection is charged for an answer only when it is complete. Without turns,
+/// many small calls could make all their large answers at once. A call waits among those of its account first, so that a flood delays
+/// other accounts little. Safe for concurrent use.
+/// </summary>
+// A semaphore without a wait handle has no resources to release.
+#pragma warning disable CA1001
+internal sealed class AnswerTurns
+#pragma warning restore CA1001
+{
+    /// <summary>Lists that are being made for an account. Each can take some megabytes. Further calls wait.</summary>
+    public const int ListsMax = 2;
+
+    /// <summary>Answers of up to a megabyte, mostly of a few bytes, that are being made for an account. Further calls wait.</summary>
+    private const int ItemsMax = 64;
+
+    /// <summary>Accounts that can use all their turns at once in this process. Then calls wait.</summary>
+    private const int BusyAccountsMax = 8;
+
+    private static readonly SemaphoreSlim s_lists = new(BusyAccountsMax * ListsMax);
+    private static readonly SemaphoreSlim s_items = new(BusyAccountsMax * ItemsMax);
+    private readonly SemaphoreSlim _lists = new(ListsMax);
+    private readonly SemaphoreSlim _items = new(ItemsMax);
+
+    /// <summary>Waits until a list can be made. Its holder must not wait for another turn, or for a client.</summary>
+    public ValueTask<Turn> ForListAsync(CancellationToken stop) => TakeAsync(_lists, s_lists, stop);
+
+    /// <summary>Waits until a single value or the reply to a command can be made.</summary>
+    public ValueTask<Turn> ForItemAsync(CancellationToken stop) => TakeAsync(_items, s_items, stop);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private static async ValueTask<Turn> TakeAsync(SemaphoreSlim own, SemaphoreSlim all, CancellationToken stop)
+    {
+        await own.WaitAsync(stop).ConfigureAwait(false);
+        try
+        {
+            await all.WaitAsync(stop).ConfigureAwait(false);
+            return new Turn(own, all);
+        }
+        catch (OperationCanceledException)
+        {
+            own.Release();
+            throw;
+        }
+    }
+
+    /// <summary>A turn. Dispose it once, when the answer is in the results of its call.</summary>
+    public readonly struct Turn(SemaphoreSlim own, SemaphoreSlim all) : IDisposable
+    {
+        public void Dispose()
+        {
+            all.Release();
+            Invariant.Check(own.Release() < ItemsMax);
+        }
+    }
+}
