@@ -38,7 +38,7 @@ internal sealed class RomOptions
 
     private readonly Option<string> _invoke = new("--invoke")
     {
-        Description = "Call this exported function with the arguments as numbers, and print its results.",
+        Description = "Call this export with the arguments as numbers, and print its results. _initialize, or else _start, runs first.",
         HelpName = "function",
     };
 

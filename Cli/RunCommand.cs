@@ -21,6 +21,8 @@ internal static class RunCommand
         "processes-stack-bytes",
         "processes-wall-time-max",
         "processes-fuel-max",
+        "processes-compile-time-max",
+        "processes-compile-bytes-max",
         "processes-code-folder",
         "processes-code-bytes-max",
     ];
@@ -45,6 +47,7 @@ internal static class RunCommand
             {
                 var options = settings.Read(parsed).Processes with
                 {
+                    ReservedProcessors = 0,
                     Folders =
                     [
                         .. Folders(parsed.GetValue(writable), isWritable: true),

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Wetware.Cli.Configuration;
-using Wetware.Cli.Http;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Host.Sessions;
 
 namespace Wetware.Cli;
 

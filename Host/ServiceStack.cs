@@ -149,12 +149,13 @@ internal sealed class ServiceStack : IAsyncDisposable
     {
         var names = new NameBook(keys(ServiceNames.Names));
         var folder = new BlockFolder(Path.GetFullPath(Path.Combine(_options.DataFolder, ServiceNames.Blobs)), _options.BlobBytesMax);
+        var pins = new PinBook(keys(ServiceNames.Blobs), keys("pins"), folder.BytesMax);
         var exchange = new BlockExchange(folder, hosts);
         (_processes.Server, _bytecode.ReadBlob) = (server, exchange.ReadAllAsync);
         return
         [
             new NamesService(names, new NameKeeper(names, _processes, hosts, _logger)),
-            new BlobsService(folder, exchange, new PinKeeper(keys(ServiceNames.Blobs), folder, exchange, hosts, _logger)),
+            new BlobsService(folder, exchange, new PinKeeper(pins, folder, exchange, hosts, _logger) { ProgramHeld = _bytecode.Prepare }),
         ];
     }
 
@@ -216,6 +217,14 @@ internal sealed class ServiceStack : IAsyncDisposable
     public async Task<(HeldSession Session, SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate)
     {
         Invariant.Check(_services is not null);
+        var rights = await AdmitAsync(account, certificate).ConfigureAwait(false);
+        using var session = _services.Open(rights);
+        return (HeldSession.Make(session.Write), rights);
+    }
+
+    /// <summary>Returns the rights of an account whose identity is proved.</summary>
+    public async Task<SessionRights> AdmitAsync(PeerId account, ReadOnlyMemory<byte> certificate)
+    {
         var refusal = _admission.Refuse(account, certificate.Span, asNode: false);
         var rights = refusal is null ? await _admission.RightsOfAsync(account).ConfigureAwait(false) : null;
         if (rights is null || rights.IsNone)
@@ -224,8 +233,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             throw new WetwareException(FailureReason.Denied, $"login of peer {account} denied: {refusal}");
         }
 
-        using var session = _services.Open(rights);
-        return (HeldSession.Make(session.Write), rights);
+        return rights;
     }
 
     /// <summary>Starts this node's workers for crawls.</summary>

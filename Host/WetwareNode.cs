@@ -194,6 +194,9 @@ public sealed class WetwareNode : IAsyncDisposable
     /// <summary>Stops the node.</summary>
     public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
 
+    /// <summary>Checks requests to the HTTP API of an application.</summary>
+    public BearerTokens Tokens => new(_options.Namespace, _services);
+
     /// <inheritdoc cref="ServiceStack.LogInAsync"/>
     internal Task<(HeldSession Session, Sessions.SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate) =>
         _services.LogInAsync(account, certificate);

@@ -19,4 +19,7 @@ public sealed record CompileOptions
 
     /// <summary>Where an engine keeps machine code for later processes; null for nowhere. The managed engine keeps none.</summary>
     public CodeCache? Cache { get; init; }
+
+    /// <summary>Ends a compilation with an <see cref="OperationCanceledException"/>.</summary>
+    public CancellationToken Cancellation { get; init; }
 }

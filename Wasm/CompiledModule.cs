@@ -54,7 +54,7 @@ public sealed class CompiledModule : IModule
     {
         options ??= CompileOptions.Default;
         options.Limits.Validate();
-        var deadline = new Deadline(options.Limits.CompileTimeMax);
+        var deadline = new Deadline(options.Limits.CompileTimeMax, options.Cancellation);
         var definition = ModuleDecoder.Decode(bytes, options.Limits);
         ModuleValidator.Validate(definition, options.Limits, deadline);
         var code = ModuleCompiler.Compile(definition, options, deadline);

@@ -48,71 +48,82 @@ public sealed class ModuleCache
 
     /// <summary>
     /// Like <see cref="Get(IEngine, ReadOnlyMemory{byte})"/>, for a caller that already has an identifier of the content, such as a CID.
-    /// Equal
-    /// identifiers must mean equal bytes.
+    /// Equal identifiers must mean equal bytes. If one caller cancels, the next one that waits compiles the module.
     /// </summary>
-    public IModule Get(IEngine engine, string contentId, ReadOnlyMemory<byte> bytes)
+    public IModule Get(IEngine engine, string contentId, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(contentId);
-        contentId = $"{engine.Name}/{contentId}";
-        LinkedListNode<Entry> node;
-        lock (_lock)
+        while (true)
         {
-            if (_entries.TryGetValue(contentId, out var known))
+            var (node, isNew) = Touch($"{engine.Name}/{contentId}");
+            if (isNew)
             {
-                _byUse.Remove(known);
-                _byUse.AddFirst(known);
-                node = known;
+                return Compile(node, engine, bytes, cancellationToken);
             }
-            else
-            {
-                node = _byUse.AddFirst(new Entry(contentId, new Lazy<IModule>(() => Compile(engine, bytes))));
-                _entries.Add(contentId, node);
-            }
-        }
 
-        try
-        {
-            var module = node.Value.Module.Value;
-            Account(node);
-            return module;
-        }
-        catch
-        {
-            Forget(node);
-            throw;
+            if (node.Value.Done.Task.WaitAsync(cancellationToken).GetAwaiter().GetResult() is { } module)
+            {
+                return module;
+            }
         }
     }
 
-    /// <summary>Whether a module is compiled and in the cache, so that getting it does not wait.</summary>
-    public bool Contains(IEngine engine, string contentId)
+    /// <summary>Returns a module without waiting; null unless it is compiled and in the cache.</summary>
+    public IModule? Find(IEngine engine, string contentId)
+    {
+        var key = $"{engine.Name}/{contentId}";
+        lock (_lock)
+        {
+            return _entries.ContainsKey(key) ? Touch(key).Node.Value.Module : null;
+        }
+    }
+
+    private (LinkedListNode<Entry> Node, bool IsNew) Touch(string key)
     {
         lock (_lock)
         {
-            return _entries.TryGetValue($"{engine.Name}/{contentId}", out var known) && known.Value.IsCounted;
+            if (!_entries.TryGetValue(key, out var known))
+            {
+                return (_entries[key] = _byUse.AddFirst(new Entry(key)), true);
+            }
+
+            _byUse.Remove(known);
+            _byUse.AddFirst(known);
+            return (known, false);
         }
     }
 
-    private IModule Compile(IEngine engine, ReadOnlyMemory<byte> bytes)
+    private IModule Compile(LinkedListNode<Entry> node, IEngine engine, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _compilations);
-        return engine.Compile(bytes, _options);
+        IModule? module = null;
+        try
+        {
+            return module = engine.Compile(bytes, _options with { Cancellation = cancellationToken });
+        }
+        finally
+        {
+            Account(node, module);
+            node.Value.Done.SetResult(module);
+        }
     }
 
-    private void Account(LinkedListNode<Entry> node)
+    private void Account(LinkedListNode<Entry> node, IModule? module)
     {
         lock (_lock)
         {
-            if (!node.Value.IsCounted && node.List is not null)
+            Core.Invariant.Check(node.List is not null && node.Value.Module is null);
+            node.Value.Module = module;
+            _bytes += module?.SizeBytes ?? 0;
+            if (module is null)
             {
-                node.Value.IsCounted = true;
-                _bytes += node.Value.Module.Value.SizeBytes;
+                Drop(node);
             }
 
             for (var last = _byUse.Last; _bytes > _bytesMax && last is not null; )
             {
                 var before = last.Previous;
-                if (last.Value.IsCounted)
+                if (last.Value.Module is not null)
                 {
                     Drop(last);
                 }
@@ -122,37 +133,23 @@ public sealed class ModuleCache
         }
     }
 
-    private void Forget(LinkedListNode<Entry> node)
-    {
-        lock (_lock)
-        {
-            if (node.List is not null)
-            {
-                Drop(node);
-            }
-        }
-    }
-
     private void Drop(LinkedListNode<Entry> node)
     {
         _byUse.Remove(node);
         _entries.Remove(node.Value.ContentId);
-        if (node.Value.IsCounted)
-        {
-            _bytes -= node.Value.Module.Value.SizeBytes;
-        }
-
+        _bytes -= node.Value.Module?.SizeBytes ?? 0;
         Core.Invariant.Check(_bytes >= 0 && (_entries.Count > 0 || _bytes == 0));
         Core.Invariant.Check(_entries.Count == _byUse.Count);
     }
 
-    private sealed class Entry(string contentId, Lazy<IModule> module)
+    private sealed class Entry(string contentId)
     {
         public string ContentId { get; } = contentId;
 
-        public Lazy<IModule> Module { get; } = module;
+        /// <summary>Its result is null if the compilation has failed.</summary>
+        public TaskCompletionSource<IModule?> Done { get; } = new();
 
-        /// <summary>Whether its size is included in the sum. It is known only after the compilation.</summary>
-        public bool IsCounted { get; set; }
+        /// <summary>Invariant: if it is set, its size is included in the sum.</summary>
+        public IModule? Module { get; set; }
     }
 }

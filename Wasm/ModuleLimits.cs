@@ -64,8 +64,11 @@ public sealed record ModuleLimits
     /// <summary>Targets of one br_table.</summary>
     public int BranchTargetsMax { get; init; } = 65_536;
 
-    /// <summary>Processor time to decode, validate and emit one module. The JIT runs later, when a function is first called.</summary>
+    /// <summary>Processor time to compile one module. The JIT of the managed engine runs later, when a function is first called.</summary>
     public TimeSpan CompileTimeMax { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Bytes of memory of a compiler that has a process of its own. Beyond them, the process is killed.</summary>
+    public long CompileBytesMax { get; init; } = 2L << 30;
 
     internal void Validate()
     {

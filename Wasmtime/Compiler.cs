@@ -6,19 +6,21 @@ using Wetware.Wasmtime.Interop;
 namespace Wetware.Wasmtime;
 
 /// <summary>Compiles modules or components, or takes their code from a cache.</summary>
-internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserialize, Compiler.Saver serialize)
+internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserialize, Compiler.Saver serialize, Action<nint> delete)
 {
     public delegate nint Loader(nint engine, ReadOnlySpan<byte> bytes, nint count, out nint compiled);
 
     public delegate nint Saver(nint compiled, out Vector code);
 
-    public static Compiler Modules { get; } = new(ModuleApi.Compile, ModuleApi.Deserialize, ModuleApi.Serialize);
+    public static Compiler Modules { get; } = new(ModuleApi.Compile, ModuleApi.Deserialize, ModuleApi.Serialize, ModuleApi.Delete);
 
-    public static Compiler Components { get; } = new(ComponentApi.Compile, ComponentApi.Deserialize, ComponentApi.Serialize);
+    public static Compiler Components { get; } =
+        new(ComponentApi.Compile, ComponentApi.Deserialize, ComponentApi.Serialize, ComponentApi.Delete);
 
     /// <summary>The caller owns the result.</summary>
-    public nint Compile(ReadOnlySpan<byte> bytes, EngineSettings settings, CodeCache? cache)
+    public nint Compile(ReadOnlySpan<byte> bytes, EngineSettings settings, CompileOptions options, bool isInProcess)
     {
+        var cache = options.Cache;
         var key = cache is null
             ? ""
             : CodeCache.Key(
@@ -35,19 +37,30 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
             return compiled;
         }
 
-        if (Faults.Message(compile(settings.Engine, bytes, bytes.Length, out compiled)) is { } refusal)
+        var code = isInProcess ? Translate(bytes, settings) : CompilerProcess.Translate(bytes, settings, options);
+        if (Faults.Message(deserialize(settings.Engine, code, code.Length, out compiled)) is { } refusal)
+        {
+            throw new ModuleException(ModuleFault.LimitExceeded, refusal);
+        }
+
+        Invariant.Check(compiled != 0);
+        cache?.Write(key, code);
+        return compiled;
+    }
+
+    /// <summary>Compiles in this process, and returns the serialised code.</summary>
+    public byte[] Translate(ReadOnlySpan<byte> bytes, EngineSettings settings)
+    {
+        if (Faults.Message(compile(settings.Engine, bytes, bytes.Length, out var compiled)) is { } refusal)
         {
             throw new ModuleException(ModuleFault.Invalid, refusal);
         }
 
-        Invariant.Check(compiled != 0);
-        if (cache is not null && Faults.Message(serialize(compiled, out var code)) is null)
-        {
-            cache.Write(key, code.Bytes);
-            ModuleApi.DeleteBytes(ref code);
-        }
-
-        return compiled;
+        using var owned = new Owned(compiled, delete);
+        Faults.ThrowIfUnlinked(serialize(compiled, out var code));
+        var copy = code.Bytes.ToArray();
+        ModuleApi.DeleteBytes(ref code);
+        return copy;
     }
 
     /// <summary>Loads compiled code into an engine with another size of stack. The caller owns the result.</summary>

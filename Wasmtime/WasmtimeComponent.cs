@@ -37,7 +37,7 @@ public static class WasmtimeComponent
     private static uint Run(ReadOnlySpan<byte> bytes, WasiOptions wasi, StoreOptions limits, CompileOptions options)
     {
         var settings = new EngineSettings(limits.Fuel is not null, options.Version3, limits.StackBytes);
-        using var component = new Owned(Compiler.Components.Compile(bytes, settings, options.Cache), ComponentApi.Delete);
+        using var component = new Owned(Compiler.Components.Compile(bytes, settings, options, isInProcess: true), ComponentApi.Delete);
         using var world = Export(component, 0, RunInterface);
         using var export = Export(component, world.Pointer, RunFunction);
         using var linker = new Owned(ComponentApi.NewLinker(settings.Engine), ComponentApi.DeleteLinker);

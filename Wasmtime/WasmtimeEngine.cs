@@ -5,18 +5,27 @@ using Wetware.Wasmtime.Interop;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// Compiles WebAssembly 3.0 to machine code with Wasmtime. The native library is loaded at the first use. A compilation cannot be
-/// cancelled, so <see cref="ModuleLimits.CompileTimeMax"/> does not apply.
+/// Compiles WebAssembly 3.0 to machine code with Wasmtime. The native library is loaded at the first use. The compiler runs in a
+/// child process with a low priority, which is killed when it exceeds a limit or is cancelled.
 /// </summary>
 public sealed class WasmtimeEngine : IEngine
 {
     /// <inheritdoc/>
     public string Name => "wasmtime";
 
+    /// <summary>
+    /// Whether the compiler runs in this process, for a self-contained application or for trusted modules. Then a compilation cannot be
+    /// cancelled, and has no limits of time and memory.
+    /// </summary>
+    public bool CompilesInProcess { get; init; }
+
     /// <inheritdoc/>
-    public string? Load() => Library.IsLoaded.Value ? null : $"its native library does not load on {RuntimeInformation.RuntimeIdentifier}";
+    public string? Load() =>
+        !Library.IsLoaded.Value ? $"its native library does not load on {RuntimeInformation.RuntimeIdentifier}"
+        : CompilesInProcess || ChildProgram.CanStart ? null
+        : ChildProgram.Missing;
 
     /// <inheritdoc/>
     public IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null) =>
-        new WasmtimeModule(bytes.Span, options ?? CompileOptions.Default);
+        new WasmtimeModule(bytes.Span, options ?? CompileOptions.Default, CompilesInProcess);
 }

@@ -18,11 +18,11 @@ internal sealed unsafe class WasmtimeModule : IModule
     // By the size of the stack, which belongs to a native engine.
     private readonly Dictionary<int, Linked> _linked = [];
 
-    public WasmtimeModule(ReadOnlySpan<byte> bytes, CompileOptions options)
+    public WasmtimeModule(ReadOnlySpan<byte> bytes, CompileOptions options, bool isInProcess)
     {
         _outline = Outline.Of(bytes, options.Limits);
         _settings = new EngineSettings(options.Fuel, options.Version3, StoreOptions.Default.StackBytes);
-        var module = Compiler.Modules.Compile(bytes, _settings, options.Cache);
+        var module = Compiler.Modules.Compile(bytes, _settings, options, isInProcess);
         ModuleApi.ImageRange(module, out var start, out var end);
         Invariant.Check(start <= end);
         SizeBytes = end - start + OverheadBytes;

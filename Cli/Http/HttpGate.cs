@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Wetware.Core;
 using Wetware.Host;
+using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Http;
 
@@ -11,8 +12,6 @@ namespace Wetware.Cli.Http;
 /// </summary>
 internal sealed class HttpGate(HttpSettings settings, Func<WetwareNode?> current)
 {
-    private const string Bearer = "Bearer ";
-
     /// <summary>Admits a request. The caller must dispose the result.</summary>
     /// <exception cref="BadHttpRequestException">It is refused.</exception>
     /// <exception cref="WetwareException">The node does not run, or does not accept the account.</exception>
@@ -50,14 +49,14 @@ internal sealed class HttpGate(HttpSettings settings, Func<WetwareNode?> current
             return null;
         }
 
-        if (!header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase))
+        try
         {
-            throw Unauthorized("this node asks for a bearer token; 'ww auth token --identity FILE' prints one");
+            return LoginToken.Read(header, settings.Namespace);
         }
-
-        var token = LoginToken.Open(header[Bearer.Length..], settings.Namespace)
-            ?? throw Unauthorized("the token is damaged, or belongs to another namespace");
-        return token.End > DateTimeOffset.UtcNow ? token : throw Unauthorized($"the token expired at {token.End:u}");
+        catch (WetwareException invalid)
+        {
+            throw Unauthorized(invalid.Message);
+        }
     }
 
     private void RefuseStrangers(HttpRequest request)

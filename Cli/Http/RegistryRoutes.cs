@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Wetware.Client;
 using Wetware.Core;
 
@@ -33,8 +34,11 @@ internal static class RegistryRoutes
         CancellationToken stop
     )
     {
-        // The web server decodes everything in a path but the slash.
-        var name = call.Text("name").Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
+        // The web server decodes everything in a path but the slash, so its result is ambiguous.
+        var path = call.Context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
+        var name = path.IndexOf(All + "/", StringComparison.Ordinal) is var at and >= 0
+            ? Uri.UnescapeDataString(path.AsSpan(at + All.Length + 1))
+            : call.Text("name");
         var process = await ask(name, Environment(call), stop)
             ?? throw new WetwareException(FailureReason.NotFound, $"there is no name '{name}'");
         return Results.Json(RegistryCommand.Describe(name, process));

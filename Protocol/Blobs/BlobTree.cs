@@ -56,7 +56,7 @@ internal static class BlobTree
     /// <param name="get">
     /// Returns the verified block of an id. It also learns where the block's content starts, and its size if known.
     /// </param>
-    /// <param name="destination">Receives the content in order.</param>
+    /// <param name="destination">Receives the content in order. For <see cref="Stream.Null"/>, a repeated part is read once.</param>
     /// <param name="cancellationToken">Cancels the writes.</param>
     public static async Task ReadAsync(
         Cid root,
@@ -65,6 +65,7 @@ internal static class BlobTree
         CancellationToken cancellationToken
     )
     {
+        var seen = new HashSet<(Cid, long, int)>();
         await CopyAsync(root, await get(root, 0, null).ConfigureAwait(false), 0, 0).ConfigureAwait(false);
 
         async Task CopyAsync(Cid cid, byte[] block, long offset, int depth)
@@ -76,6 +77,14 @@ internal static class BlobTree
             }
 
             var links = depth < Limits.DepthMax ? TreeBlock.Decode(block) : throw TreeBlock.Malformed();
+
+            // Only the last part may be short. Otherwise a few blocks could describe millions of parts of one byte.
+            if (links.SkipLast(1).Any(static link => link.Size < Limits.BlockBytesMax))
+            {
+                throw TreeBlock.Malformed();
+            }
+
+            links.RemoveAll(link => destination == Stream.Null && !seen.Add((link.Cid, link.Size, depth)));
             var (ahead, next, nextOffset) = (new Queue<Task<byte[]>>(), 0, offset);
             foreach (var link in links)
             {
@@ -85,9 +94,7 @@ internal static class BlobTree
                 }
 
                 var child = await ahead.Dequeue().ConfigureAwait(false);
-
-                // Only the last part may be short. Otherwise a few blocks could describe millions of parts of one byte.
-                if (TreeBlock.SizeOf(link.Cid, child) != link.Size || (link.Size < Limits.BlockBytesMax && ahead.Count > 0))
+                if (TreeBlock.SizeOf(link.Cid, child) != link.Size)
                 {
                     throw TreeBlock.Malformed();
                 }

@@ -21,6 +21,23 @@ internal static unsafe partial class HostThread
         }
     }
 
+    /// <summary>Lowers the priority for good, also of the threads that this one starts. Outside Linux, it affects the process.</summary>
+    public static void LowerPriority(int niceness)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            using var self = Process.GetCurrentProcess();
+            self.PriorityClass = ProcessPriorityClass.BelowNormal;
+            return;
+        }
+
+        _ = Nice(niceness);
+    }
+
+    [LibraryImport("libc", EntryPoint = "nice")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Nice(int increment);
+
     [LibraryImport("libc", EntryPoint = "clock_gettime")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int ClockTime(int clock, nint* time);

@@ -4,7 +4,7 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasm.Validation;
 
 /// <summary>Rejects a module whose compilation uses the processor for longer than <see cref="ModuleLimits.CompileTimeMax"/>.</summary>
-internal readonly struct Deadline(TimeSpan allowed)
+internal readonly struct Deadline(TimeSpan allowed, CancellationToken cancellationToken = default)
 {
     private readonly long _began = Stopwatch.GetTimestamp();
     private readonly TimeSpan _used = HostThread.ProcessorTime;
@@ -12,6 +12,8 @@ internal readonly struct Deadline(TimeSpan allowed)
     /// <param name="offset">How far the compiler has come.</param>
     public void Check(int offset)
     {
+        cancellationToken.ThrowIfCancellationRequested();
+
         // The wall clock is cheaper to read, and never behind.
         if (Stopwatch.GetElapsedTime(_began) > allowed && HostThread.ProcessorTime - _used > allowed)
         {

@@ -5,6 +5,8 @@ internal sealed class DescriptorTable(int countMax)
 {
     private readonly Dictionary<int, Descriptor> _descriptors = [];
 
+    public IEnumerable<DirectoryDescriptor> Folders => _descriptors.Values.OfType<DirectoryDescriptor>();
+
     public void Set(int number, Descriptor descriptor) => _descriptors.Add(number, descriptor);
 
     /// <summary>

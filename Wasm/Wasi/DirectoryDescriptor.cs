@@ -11,9 +11,9 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
 {
     public override FileType Type => FileType.Directory;
 
-    public string Root { get; } = root;
+    public string Root { get; private set; } = root;
 
-    public string[] Inside { get; } = inside;
+    public string[] Inside { get; private set; } = inside;
 
     public bool Writable { get; } = writable;
 
@@ -46,6 +46,15 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
 
     /// <summary>The names of the listing in progress. A cookie is an index, so it stays valid while the guest removes entries.</summary>
     public string[]? Listing { get; set; }
+
+    /// <summary>Follows the guest's rename of this folder, or of one above it.</summary>
+    public void Follow(ResolvedPath from, ResolvedPath to)
+    {
+        if (Root == from.Folder.Root && Inside.AsSpan().StartsWith(from.Inside))
+        {
+            (Root, Inside) = (to.Folder.Root, [.. to.Inside, .. Inside[from.Inside.Length..]]);
+        }
+    }
 
     public override void SetTimes(long? accessed, long? modified) => HostFiles.SetTimes(HostPath, accessed, modified);
 }

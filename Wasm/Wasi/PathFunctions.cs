@@ -81,11 +81,22 @@ internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
         : status.Type == FileType.Directory ? Errno.IsDir
         : Do(() => File.Delete(place.Host));
 
-    private static Errno Rename(ResolvedPath from, ResolvedPath to) =>
+    private Errno Rename(ResolvedPath from, ResolvedPath to) =>
         from.Status is not { } status ? Errno.NoEnt
         : from.IsStart || to.IsStart ? Errno.Busy
         : to.NeedsFolder && status.Type != FileType.Directory ? Errno.NotDir
-        : Do(() => HostFiles.Move(from.Host, to.Host));
+        : Move(from, to);
+
+    private Errno Move(ResolvedPath from, ResolvedPath to)
+    {
+        HostFiles.Move(from.Host, to.Host);
+        foreach (var folder in descriptors.Folders)
+        {
+            folder.Follow(from, to);
+        }
+
+        return Errno.Success;
+    }
 
     private static Errno Link(ResolvedPath from, ResolvedPath to) =>
         !OperatingSystem.IsLinux() ? Errno.NotSup

@@ -51,7 +51,7 @@ static int start(ww_answer *host, ww_view session, ww_cap root, const char *peer
     char path[256];
     ww_answer answer;
     ww_call call;
-    ww_cap executor = ww_get_cap(host, session, SESSION_EXECUTOR), pub_sub = ww_get_cap(host, session, SESSION_PUBSUB);
+    ww_cap executor = ww_get_service(host, session, SESSION_EXECUTOR), pub_sub = ww_get_service(host, session, SESSION_PUBSUB);
     ww_start(&call, executor, EXECUTOR, 0, 1, 5);
     ww_set_cap(&call, ww_init(call.params, 0, 0, SESSION_POINTERS), SESSION_PUBSUB, pub_sub);
     ww_set_data(call.params, 1, inner, sizeof inner);
@@ -88,7 +88,7 @@ int main(void) {
 
     ww_view session = get_session(&answer);
     uint64_t self = server_of(session);
-    ww_cap root = ww_get_cap(&answer, session, SESSION_ANCHOR);
+    ww_cap root = ww_get_service(&answer, session, SESSION_ANCHOR);
     ww_free(&answer);
 
     ww_start(&call, root, ANCHOR, 0, 0, 0);

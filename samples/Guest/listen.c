@@ -28,7 +28,7 @@ int main(int argc, char **argv) {
     ww_call call;
     uint32_t ended = 0;
     left = argc > 2 ? atoi(argv[2]) : 1;
-    ww_cap router = ww_get_cap(&answer, get_session(&answer), SESSION_PUBSUB);
+    ww_cap router = ww_get_service(&answer, get_session(&answer), SESSION_PUBSUB);
     ww_free(&answer);
     ww_start(&call, router, ROUTER, 0, 0, 1);
     ww_set_text(call.params, 0, argc > 1 ? argv[1] : "news");

@@ -24,9 +24,9 @@ static inline ww_address ww_self(void) {
 static inline int names_call(uint16_t method, const char *environment, const char *name, ww_address given, ww_address *found) {
     ww_answer answer;
     ww_call call;
-    ww_cap names = ww_get_cap(&answer, get_session(&answer), SESSION_NAMES);
+    ww_cap names = ww_get_service(&answer, get_session(&answer), SESSION_NAMES);
     ww_free(&answer);
-    if (names == WW_NONE) return fputs("this program needs --grant names\n", stderr), -1;
+    if (names == WW_NONE) return complain("names", &answer), -1;
     ww_start(&call, names, PROCESS_NAMES, method, 2, 2);
     ww_set_text(call.params, 0, environment);
     ww_set_text(call.params, 1, name);

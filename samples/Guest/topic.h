@@ -31,7 +31,7 @@ static inline ww_view get_session(ww_answer *answer) {
 static inline int publish(const char *name, const char *text) {
     ww_answer answer;
     ww_call call;
-    ww_cap router = ww_get_cap(&answer, get_session(&answer), SESSION_PUBSUB);
+    ww_cap router = ww_get_service(&answer, get_session(&answer), SESSION_PUBSUB);
     ww_free(&answer);
     if (router == WW_NONE) return complain("topics", &answer);
 

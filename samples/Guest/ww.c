@@ -408,6 +408,10 @@ static int other(ww_frame *frame, ww_view message) {
     return kind == ABORT ? -1 : 0;
 }
 
+/* Why the last null capability was null. */
+static const char unnamed[] = "the capability is null: it was not granted";
+static const char *missing = unnamed;
+
 static int refuse(ww_answer *answer, const char *reason) {
     size_t length = strlen(reason);
     if (length >= sizeof answer->reason) length = sizeof answer->reason - 1;
@@ -490,12 +494,11 @@ static int deliver(ww_call *call, ww_answer *answer) {
     if (!failed) {
         memset(answer, 0, sizeof *answer);
         answer->question = next_question++;
-        if (!call->message.failed) {
-            /* The target is the first word behind the call. */
-            uint32_t *target = (uint32_t *)(call->message.words + 9);
-            if (*target == WW_BOOT) *target = boot;
-        }
-        if (call->message.failed) failed = refuse(answer, "the parameters do not fit");
+        /* The target is the first word behind the call. */
+        uint32_t *target = call->message.failed ? NULL : (uint32_t *)(call->message.words + 9);
+        if (target && *target == WW_BOOT) *target = boot;
+        if (!target) failed = refuse(answer, "the parameters do not fit");
+        else if (*target == WW_NONE) failed = refuse(answer, missing);
         else if (send_call(call, answer->question)) failed = refuse(answer, call->message.failed ? "out of memory" : "the host has closed the socket");
     }
     free(call->message.words);
@@ -551,9 +554,22 @@ static uint32_t cap_index(ww_list caps, ww_view from, unsigned pointer) {
 
 ww_cap ww_get_cap(ww_answer *answer, ww_view from, unsigned pointer) {
     uint32_t index = cap_index(answer->caps, from, pointer);
+    if (index == UINT32_MAX) refuse(answer, missing = unnamed);
     if (index >= 32 || answer->taken >> index & 1) return WW_NONE;
     answer->taken |= 1u << index;
     return cap_of(ww_list_struct(answer->caps, index));
+}
+
+#define DENIED(service) "'" service "' is not granted to this program; start it with --grant " service
+
+ww_cap ww_get_service(ww_answer *answer, ww_view session, unsigned pointer) {
+    static const char *const denied[] = {
+        unnamed, DENIED("view"), DENIED("queues"), DENIED("crawls"), DENIED("member-admin"), unnamed, DENIED("processes"),
+        DENIED("pubsub"), DENIED("anchors"), DENIED("channels"), DENIED("registry"), unnamed, DENIED("names"), DENIED("blobs"),
+    };
+    ww_cap service = ww_get_cap(answer, session, pointer);
+    if (service == WW_NONE && pointer < sizeof denied / sizeof *denied) refuse(answer, missing = denied[pointer]);
+    return service;
 }
 
 ww_cap ww_borrow_cap(ww_request *request, ww_view from, unsigned pointer) {

@@ -120,6 +120,9 @@ const char *ww_list_text(ww_list list, uint32_t index, uint32_t *length);
 /* A capability, which is the caller's from here on (ww_release); WW_NONE for null. */
 ww_cap ww_get_cap(ww_answer *answer, ww_view from, unsigned pointer);
 
+/* The same for a service of a session. If it is not granted, the reason of the answer says so, as does that of a call to it. */
+ww_cap ww_get_service(ww_answer *answer, ww_view session, unsigned pointer);
+
 /* A call of a capability that this guest serves; all of it is valid until the handler returns. */
 typedef struct {
     uint64_t interface_id;

@@ -27,6 +27,7 @@ internal sealed class SchedulerNode : IAsyncDisposable
             .Range(0, options.Workers)
             .Select(_ => worker.RunAsync(_stop.Token))
             .Append(BuryAsync(book, _stop.Token))
+            .Concat(options.Workers > 0 ? [worker.PrepareAsync(_stop.Token)] : [])
             .ToArray();
         _workers = Task.WhenAll(workers);
         Completion = EndAsync(workers);
@@ -50,6 +51,8 @@ internal sealed class SchedulerNode : IAsyncDisposable
                 WetwareOptions.Default with
                 {
                     DataFolder = options.DataFolder,
+                    Authority = options.Authority,
+                    PolicyFile = options.PolicyFile,
                     Listen = [options.Listen],
                     Join = options.Dial.IsNone ? options.Join : await FindGatewayAsync(options, cancellationToken).ConfigureAwait(false),
                     Discover = options is { Dial.IsNone: true, Discover: { } place } ? [place] : [],
@@ -64,7 +67,7 @@ internal sealed class SchedulerNode : IAsyncDisposable
         try
         {
             var book = await TaskBook.OpenAsync(node.Session, cancellationToken).ConfigureAwait(false);
-            app = NewApp(options.Urls, book);
+            app = NewApp(options.Urls, book, options.Authority is null ? null : node.Tokens);
             await app.StartAsync(cancellationToken).ConfigureAwait(false);
             return new SchedulerNode(node, app, book, options);
         }
@@ -95,11 +98,14 @@ internal sealed class SchedulerNode : IAsyncDisposable
     private static async Task<IReadOnlyList<string>> FindGatewayAsync(SchedulerOptions options, CancellationToken cancellationToken)
     {
         const int SearchesMax = 20;
+        var client = WetwareClientOptions.Default with
+        {
+            Timeout = TimeSpan.FromSeconds(30),
+            IdentityFile = options.Authority is null ? null : Path.Combine(options.DataFolder, "identity.pem"),
+        };
         for (var search = 0; search < SearchesMax; search++)
         {
-            var found = await BootFinder
-                .FindAsync([options.Discover!], WetwareClientOptions.Default with { Timeout = TimeSpan.FromSeconds(30) }, cancellationToken)
-                .ConfigureAwait(false);
+            var found = await BootFinder.FindAsync([options.Discover!], client, cancellationToken).ConfigureAwait(false);
             if (found.Where(address => address.EndsWith($"/{options.Dial}", StringComparison.Ordinal)).ToArray() is [_, ..] gateway)
             {
                 return gateway;
@@ -142,7 +148,7 @@ internal sealed class SchedulerNode : IAsyncDisposable
         }
     }
 
-    private static WebApplication NewApp(string urls, TaskBook book)
+    private static WebApplication NewApp(string urls, TaskBook book, BearerTokens? guard)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
@@ -150,7 +156,7 @@ internal sealed class SchedulerNode : IAsyncDisposable
             .WebHost.UseUrls(urls)
             .ConfigureKestrel(static kestrel => kestrel.Limits.MaxRequestBodySize = Limits.ProgramBytesMax + Limits.FieldsBytesMax);
         var app = builder.Build();
-        new TaskApi(book, TimeProvider.System).Map(app);
+        new TaskApi(book, guard, TimeProvider.System).Map(app);
         return app;
     }
 }

@@ -10,7 +10,7 @@ internal sealed record SchedulerOptions
     /// <summary>The command line.</summary>
     public const string Usage =
         "usage: scheduler [--gateway | --dial PEER] [--discover MULTIADDR] [--data FOLDER]"
-        + " [--listen MULTIADDR] [--join MULTIADDR]... [--urls URL] [--workers N]";
+        + " [--listen MULTIADDR] [--join MULTIADDR]... [--urls URL] [--workers N] [--authority PEER] [--policy FILE]";
 
     /// <summary>The folder for the node's persistent data.</summary>
     public string DataFolder { get; init; } = "scheduler-data";
@@ -26,6 +26,12 @@ internal sealed record SchedulerOptions
 
     /// <summary>The gateway to find and join; none by default.</summary>
     public PeerId Dial { get; init; }
+
+    /// <summary>The authority of a closed cluster. With it, each request needs a token and a right.</summary>
+    public string? Authority { get; init; }
+
+    /// <summary>A policy for this node instead of the cluster's.</summary>
+    public string? PolicyFile { get; init; }
 
     /// <summary>Where REST is served.</summary>
     public string Urls { get; init; } = "http://127.0.0.1:8080";
@@ -57,13 +63,17 @@ internal sealed record SchedulerOptions
                         ? peer
                         : throw new FormatException($"--dial must be the peer id that the gateway printed, not '{value}'"),
                 },
+                "--authority" => options with { Authority = value },
+                "--policy" => options with { PolicyFile = value },
                 "--urls" => options with { Urls = Http(value) },
                 "--workers" => options with { Workers = Count(value) },
                 var other => throw new FormatException($"there is no {other}; {Usage}"),
             };
         }
 
-        return options;
+        return options.Authority is not null || new Uri(options.Urls).IsLoopback
+            ? options
+            : throw new FormatException($"every machine that can reach {options.Urls} could run programs; add --authority");
     }
 
     /// <summary>Several workers can start in one folder, so each has a port and a data folder of its own.</summary>

@@ -75,6 +75,10 @@ internal static class Submission
         Require(!task.Arguments.Any(static argument => argument.Contains('\0', StringComparison.Ordinal)), "an argument holds no NUL");
         Require(Number(form, "complete", 0, 0, int.MaxValue) == 0, "complete is 0, because a new task has no runs");
         Require(task.Call is null || task.Arguments.Count == 0, "a task has either arg or difficulty");
+        Require(
+            task.Call is null || CompiledModule.Compile(program).TypeOf(TaskCall.Function) is { Parameters.Length: 2 },
+            "with difficulty, the module must export run(input, difficulty)"
+        );
         RequireRoom(task.Input.Length <= Limits.InputBytesMax, $"input is at most {Limits.InputBytesMax} bytes");
         return (task, program);
     }

@@ -2,11 +2,15 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Wetware.Core;
+using Wetware.Host;
 
 namespace Wetware.Samples.Scheduler;
 
 /// <summary>The tasks over REST. Every error is an object with a line of text, <c>error</c>.</summary>
-internal sealed class TaskApi(TaskBook book, TimeProvider time)
+/// <param name="book">The tasks.</param>
+/// <param name="guard">Decides about each request; null in an open cluster.</param>
+/// <param name="time">The clock.</param>
+internal sealed class TaskApi(TaskBook book, BearerTokens? guard, TimeProvider time)
 {
     public void Map(WebApplication app)
     {
@@ -18,6 +22,7 @@ internal sealed class TaskApi(TaskBook book, TimeProvider time)
                 .ExecuteAsync(context.HttpContext)
         );
         app.Use(AnswerFailuresAsync);
+        app.Use(AuthorizeAsync);
         app.MapGet("/tasks", ListAsync);
         app.MapGet("/tasks/{id}", GetAsync);
         app.MapPost("/tasks", SubmitAsync);
@@ -112,6 +117,32 @@ internal sealed class TaskApi(TaskBook book, TimeProvider time)
             RunEnding.Refused => "refused",
             _ => "lost",
         };
+
+    private async Task AuthorizeAsync(HttpContext context, RequestDelegate next)
+    {
+        var (request, right) = (context.Request, HttpMethods.IsGet(context.Request.Method) ? "read" : "write");
+        try
+        {
+            if (guard is not null)
+            {
+                await guard.AuthorizeAsync(request.Headers.Authorization.ToString(), "queues", right, "scheduler").ConfigureAwait(false);
+            }
+            else if (request.Headers.Origin.Count > 0)
+            {
+                // Without tokens, any web page could post a form to this machine.
+                throw new WetwareException(FailureReason.Denied, "requests from web sites are refused");
+            }
+        }
+        catch (WetwareException refused) when (refused.Reason is FailureReason.Invalid or FailureReason.Denied)
+        {
+            context.Response.Headers.WWWAuthenticate = "Bearer";
+            var status = refused.Reason == FailureReason.Invalid ? StatusCodes.Status401Unauthorized : StatusCodes.Status403Forbidden;
+            await Error(status, refused.Message).ExecuteAsync(context).ConfigureAwait(false);
+            return;
+        }
+
+        await next(context).ConfigureAwait(false);
+    }
 
     private async Task<IResult> ListAsync(CancellationToken cancellationToken)
     {

@@ -77,6 +77,13 @@ internal sealed class TaskBook
         return [.. tasks.OrderBy(static task => task.Submitted)];
     }
 
+    /// <summary>Each new version of a task.</summary>
+    public IAsyncEnumerable<TaskRecord> WatchAsync(CancellationToken cancellationToken) =>
+        _session
+            .Keys.WatchAsync(Tasks, cancellationToken: cancellationToken)
+            .Where(static change => !change.Value.IsEmpty)
+            .Select(static change => Read<TaskRecord>(change.Value));
+
     /// <summary>A task; null if there is none.</summary>
     public async Task<TaskRecord?> FindAsync(string id, CancellationToken cancellationToken) =>
         await _session.Keys.GetAsync(Tasks + id, cancellationToken).ConfigureAwait(false) is { } entry

@@ -39,6 +39,26 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Time
         }
     }
 
+    /// <summary>Gives the programs of new tasks to the node, which compiles them before their first run is due.</summary>
+    public async Task PrepareAsync(CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            await FollowAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            // A failure only costs time: each run fetches its program itself, and reports why it cannot.
+            await Task.Delay(s_pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        async Task FollowAsync()
+        {
+            await foreach (var task in book.WatchAsync(stop).Where(static task => task.Completions == 0).ConfigureAwait(false))
+            {
+                await ProgramAsync(task, stop).ConfigureAwait(false);
+            }
+        }
+    }
+
     private async Task HandleAsync(Lease<RunTicket> run, CancellationToken stop)
     {
         using var held = CancellationTokenSource.CreateLinkedTokenSource(stop, run.Message.Lost);

@@ -1,6 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
+using Wetware.Client.Identity;
+using Wetware.Core.Identity;
+using Wetware.Host.Sessions;
 using Wetware.Samples.Scheduler;
 
 namespace Wetware.Scheduler.Tests;
@@ -45,6 +48,38 @@ public sealed class GatewayTests : IDisposable
 
         Assert.All(runs, run => Assert.Equal("2832", $"{run!["result"]}"));
         Assert.DoesNotContain(runs, run => $"{run!["worker"]}" == $"{gateway.Node.Peer}");
+    }
+
+    [Fact]
+    public async Task In_a_closed_cluster_the_policy_decides_about_each_request()
+    {
+        using var authority = PeerKey.Create();
+        using var stranger = PeerKey.Create();
+        var (policy, end) = (Path.Combine(_folder.FullName, "policy.toml"), DateTimeOffset.UtcNow.AddDays(1));
+        await File.WriteAllTextAsync(policy, "[role.reader]\nqueues.read = 'scheduler'\n[role.writer]\nqueues = ['scheduler']");
+        _ = (Token("a", "node"), Token("b", "node"));
+        await using var gateway = await StartAsync("a", "--gateway", "--authority", $"{authority.Peer}", "--policy", policy);
+        await using var worker = await StartAsync("b", "--dial", $"{gateway.Node.Peer}", "--authority", $"{authority.Peer}");
+        Assert.Equal((401, 401), await AskAsync("none"));
+        Assert.Equal((403, 403), await AskAsync(LoginToken.Sign(stranger, "ww", end)));
+        Assert.Equal((200, 403), await AskAsync(Token("c", "reader")));
+        Assert.Equal((200, 404), await AskAsync(Token("d", "writer")));
+
+        string Token(string name, string role)
+        {
+            var file = Path.Combine(_folder.CreateSubdirectory(name).FullName, "identity.pem");
+            using var bare = IdentityFile.LoadOrCreate(file);
+            var certificate = MembershipCertificate.Issue(authority, "ww", bare.Peer, end, [role]);
+            File.WriteAllText(IdentityFile.CertificateOf(file), Convert.ToBase64String(certificate));
+            using var key = IdentityFile.Load(file);
+            return LoginToken.Sign(key, "ww", end);
+        }
+
+        async Task<(int Read, int Write)> AskAsync(string token)
+        {
+            using var http = new HttpClient { BaseAddress = gateway.Url, DefaultRequestHeaders = { Authorization = new("Bearer", token) } };
+            return ((int)(await http.GetAsync("tasks")).StatusCode, (int)(await http.DeleteAsync("tasks/x")).StatusCode);
+        }
     }
 
     private static int FreePort()

@@ -101,8 +101,10 @@ public sealed class WasiEscapeTests : IDisposable
         _guest.Change("path_create_directory", Data, "a/b");
         Assert.Equal(Errno.Success, _guest.Open(Data, "a/b", Folder));
         var folder = _guest.Result;
-        Assert.Equal(Errno.Success, _guest.Rename(Data, "a", Data, "moved"));
-        Assert.Equal(Errno.Success, _guest.Link("..", Data, "a"));
+        Assert.Equal(Errno.Success, _guest.Rename(Data, "a", Data, "c"));
+        Assert.Equal(Errno.Success, _guest.Open(folder, "follows its own rename", Create, WriteRight));
+        Directory.Move(Path.Combine(_top.FullName, "data", "c"), Path.Combine(_top.FullName, "data", "moved"));
+        Assert.Equal(Errno.Success, _guest.Link("..", Data, "c"));
         Directory.CreateDirectory(Path.Combine(_top.FullName, "b"));
         File.WriteAllText(Path.Combine(_top.FullName, "b", "secret"), "do not read");
         Assert.Equal(Errno.NoEnt, _guest.Open(folder, "secret"));

@@ -59,6 +59,20 @@ public sealed class WasmtimeEngineTests() : EngineContract(new WasmtimeEngine())
     }
 
     [Fact]
+    public void A_hostile_module_ends_at_a_limit_or_a_cancellation_and_the_next_one_is_compiled()
+    {
+        var hostile = Wat.Bytes($"(module (func {string.Concat(Enumerable.Repeat("loop call 0 end ", 100_000))}))");
+        Assert.Contains("MiB of memory", Refusal(new() { CompileBytesMax = 64 << 20 }), StringComparison.Ordinal);
+        Assert.Contains("0.1 s", Refusal(new() { CompileTimeMax = TimeSpan.FromSeconds(0.1) }), StringComparison.Ordinal);
+        using var soon = new CancellationTokenSource(100);
+        Assert.Throws<OperationCanceledException>(() => new WasmtimeEngine().Compile(hostile, new() { Cancellation = soon.Token }));
+        Assert.Empty(Start("""(func (export "go"))""").Call("go"));
+
+        string Refusal(ModuleLimits limits) =>
+            Assert.Throws<ModuleException>(() => new WasmtimeEngine().Compile(hostile, new() { Limits = limits })).Message;
+    }
+
+    [Fact]
     public void The_layouts_are_those_of_the_package() =>
         Assert.Contains(
             $"\"Wasmtime\" Version=\"{Library.Version}\"",

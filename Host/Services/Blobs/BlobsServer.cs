@@ -1,6 +1,7 @@
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Loops;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Blobs;
@@ -10,7 +11,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>The blobs of the cluster for one session.</summary>
-internal sealed class BlobsServer(BlockFolder folder, BlockExchange exchange, PinKeeper keeper, SessionRights rights) : BlobStore.IServer
+internal sealed class BlobsServer(BlockFolder folder, BlockExchange exchange, PinKeeper keeper, AccountTurns turns, SessionRights rights)
+    : BlobStore.IServer
 {
     public async ValueTask PutAsync(CallContext<BlobStore.PutParams.Reader, BlobStore.PutResults.Builder> call)
     {
@@ -23,7 +25,9 @@ internal sealed class BlobsServer(BlockFolder folder, BlockExchange exchange, Pi
 
         if (
             TreeBlock.SizeOf(cid, block) > folder.BytesMax
-            || !await Task.Run(() => folder.Write(cid, block), call.Cancellation).ConfigureAwait(false)
+            || !await folder
+                .InTurnAsync(rights.Account, () => folder.Write(cid, block, rights.Account), call.Cancellation)
+                .ConfigureAwait(false)
         )
         {
             throw folder.Full();
@@ -42,21 +46,26 @@ internal sealed class BlobsServer(BlockFolder folder, BlockExchange exchange, Pi
         var replicas = call.Params.Replicas is > 0 and <= Limits.ReplicasMax
             ? (int)call.Params.Replicas
             : throw new WetwareException(FailureReason.Invalid, $"a blob has 1 to {Limits.ReplicasMax} replicas");
-        var holders = await keeper
-            .PinAsync(Check(call.Params.Root.Span, GrantText.Write), replicas, call.Cancellation)
+        var root = Check(call.Params.Root.Span, GrantText.Write);
+        var holders = await turns
+            .RunAsync(rights.Account, () => keeper.PinAsync(root, replicas, rights, call.Cancellation), call.Cancellation)
             .ConfigureAwait(false);
         call.Results.Holders = (uint)holders;
     }
 
     public async ValueTask RemoveAsync(CallContext<BlobStore.RemoveParams.Reader, BlobStore.RemoveResults.Builder> call)
     {
-        var wasPinned = await keeper.RemoveAsync(Check(call.Params.Root.Span, GrantText.Write), call.Cancellation).ConfigureAwait(false);
+        var root = Check(call.Params.Root.Span, GrantText.Write);
+        var wasPinned = await turns
+            .RunAsync(rights.Account, () => keeper.RemoveAsync(root, rights, call.Cancellation), call.Cancellation)
+            .ConfigureAwait(false);
         call.Results.WasPinned = wasPinned;
     }
 
     public async ValueTask ListAsync(CallContext<BlobStore.ListParams.Reader, BlobStore.ListResults.Builder> call)
     {
         rights.Require(ServiceNames.Blobs, GrantText.Read, "");
+        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
         var pins = await keeper.ListAsync().ConfigureAwait(false);
         var list = call.Results.InitPins(pins.Count);
         for (var i = 0; i < pins.Count; i++)
@@ -67,10 +76,13 @@ internal sealed class BlobsServer(BlockFolder folder, BlockExchange exchange, Pi
         }
     }
 
-    public async ValueTask SettleAsync(CallContext<BlobStore.SettleParams.Reader, BlobStore.SettleResults.Builder> call) =>
-        await keeper
-            .SettleAsync(Check(call.Params.Root.Span, GrantText.Write), call.Params.IsRemoved, call.Cancellation)
-            .ConfigureAwait(false);
+    public async ValueTask SettleAsync(CallContext<BlobStore.SettleParams.Reader, BlobStore.SettleResults.Builder> call)
+    {
+        // A client could make more nodes hold a blob than its pin pays for.
+        rights.Require(ServiceNames.MemberAdmin, GrantText.Change, "");
+        var root = Check(call.Params.Root.Span, GrantText.Write);
+        await keeper.SettleAsync(root, call.Params.IsRemoved, call.Cancellation).ConfigureAwait(false);
+    }
 
     private Cid Check(ReadOnlySpan<byte> bytes, string action)
     {

@@ -24,7 +24,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
     public async Task<byte[]> GetAsync(Cid cid, Cid root, CancellationToken cancellationToken)
     {
         Invariant.Check(!cid.IsNone);
-        return await Task.Run(() => folder.Read(cid), cancellationToken).ConfigureAwait(false)
+        return await folder.InTurnAsync(PeerId.None, () => folder.Read(cid), cancellationToken).ConfigureAwait(false)
             ?? (root.IsNone ? null : await FetchAsync(cid, root, cancellationToken).ConfigureAwait(false))
             ?? throw new WetwareException(FailureReason.NotFound, $"no node that answers has {cid}");
     }
@@ -65,7 +65,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
                 )
                 {
                     // A node without room, or with a full disk, still passes the block on.
-                    Task cached = Task.Run(() => folder.Write(cid, block), cancellationToken);
+                    Task cached = folder.InTurnAsync(PeerId.None, () => folder.Write(cid, block), cancellationToken);
                     await cached.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                     return block;
                 }

@@ -1,22 +1,24 @@
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Loops;
 using Wetware.Protocol.Blobs;
 
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
 /// The blocks of a node: a file for each, named by its id, and an empty file for each blob that the node holds. Blocks of no held blob
-/// are a cache, from which the least recently used ones go. The folder is read at the first use. Safe for concurrent use.
+/// are a cache. The folder is read at the first use. Safe for concurrent use.
 /// </summary>
 internal sealed class BlockFolder(string path, long bytesMax)
 {
     private const string Held = ".held";
 
+    private readonly AccountTurns _turns = new(1);
     private readonly Lock _lock = new();
-    private readonly Dictionary<Cid, LinkedListNode<(Cid Cid, long Bytes)>> _blocks = [];
+    private readonly Dictionary<Cid, (long Bytes, PeerId Account)> _blocks = [];
 
-    // Invariant: it contains exactly the blocks without claims, the oldest first.
-    private readonly LinkedList<(Cid Cid, long Bytes)> _cache = [];
+    // Invariant: it contains exactly the blocks without claims.
+    private readonly BlockCache _cache = new();
     private readonly Dictionary<Cid, int> _claims = [];
     private readonly Dictionary<Cid, HashSet<Cid>> _held = [];
     private long _bytes;
@@ -28,11 +30,15 @@ internal sealed class BlockFolder(string path, long bytesMax)
 
     public Cid[] Roots => Locked(() => _held.Keys.ToArray());
 
+    /// <summary>Runs an operation in the turn of an account, so that a flood does not block the threads of the pool at the lock.</summary>
+    public Task<T> InTurnAsync<T>(PeerId account, Func<T> operation, CancellationToken cancellationToken) =>
+        _turns.RunAsync(account, () => Task.Run(operation, cancellationToken), cancellationToken);
+
     /// <summary>Returns a verified block; null if it is missing. A damaged one is deleted, so that it is fetched again.</summary>
     public byte[]? Read(Cid cid) => Locked(() => Load(cid));
 
     /// <summary>Stores a verified block. Returns false if held blobs leave no room for it.</summary>
-    public bool Write(Cid cid, byte[] block) =>
+    public bool Write(Cid cid, byte[] block, PeerId account = default) =>
         Locked(() =>
         {
             if (Load(cid) is not null)
@@ -42,12 +48,12 @@ internal sealed class BlockFolder(string path, long bytesMax)
 
             while (_bytes + Charge(block.Length) > bytesMax)
             {
-                if (_cache.First is not { } oldest)
+                if (_cache.Victim is not { } oldest)
                 {
                     return false;
                 }
 
-                Delete(oldest.Value.Cid);
+                Delete(oldest);
             }
 
             using (var file = Create(FileOf(cid)))
@@ -55,7 +61,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
                 file.Write(block);
             }
 
-            Index(cid, block.Length);
+            Index(cid, block.Length, account);
             Invariant.Check(_bytes <= bytesMax);
             return true;
         });
@@ -136,7 +142,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
         {
             if (Cid.TryParse(file.Name, out var cid) && !_blocks.ContainsKey(cid))
             {
-                Index(cid, file.Length);
+                Index(cid, file.Length, PeerId.None);
             }
             else if (file.Extension == Held && Cid.TryParse(file.Name.AsSpan(..^Held.Length), out var root))
             {
@@ -181,9 +187,9 @@ internal sealed class BlockFolder(string path, long bytesMax)
         return null;
     }
 
-    private void Index(Cid cid, long bytes)
+    private void Index(Cid cid, long bytes, PeerId account)
     {
-        _blocks.Add(cid, new((cid, Charge(bytes))));
+        _blocks.Add(cid, (Charge(bytes), account));
         _bytes += Charge(bytes);
         Count(cid, 0);
     }
@@ -193,25 +199,24 @@ internal sealed class BlockFolder(string path, long bytesMax)
     {
         _claims.Remove(cid, out var claims);
         Invariant.Check(claims + change >= 0);
-        var node = _blocks.GetValueOrDefault(cid);
-        node?.List?.Remove(node);
+        _cache.Remove(cid);
         if (claims + change > 0)
         {
             _claims[cid] = claims + change;
         }
-        else if (node is not null)
+        else if (_blocks.TryGetValue(cid, out var block))
         {
-            _cache.AddLast(node);
+            _cache.Add(cid, block.Bytes, block.Account);
         }
     }
 
     private void Delete(Cid cid)
     {
-        if (_blocks.Remove(cid, out var node))
+        if (_blocks.Remove(cid, out var block))
         {
-            node.List?.Remove(node);
-            _bytes -= node.Value.Bytes;
-            Invariant.Check(_bytes >= 0 && _cache.Count <= _blocks.Count);
+            _cache.Remove(cid);
+            _bytes -= block.Bytes;
+            Invariant.Check(_bytes >= 0);
             File.Delete(FileOf(cid));
         }
     }

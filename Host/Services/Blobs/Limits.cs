@@ -23,4 +23,13 @@ internal static class Limits
 
     /// <summary>Blocks that a node fetches for clients at a time, which bounds their memory. Further requests wait.</summary>
     public const int ReadsMax = 32;
+
+    /// <summary>Accounts that pin one blob, because they share one key. Further ones are refused.</summary>
+    public const int OwnersMax = 64;
+
+    /// <summary>Bytes that a pin counts besides its content: the smallest block on each level of a tree.</summary>
+    public const int PinBytes = (Protocol.Blobs.Limits.DepthMax + 1) * BlockBytesMin;
+
+    /// <summary>Pins and removals at a time, and one for each account, because each can take long. Others wait.</summary>
+    public const int PinCallsMax = 8;
 }

@@ -1,12 +1,10 @@
-using System.Buffers.Binary;
 using Microsoft.Extensions.Logging;
-using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Loops;
 using Wetware.Host.Membership;
-using Wetware.Host.Services.Queues;
-using Wetware.Protocol.Queues;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Blobs;
 
 namespace Wetware.Host.Services.Blobs;
 
@@ -16,7 +14,7 @@ namespace Wetware.Host.Services.Blobs;
 /// </summary>
 internal sealed class PinKeeper : IAsyncDisposable
 {
-    private readonly ReservedKeys _keys;
+    private readonly PinBook _book;
     private readonly BlockFolder _folder;
     private readonly BlockExchange _exchange;
     private readonly IHosts _hosts;
@@ -25,9 +23,9 @@ internal sealed class PinKeeper : IAsyncDisposable
     // Makes the reading of a pin and the change of the folder one step, so that a late removal cannot undo a new pin.
     private readonly SemaphoreSlim _turn = new(1);
 
-    public PinKeeper(ReservedKeys keys, BlockFolder folder, BlockExchange exchange, IHosts hosts, ILogger logger)
+    public PinKeeper(PinBook book, BlockFolder folder, BlockExchange exchange, IHosts hosts, ILogger logger)
     {
-        (_keys, _folder, _exchange, _hosts) = (keys, folder, exchange, hosts);
+        (_book, _folder, _exchange, _hosts) = (book, folder, exchange, hosts);
         _chore = new Chore("pinned blobs", TimeSpan.FromSeconds(Limits.RoundSeconds), RoundAsync, logger);
         if (folder.Exists)
         {
@@ -35,42 +33,38 @@ internal sealed class PinKeeper : IAsyncDisposable
         }
     }
 
-    public async Task<List<BlobInfo>> ListAsync() => (await _keys.ListAsync("").ConfigureAwait(false)).ConvertAll(Read);
+    /// <summary>Learns that this node now holds a blob that starts like WebAssembly.</summary>
+    public required Action<Cid> ProgramHeld { get; init; }
+
+    public Task<List<Pin>> ListAsync() => _book.ListAsync();
 
     /// <summary>Returns the number of holders.</summary>
-    public async Task<int> PinAsync(Cid root, int replicas, CancellationToken cancellationToken)
+    public async Task<int> PinAsync(Cid root, int replicas, SessionRights rights, CancellationToken cancellationToken)
     {
         Invariant.Check(replicas is > 0 and <= Limits.ReplicasMax);
-        var (key, value) = (_keys.Key(root.ToString()), new byte[1 + sizeof(long)]);
-        value[0] = (byte)replicas;
         var size = await _exchange.SizeAsync(root, cancellationToken).ConfigureAwait(false);
-        BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(1), size);
-        var pins = await ListAsync().ConfigureAwait(false);
-        var isNew = !pins.Exists(pin => pin.Cid == root);
-        if (isNew && pins.Count >= Limits.PinsMax)
-        {
-            throw new WetwareException(FailureReason.Exhausted, $"the cluster already has {Limits.PinsMax} pinned blobs")
-            {
-                Limit = ExceededLimit.Of(Limits.PinsMax),
-            };
-        }
+        var old = await _book.AddAsync(root, size, replicas, rights, _exchange.Rank(root).Length, cancellationToken).ConfigureAwait(false);
 
         // From here on the caller cannot cancel, because a pin without a holder would never be repaired.
-        await _keys.CommitAsync([QueueOperation.Put(key, value)], CancellationToken.None).ConfigureAwait(false);
         var (holders, failure) = await SpreadAsync(root, replicas, CancellationToken.None).ConfigureAwait(false);
-        if (holders.Count == 0 && isNew)
+        if (holders.Count == 0 && old is null)
         {
-            await _keys.CommitAsync([QueueOperation.Delete(key)], CancellationToken.None).ConfigureAwait(false);
+            await _book.RemoveAsync(root, rights, CancellationToken.None).ConfigureAwait(false);
         }
 
         return holders.Count > 0 ? holders.Count : throw failure!;
     }
 
     /// <summary>A holder that does not answer now drops the blob in its next round.</summary>
-    public async Task<bool> RemoveAsync(Cid root, CancellationToken cancellationToken)
+    public async Task<bool> RemoveAsync(Cid root, SessionRights rights, CancellationToken cancellationToken)
     {
-        var wasPinned = await _keys.GetAsync(root.ToString()).ConfigureAwait(false) is not null;
-        await _keys.CommitAsync([QueueOperation.Delete(_keys.Key(root.ToString()))], cancellationToken).ConfigureAwait(false);
+        var wasPinned = await _book.RemoveAsync(root, rights, cancellationToken).ConfigureAwait(false) is not null;
+        if (!wasPinned && !rights.IsOperator)
+        {
+            // The blocks may be the upload of another account.
+            return false;
+        }
+
         await Parallel
             .ForEachAsync(_hosts.List(), cancellationToken, (peer, stop) => new ValueTask(AskAsync(peer, root, isRemoved: true, stop)))
             .ConfigureAwait(false);
@@ -91,7 +85,7 @@ internal sealed class PinKeeper : IAsyncDisposable
             return;
         }
 
-        var pin = await FindAsync(root).ConfigureAwait(false)
+        var pin = await _book.FindAsync(root).ConfigureAwait(false)
             ?? throw new WetwareException(FailureReason.NotFound, $"{root} is not pinned");
         await (
             pin.Size <= _folder.BytesMax ? _exchange.CopyAsync(root, Stream.Null, cancellationToken) : throw _folder.Full()
@@ -100,18 +94,16 @@ internal sealed class PinKeeper : IAsyncDisposable
             .Factory.StartNew(() => _folder.Hold(root), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
             .ConfigureAwait(false);
         _chore.Wake();
+        if (FirstBlock(root).AsSpan().StartsWith("\0asm"u8))
+        {
+            ProgramHeld(root);
+        }
     }
 
     public ValueTask DisposeAsync() => _chore.DisposeAsync();
 
-    private static BlobInfo Read(KeyEntry entry)
-    {
-        Invariant.Check(Cid.TryParse(entry.Key, out var cid));
-        return new BlobInfo(cid, BinaryPrimitives.ReadInt64LittleEndian(entry.Value.Span[1..]), entry.Value.Span[0]);
-    }
-
-    private async Task<BlobInfo?> FindAsync(Cid root) =>
-        await _keys.GetAsync(root.ToString()).ConfigureAwait(false) is { } entry ? Read(entry) : null;
+    private byte[]? FirstBlock(Cid cid) =>
+        _folder.Read(cid) is var block && cid.IsTree && block is not null ? FirstBlock(TreeBlock.Decode(block)[0].Cid) : block;
 
     private async Task<bool> RoundAsync(CancellationToken stop)
     {
@@ -176,11 +168,11 @@ internal sealed class PinKeeper : IAsyncDisposable
         }
     }
 
-    private Task<bool> DropAsync(Cid root, Func<BlobInfo?, bool> isSpare, CancellationToken stop) =>
+    private Task<bool> DropAsync(Cid root, Func<Pin?, bool> isSpare, CancellationToken stop) =>
         InTurnAsync(
             async () =>
             {
-                var drops = isSpare(await FindAsync(root).ConfigureAwait(false));
+                var drops = isSpare(await _book.FindAsync(root).ConfigureAwait(false));
                 await (drops ? Task.Run(() => _folder.Drop(root), stop) : Task.CompletedTask).ConfigureAwait(false);
                 return drops;
             },

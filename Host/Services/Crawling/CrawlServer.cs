@@ -35,7 +35,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             Refuse(roms.Count == 0 && request.ItemSchema.Length > 0 ? "a schema for items needs a program that makes them" : null);
             foreach (var rom in roms)
             {
-                await bytecode.LoadProgramAsync(Cid.Of(rom), rom).ConfigureAwait(false);
+                await bytecode.LoadProgramAsync(Cid.Of(rom), rom, rights.Account, call.Cancellation).ConfigureAwait(false);
             }
 
             call.Results.Id = await starter.StartAsync(request, roms, isLoading, call.Cancellation).ConfigureAwait(false);

@@ -23,7 +23,9 @@ internal sealed class RomLoader(CrawlStore store, BytecodeStore bytecode, Proces
             var cid = Cid.Of(rom);
             try
             {
-                stages.Add((cid, await bytecode.LoadProgramAsync(cid, rom).ConfigureAwait(false)));
+                stages.Add(
+                    (cid, await bytecode.LoadProgramAsync(cid, rom, account: default, CancellationToken.None).ConfigureAwait(false))
+                );
             }
             catch (RpcException refused)
             {

@@ -65,6 +65,11 @@ internal sealed class NamesServer(NameBook book, NameKeeper keeper, SessionRight
             );
         }
 
+        if (Array.Exists(name.Split('/'), static part => part is "." or ".."))
+        {
+            throw new WetwareException(FailureReason.Invalid, "no part of a name can be '.' or '..', because a URL could not address it");
+        }
+
         rights.Require(ServiceNames.Names, action, $"{environment}/{name}");
         return (environment, name);
     }

@@ -6,7 +6,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>A node's bytecode, for clients.</summary>
-internal sealed class BytecodeCacheServer(BytecodeStore store) : BytecodeCache.IServer
+internal sealed class BytecodeCacheServer(BytecodeStore store, bool readsBlobs) : BytecodeCache.IServer
 {
     public ValueTask PutAsync(CallContext<BytecodeCache.PutParams.Reader, BytecodeCache.PutResults.Builder> call)
     {
@@ -19,7 +19,7 @@ internal sealed class BytecodeCacheServer(BytecodeStore store) : BytecodeCache.I
 
     public ValueTask GetAsync(CallContext<BytecodeCache.GetParams.Reader, BytecodeCache.GetResults.Builder> call)
     {
-        if (Cid.TryFromBytes(call.Params.Cid.Span, out var cid) && store.TryGet(cid, out var bytecode))
+        if (Cid.TryFromBytes(call.Params.Cid.Span, out var cid) && store.TryGet(cid, readsBlobs, out var bytecode))
         {
             call.Results.SetBytecode(bytecode);
         }
@@ -29,7 +29,7 @@ internal sealed class BytecodeCacheServer(BytecodeStore store) : BytecodeCache.I
 
     public ValueTask HasAsync(CallContext<BytecodeCache.HasParams.Reader, BytecodeCache.HasResults.Builder> call)
     {
-        call.Results.Has = Cid.TryFromBytes(call.Params.Cid.Span, out var cid) && store.TryGet(cid, out _);
+        call.Results.Has = Cid.TryFromBytes(call.Params.Cid.Span, out var cid) && store.TryGet(cid, readsBlobs, out _);
         return ValueTask.CompletedTask;
     }
 }

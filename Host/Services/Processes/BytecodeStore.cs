@@ -20,8 +20,9 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
     private readonly Dictionary<Cid, LinkedListNode<Entry>> _entries = [];
     private readonly LinkedList<Entry> _byUse = [];
     private readonly long _bytesMax = Heap.Limit(options.BytecodeBytesMax, share: 8);
+    private readonly HashSet<Cid> _preparing = [];
+    private Task _prepared = Task.CompletedTask;
     private long _bytes;
-    private Task _preparing = Task.CompletedTask;
 
     public ProgramCompiler Compiler { get; } = new(options, logger ?? NullLogger.Instance);
 
@@ -36,14 +37,14 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
             return null;
         }
 
-        return Put(Cid.Of(bytecode), bytecode);
+        return Put(Cid.Of(bytecode), bytecode, isBlob: false);
     }
 
     /// <summary>Returns bytecode from the cache, or else from the blobs of the cluster.</summary>
     /// <exception cref="WetwareException">It is not found, or is too large.</exception>
     public async Task<byte[]> FindAsync(Cid cid, bool readsBlobs, CancellationToken cancellationToken)
     {
-        if (TryGet(cid, out var bytecode))
+        if (TryGet(cid, readsBlobs, out var bytecode))
         {
             return bytecode;
         }
@@ -59,11 +60,11 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
         await s_fetches.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (!TryGet(cid, out bytecode))
+            if (!TryGet(cid, readsBlobs, out bytecode))
             {
                 bytecode = await ReadBlob(cid, Math.Min(_bytesMax, ModuleLimits.Default.ModuleBytesMax), cancellationToken)
                     .ConfigureAwait(false);
-                Put(cid, bytecode);
+                Put(cid, bytecode, isBlob: true);
             }
 
             return bytecode;
@@ -74,7 +75,7 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
         }
     }
 
-    private Cid Put(Cid cid, ReadOnlySpan<byte> bytecode)
+    private Cid Put(Cid cid, ReadOnlySpan<byte> bytecode, bool isBlob)
     {
         lock (_lock)
         {
@@ -94,38 +95,55 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
                 // The new entry fits in the cache, so others were removed.
                 Invariant.Check(_byUse.First?.Value.Cid == cid && _entries.Count == _byUse.Count);
             }
+
+            _entries[cid].Value.IsBlob &= isBlob;
         }
 
         return cid;
     }
 
-    public bool TryGet(Cid cid, [NotNullWhen(true)] out byte[]? bytecode)
+    public bool TryGet(Cid cid, bool readsBlobs, [NotNullWhen(true)] out byte[]? bytecode)
     {
         lock (_lock)
         {
-            return Touch(cid, out bytecode);
+            return Touch(cid, out bytecode) && (readsBlobs || !_entries[cid].Value.IsBlob);
         }
     }
 
     /// <summary>Compiles an ordinary program for the default engine.</summary>
     /// <exception cref="WetwareException">The bytecode is invalid, or is not a program.</exception>
-    public async Task<IModule> LoadProgramAsync(Cid cid, byte[] bytecode)
+    public async Task<IModule> LoadProgramAsync(Cid cid, byte[] bytecode, PeerId account, CancellationToken cancellationToken)
     {
-        var module = await Compiler.CompileAsync(cid, bytecode, "").ConfigureAwait(false);
+        var module = await Compiler.CompileAsync(cid, bytecode, "", account, cancellationToken).ConfigureAwait(false);
         _ = EntryPoint.Of(module, "", []);
         return module;
     }
 
-    /// <summary>Compiles stored bytecode in advance, one module at a time. Its start reports a failure.</summary>
+    /// <summary>Compiles stored bytecode or a blob in advance, one at a time. Its start reports a failure.</summary>
     public void Prepare(Cid cid)
     {
         lock (_lock)
         {
-            if (_preparing.IsCompleted && Touch(cid, out var bytecode))
+            if (_preparing.Count < Limits.PreparationsMax && _preparing.Add(cid))
             {
-                _preparing = Task.Run(async () =>
-                    await ((Task)LoadProgramAsync(cid, bytecode)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing)
-                );
+                _prepared = PrepareAsync(cid, _prepared);
+            }
+        }
+    }
+
+    private async Task PrepareAsync(Cid cid, Task before)
+    {
+        await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        try
+        {
+            var bytecode = await FindAsync(cid, readsBlobs: true, CancellationToken.None).ConfigureAwait(false);
+            await Compiler.PrepareAsync(cid, bytecode).ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                Invariant.Check(_preparing.Remove(cid));
             }
         }
     }
@@ -145,5 +163,9 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
         return true;
     }
 
-    private sealed record Entry(Cid Cid, byte[] Bytecode);
+    private sealed record Entry(Cid Cid, byte[] Bytecode)
+    {
+        /// <summary>Whether it came only from the blobs, which not every client may read.</summary>
+        public bool IsBlob { get; set; } = true;
+    }
 }

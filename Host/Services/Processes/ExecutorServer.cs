@@ -20,15 +20,17 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
     : Executor.IServer,
         IDisposable
 {
+    private bool ReadsBlobs => group.Budget.Rights?.Allows(ServiceNames.Blobs, GrantText.Read, "") ?? false;
+
     public async ValueTask ExecAsync(CallContext<Executor.ExecParams.Reader, Executor.ExecResults.Builder> call)
     {
         var wire = call.Params;
-        if (bytecode.Put(wire.Bytecode.Span) is not { } cid || !bytecode.TryGet(cid, out var bytes))
+        if (bytecode.Put(wire.Bytecode.Span) is not { } cid || !bytecode.TryGet(cid, ReadsBlobs, out var bytes))
         {
             throw new WetwareException(FailureReason.TooLarge, "the bytecode is larger than the node's cache");
         }
 
-        var process = await StartAsync(cid, bytes, wire.Args, wire.Env, wire.Stdio, wire.Session, wire.Launch, wire.Ppid)
+        var process = await StartAsync(cid, bytes, wire.Args, wire.Env, wire.Stdio, wire.Session, wire.Launch, wire.Ppid, call.Cancellation)
             .ConfigureAwait(false);
         using var client = Process.Client.Serve(new ProcessServer(table, process));
         call.Results.SetProcess(client);
@@ -40,9 +42,8 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
     {
         var wire = call.Params;
         var cid = Cid.TryFromBytes(wire.Cid.Span, out var given) ? given : default;
-        var readsBlobs = group.Budget.Rights?.Allows(ServiceNames.Blobs, GrantText.Read, "") ?? false;
-        var bytes = await bytecode.FindAsync(cid, readsBlobs, call.Cancellation).ConfigureAwait(false);
-        var process = await StartAsync(cid, bytes, wire.Args, wire.Env, wire.Stdio, wire.Session, wire.Launch, wire.Ppid)
+        var bytes = await bytecode.FindAsync(cid, ReadsBlobs, call.Cancellation).ConfigureAwait(false);
+        var process = await StartAsync(cid, bytes, wire.Args, wire.Env, wire.Stdio, wire.Session, wire.Launch, wire.Ppid, call.Cancellation)
             .ConfigureAwait(false);
         using var client = Process.Client.Serve(new ProcessServer(table, process));
         call.Results.SetProcess(client);
@@ -52,7 +53,7 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
 
     public ValueTask CacheAsync(CallContext<Executor.CacheParams.Reader, Executor.CacheResults.Builder> call)
     {
-        using var cache = BytecodeCache.Client.Serve(new BytecodeCacheServer(bytecode));
+        using var cache = BytecodeCache.Client.Serve(new BytecodeCacheServer(bytecode, ReadsBlobs));
         call.Results.SetCache(cache);
         return ValueTask.CompletedTask;
     }
@@ -108,7 +109,8 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
         Stdio.Reader stdio,
         Session.Reader session,
         Launch.Reader launch,
-        uint parent
+        uint parent,
+        CancellationToken cancellationToken
     )
     {
         string[] arguments = [cid.ToString(), .. TextList.Read(args)];
@@ -135,7 +137,9 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
         try
         {
             var function = PeerText.Read(launch.Function);
-            var module = await bytecode.Compiler.CompileAsync(cid, bytes, PeerText.Read(launch.Engine)).ConfigureAwait(false);
+            var module = await bytecode
+                .Compiler.CompileAsync(cid, bytes, PeerText.Read(launch.Engine), group.Budget.Account, cancellationToken)
+                .ConfigureAwait(false);
             return table.Start(
                 new ProcessSpec(cid, module, arguments, environment, streams, capabilities, NewExecutor)
                 {

@@ -44,6 +44,8 @@ internal sealed class GuestProcess : IDisposable
 
     public IReadOnlyList<Preopen> Folders { get; init; } = [];
 
+    public int ReservedProcessors { get; init; }
+
     /// <summary>Spares most ends a search of all programs. Guarded by the lock of the table.</summary>
     public bool HasHadChildren { get; set; }
 
@@ -80,6 +82,7 @@ internal sealed class GuestProcess : IDisposable
             {
                 (_isKilled, _quota) = (true, _quota ?? quota);
                 _store.Interrupt();
+                Thread?.Hurry();
             }
         }
     }
@@ -88,7 +91,6 @@ internal sealed class GuestProcess : IDisposable
     {
         Invariant.Check(!_isOver && !_end.Task.IsCompleted);
         using var watch = ProgramWatch.Begin(Cid, Pid, Parent);
-        Thread = ProgramThread.Enter();
         var end = Run();
         if (_isKilled && end.Ending != Protocol.Wire.Ending.Exited)
         {
@@ -110,6 +112,7 @@ internal sealed class GuestProcess : IDisposable
     {
         try
         {
+            using var thread = Thread = ProgramThread.Enter(Group.Budget.Account, ReservedProcessors);
             using var leases = new ExecutorLeases();
             using var vat = _spec.HasSocket
                 ? new GuestVat(new BootContextServer(this, _spec.Session, _spec.NewExecutor(Pid), _spec.HasExecutor, leases))
@@ -126,6 +129,7 @@ internal sealed class GuestProcess : IDisposable
                     Preopens = Folders,
                 }
             );
+            thread?.Confine(ProcessorShares.Of(thread.Account));
             return _spec.Entry.Run(_spec.Module.Instantiate(_store, wasi.Define(new Imports())));
         }
         catch (WasiExitException exit)

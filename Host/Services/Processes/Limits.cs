@@ -28,10 +28,22 @@ internal static class Limits
     /// <summary>Bytes of output that gather while the previous ones are sent. Then the program waits.</summary>
     public const int OutputBytesMax = 128 << 10;
 
-    /// <summary>Compilations at a time. One can use all processors; the second lets small programs pass a large one. Others wait.</summary>
+    /// <summary>Short compilations at a time, and as many long ones. An account has one of each, so others can pass it.</summary>
     public const int CompilationsMax = 2;
 
-    /// <summary>Seconds that a start waits for the compiler. Then it fails, and a compilation in progress still fills the cache.</summary>
+    /// <summary>Seconds after which a compilation counts as long. A hostile module delays short ones by no more.</summary>
+    public const int ShortCompileSeconds = 2;
+
+    /// <summary>Bytes that a compilation gets even on a small machine, because programs of a few megabytes need them.</summary>
+    public const long CompileBytesMin = 384 << 20;
+
+    /// <summary>Modules that wait to be compiled in advance. Further ones are compiled when they start.</summary>
+    public const int PreparationsMax = 8;
+
+    /// <summary>Milliseconds between two samples of the running programs. For so long, new ones can compete with their node.</summary>
+    public const int SampleMilliseconds = 100;
+
+    /// <summary>Seconds that a start waits for the compiler. Then it fails, and its compilation is cancelled.</summary>
     public const int CompileSecondsMax = 300;
 
     /// <summary>Milliseconds between two checks of the quotas, in which a processor fills about half a gigabyte.</summary>

@@ -50,6 +50,10 @@ public sealed record ProcessOptions
     [Setting("Processor time that a program can use on Linux. Unlimited by default.", Min = "10ms")]
     public TimeSpan? CpuTimeMax { get; init; }
 
+    /// <summary>The processors that busy programs leave to the node on Linux. Programs always get one.</summary>
+    [Setting("Processors that busy programs leave to the node on Linux. Programs always get one.", Min = "0")]
+    public int ReservedProcessors { get; init; } = 1;
+
     /// <summary>Bytes of stack of one program.</summary>
     [Setting("Stack of one program.", Min = "64KiB", Max = "64MiB")]
     public int StackBytes { get; init; } = 1 << 20;
@@ -65,6 +69,14 @@ public sealed record ProcessOptions
     /// <summary>How long the program of a crawl can take for one page.</summary>
     [Setting("How long the program of a crawl can take for one page.", Min = "1ms")]
     public TimeSpan ItemTimeMax { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The processor time to compile one program.</summary>
+    [Setting("Processor time to compile one program.", Min = "100ms")]
+    public TimeSpan CompileTimeMax { get; init; } = TimeSpan.FromMinutes(2);
+
+    /// <summary>Bytes of memory to compile one program with Wasmtime. A small machine allows less.</summary>
+    [Setting("Memory to compile one program with Wasmtime. A small machine allows less.", Min = "128MiB")]
+    public long CompileBytesMax { get; init; } = 2L << 30;
 
     /// <summary>Bytes of bytecode that the node caches. The least recently used bytecode is removed.</summary>
     [Setting("Size of the cache for bytecode. The least recently used bytecode is removed.", Min = "1")]

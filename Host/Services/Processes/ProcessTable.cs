@@ -227,6 +227,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
             {
                 Server = Server,
                 Folders = options.Folders,
+                ReservedProcessors = options.ReservedProcessors,
             };
             _live.GetValueOrDefault(parent)?.HasHadChildren = true;
             group.Budget.Processes++;

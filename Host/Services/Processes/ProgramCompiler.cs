@@ -9,16 +9,16 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>Chooses the engine of a program, and compiles it once. No engine is loaded before that. Safe for concurrent use.</summary>
 internal sealed class ProgramCompiler
 {
-    // For all nodes of the process, because they share its processors.
-    private static readonly SemaphoreSlim s_turns = new(Limits.CompilationsMax);
-
+    private readonly CompileQueue _queue = new(TimeSpan.FromSeconds(Limits.ShortCompileSeconds));
     private readonly IEngine[] _engines;
     private readonly Lazy<IEngine> _default;
     private readonly ModuleCache _modules;
+    private readonly int _reserved;
 
     /// <exception cref="WetwareOptionsException">The options name an unknown engine.</exception>
     public ProgramCompiler(ProcessOptions options, ILogger logger)
     {
+        _reserved = options.ReservedProcessors;
         _engines = [.. options.Engines, new ManagedEngine()];
         var named = options.Engine.Length == 0 ? null : Find(options.Engine) ?? throw new WetwareOptionsException(Unknown(options.Engine));
         _default = new Lazy<IEngine>(() => named ?? FirstThatLoads(logger));
@@ -28,6 +28,11 @@ internal sealed class ProgramCompiler
     public static CompileOptions Options(ProcessOptions options, ILogger logger) =>
         new()
         {
+            Limits = new()
+            {
+                CompileTimeMax = options.CompileTimeMax,
+                CompileBytesMax = Math.Min(options.CompileBytesMax, Math.Max(Heap.Limit(long.MaxValue, share: 8), Limits.CompileBytesMin)),
+            },
             Fuel = options.FuelMax > 0,
             Version3 = options.WasmVersion >= 3,
             Cache =
@@ -37,7 +42,13 @@ internal sealed class ProgramCompiler
         };
 
     /// <exception cref="WetwareException">The engine or the bytecode is refused, or the compiler takes too long.</exception>
-    public async Task<IModule> CompileAsync(Cid cid, byte[] bytecode, string engineName)
+    public async Task<IModule> CompileAsync(
+        Cid cid,
+        byte[] bytecode,
+        string engineName,
+        PeerId account,
+        CancellationToken cancellationToken
+    )
     {
         var engine =
             engineName.Length == 0
@@ -49,36 +60,29 @@ internal sealed class ProgramCompiler
         }
 
         var id = cid.ToString();
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            return _modules.Contains(engine, id) ? Get() : await InTurnAsync(Get).ConfigureAwait(false);
+            limit.CancelAfter(TimeSpan.FromSeconds(Limits.CompileSecondsMax));
+            return _modules.Find(engine, id)
+                ?? await _queue.RunAsync(account, stop => Compile(engine, id, bytecode, account, stop), limit.Token).ConfigureAwait(false);
         }
         catch (ModuleException refused)
         {
             throw new WetwareException(FailureReason.Invalid, "the module was rejected: " + refused.Message);
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new WetwareException(
                 FailureReason.Exhausted,
                 $"the node has not compiled {id} within {Limits.CompileSecondsMax} s; try again later"
             );
         }
-
-        IModule Get() => _modules.Get(engine, id, bytecode);
     }
 
-    private static async Task<IModule> InTurnAsync(Func<IModule> compile)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(Limits.CompileSecondsMax));
-        await s_turns.WaitAsync(limit.Token).ConfigureAwait(false);
-        Invariant.Check(s_turns.CurrentCount < Limits.CompilationsMax);
-
-        // On a thread of its own, because the few threads of the pool serve the node's connections.
-        var compiled = Task.Factory.StartNew(compile, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        _ = compiled.ContinueWith(static _ => s_turns.Release(), TaskScheduler.Default);
-        return await compiled.WaitAsync(limit.Token).ConfigureAwait(false);
-    }
+    /// <summary>Compiles for the default engine beside the queue, so that it takes no account's turn.</summary>
+    public Task PrepareAsync(Cid cid, byte[] bytecode) =>
+        CompileQueue.StartAsync(stop => Compile(_default.Value, cid.ToString(), bytecode, PeerId.None, stop), CancellationToken.None);
 
     /// <summary>Null for a user without a home.</summary>
     private static string? UserFolder()
@@ -88,6 +92,12 @@ internal sealed class ProgramCompiler
             : OperatingSystem.IsWindows() ? Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData)
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
         return Path.IsPathRooted(caches) ? Path.Combine(caches, "wetware") : null;
+    }
+
+    private IModule Compile(IEngine engine, string id, byte[] bytecode, PeerId account, CancellationToken stop)
+    {
+        using var thread = ProgramThread.Enter(account, _reserved);
+        return _modules.Get(engine, id, bytecode, stop);
     }
 
     private IEngine FirstThatLoads(ILogger logger)

@@ -1,70 +1,80 @@
-using System.Globalization;
-using System.Runtime.InteropServices;
+using Wetware.Core;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>The thread of a program, as Linux sees it. On other systems, nothing is known about it.</summary>
-internal sealed unsafe partial class ProgramThread
+/// <summary>A thread on Linux that runs or compiles a program. It must be disposed before it ends. Safe for concurrent use.</summary>
+internal sealed class ProgramThread : IDisposable
 {
-    // Longer than the slice of ordinary threads, which is at most 3 ms.
-    private const ulong SliceNanoseconds = 5_000_000;
-    private const ulong ResetOnFork = 1;
-    private const int AttributeBytes = 48;
-    private const int MillisecondsPerTick = 10;
+    private readonly Lock _lock = new();
+    private TimeSpan _sampled;
+    private bool _wasRunnable;
+    private bool _isFree;
+    private int[]? _processors;
 
-    private readonly string _stat;
+    private ProgramThread(int id, PeerId account, int reserved) => (Id, Account, Reserved) = (id, account, reserved);
 
-    private ProgramThread(string stat) => _stat = stat;
+    public int Id { get; }
 
-    /// <summary>The pages that it has touched for the first time, and its processor time. Zero when it has ended.</summary>
-    public (long PageFaults, TimeSpan ProcessorTime) Usage
+    public PeerId Account { get; }
+
+    /// <summary>The number of processors that its node wants for itself.</summary>
+    public int Reserved { get; }
+
+    /// <summary>Makes the current thread one of a program. Returns null on other systems.</summary>
+    public static ProgramThread? Enter(PeerId account, int reserved)
     {
-        get
-        {
-            try
-            {
-                // The fields after the name, from the third on; see proc_pid_stat(5).
-                var fields = File.ReadAllText(_stat).Split(") ")[^1].Split(' ');
-                return (Field(10), TimeSpan.FromMilliseconds((Field(14) + Field(15)) * MillisecondsPerTick));
-
-                long Field(int number) => long.Parse(fields[number - 3], CultureInfo.InvariantCulture);
-            }
-            catch (IOException)
-            {
-                return default;
-            }
-        }
-    }
-
-    /// <summary>
-    /// Makes the current thread one of a program. From Linux 6.12 on, the node's threads then preempt it, because its slice is longer.
-    /// Its nice value stays, because the threads of the pool that it starts would inherit a higher one for good.
-    /// </summary>
-    public static ProgramThread? Enter()
-    {
-        if (!OperatingSystem.IsLinux() || new FileInfo("/proc/thread-self").LinkTarget is not { } self)
+        if (LinuxThreads.Current is not (> 0 and var id))
         {
             return null;
         }
 
-        // The number of sched_setattr. That of sched_getattr follows it.
-        var set = RuntimeInformation.ProcessArchitecture switch
-        {
-            Architecture.X64 => 314,
-            Architecture.Arm64 => 274,
-            _ => 0,
-        };
-        var attributes = stackalloc ulong[AttributeBytes / sizeof(ulong)];
-        if (set != 0 && SystemCall(set + 1, 0, attributes, AttributeBytes, 0) == 0)
-        {
-            (attributes[1], attributes[3]) = (ResetOnFork, SliceNanoseconds);
-            _ = SystemCall(set, 0, attributes, 0, 0);
-        }
-
-        return new ProgramThread($"/proc/{self}/stat");
+        var thread = new ProgramThread(id, account, reserved);
+        LinuxThreads.LengthenSlice();
+        ProcessorShares.Add(thread);
+        return thread;
     }
 
-    [LibraryImport("libc", EntryPoint = "syscall")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial nint SystemCall(nint number, nint thread, ulong* attributes, nint third, nint fourth);
+    /// <summary>Whether it wants a processor now. For a thread that still sleeps, no file is read. One thread at a time asks.</summary>
+    public bool SampleRunnable()
+    {
+        var time = LinuxThreads.ProcessorTime(Id);
+        (_wasRunnable, _sampled) = ((_wasRunnable || time != _sampled) && LinuxThreads.Status(Id).IsRunnable, time);
+        return _wasRunnable;
+    }
+
+    /// <param name="processors">Where it may run; null for everywhere.</param>
+    public void Confine(int[]? processors)
+    {
+        lock (_lock)
+        {
+            if (!_isFree && !processors.AsSpan().SequenceEqual(_processors))
+            {
+                LinuxThreads.Confine(Id, (_processors = processors) ?? ProcessorShares.All);
+            }
+        }
+    }
+
+    /// <summary>Moves it out of the crowd, so that a stopped program ends at once. If it goes on, the next sample confines it.</summary>
+    public void Hurry()
+    {
+        lock (_lock)
+        {
+            if (_processors is not null)
+            {
+                Confine(ProcessorShares.All[..1]);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        Invariant.Check(LinuxThreads.Current == Id);
+        lock (_lock)
+        {
+            Confine(null);
+            _isFree = true;
+        }
+
+        ProcessorShares.Remove(this);
+    }
 }

@@ -1,7 +1,7 @@
-using Wetware.Cli.Http;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client.Identity;
 using Wetware.Core.Identity;
+using Wetware.Host.Sessions;
 using static Wetware.Cli.Tests.Http.ServedNode;
 
 namespace Wetware.Cli.Tests.Http;

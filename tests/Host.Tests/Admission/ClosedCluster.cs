@@ -13,6 +13,8 @@ internal sealed class ClosedCluster : IDisposable
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("ww-test-").FullName;
 
+    public WetwareOptions Options { get; init; } = WetwareOptions.Default;
+
     public PeerKey Authority { get; } = PeerKey.Create();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -52,7 +54,7 @@ internal sealed class ClosedCluster : IDisposable
         }
 
         return WetwareNode.StartAsync(
-            WetwareOptions.Default with
+            Options with
             {
                 DataFolder = Path.Combine(Folder, name),
                 Authority = authority.Peer.ToString(),

@@ -20,7 +20,7 @@ int main(int argc, char **argv) {
     ww_call call;
     unsigned count = argc > 1 ? atoi(argv[1]) : 1;
     called = calloc(count, sizeof *called);
-    ww_cap view = ww_get_cap(&answer, get_session(&answer), SESSION_VIEW), first = WW_NONE;
+    ww_cap view = ww_get_service(&answer, get_session(&answer), SESSION_VIEW), first = WW_NONE;
     ww_free(&answer);
     for (unsigned round = 1; round <= 2; round++) {
         uint32_t ended, left = count;

@@ -73,9 +73,9 @@ static void start(ww_cap root, ww_cap own, const char *name, char **nodes, int c
     ww_start(&call, cell(walk(root, path), 0), LOADER, 0, 0, 0);
     send(&call, &answer, "load");
     ww_view session = ww_get_struct(ww_get_struct(answer.results, 0), 0);
-    ww_cap executor = ww_get_cap(&answer, session, SESSION_EXECUTOR);
-    ww_cap pub_sub = ww_get_cap(&answer, session, SESSION_PUBSUB);
-    ww_cap anchors = ww_get_cap(&answer, session, SESSION_ANCHOR);
+    ww_cap executor = ww_get_service(&answer, session, SESSION_EXECUTOR);
+    ww_cap pub_sub = ww_get_service(&answer, session, SESSION_PUBSUB);
+    ww_cap anchors = ww_get_service(&answer, session, SESSION_ANCHOR);
     ww_free(&answer);
 
     own_bytecode(own, &bytecode);
@@ -109,7 +109,7 @@ int main(int argc, char **argv) {
     uint32_t ended;
     ww_answer answer;
     ww_view session = get_session(&answer);
-    ww_cap executor = ww_get_cap(&answer, session, SESSION_EXECUTOR), root = ww_get_cap(&answer, session, SESSION_ANCHOR);
+    ww_cap executor = ww_get_service(&answer, session, SESSION_EXECUTOR), root = ww_get_service(&answer, session, SESSION_ANCHOR);
     ww_free(&answer);
     if (argc > 3) start(root, executor, argv[1], argv + 3, argc - 3);
     snprintf(left, sizeof left, "%d", argc - 3);

@@ -88,6 +88,15 @@ public class BlobTests
         using var back = new MemoryStream(bytes);
         await BlobTree.ReadAsync(root.Cid, (cid, _, _) => Task.FromResult(blocks[cid]), back, default);
         Assert.Equal((id, bytes), ($"{root.Cid}", back.Length));
+        var reads = new List<Cid>();
+        await BlobTree.ReadAsync(root.Cid, CountAsync, Stream.Null, default);
+        Assert.Equal(blocks.Count, reads.Count);
+
+        Task<byte[]> CountAsync(Cid cid, long offset, long? size)
+        {
+            reads.Add(cid);
+            return Task.FromResult(blocks[cid]);
+        }
     }
 
     [Theory]

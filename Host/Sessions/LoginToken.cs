@@ -3,7 +3,7 @@ using System.Buffers.Text;
 using Wetware.Core;
 using Wetware.Core.Identity;
 
-namespace Wetware.Cli.Http;
+namespace Wetware.Host.Sessions;
 
 /// <summary>
 /// A bearer token for the HTTP ports of one cluster. A client signs it with its own key, so nodes store nothing for it. It names an
@@ -24,6 +24,19 @@ internal sealed record LoginToken(PeerId Account, DateTimeOffset End, ReadOnlyMe
         BinaryPrimitives.WriteInt64BigEndian(payload, end.ToUnixTimeSeconds());
         key.Certificate.CopyTo(payload.AsMemory(sizeof(long)));
         return Base64Url.EncodeToString(Envelope.Seal(key, Domain + ns, PayloadType, payload));
+    }
+
+    /// <summary>Reads the header <c>Authorization</c> of a request.</summary>
+    /// <exception cref="WetwareException">It has no valid token.</exception>
+    public static LoginToken Read(string header, string ns)
+    {
+        const string Bearer = "Bearer ";
+        var token = header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
+            ? Open(header[Bearer.Length..], ns) ?? throw Invalid("the token is damaged, or belongs to another namespace")
+            : throw Invalid("this node asks for a bearer token; 'ww auth token --identity FILE' prints one");
+        return token.End > DateTimeOffset.UtcNow ? token : throw Invalid($"the token expired at {token.End:u}");
+
+        static WetwareException Invalid(string why) => new(FailureReason.Invalid, why);
     }
 
     /// <summary>Checks the signature of a token. Returns null if it is malformed, forged, or for another cluster.</summary>

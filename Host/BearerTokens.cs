@@ -1,0 +1,28 @@
+using Wetware.Core;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host;
+
+/// <summary>Checks the tokens of <c>ww auth token</c> against the admission and the policy of a cluster. Safe for concurrent use.</summary>
+public sealed class BearerTokens
+{
+    private readonly string _namespace;
+    private readonly ServiceStack _services;
+
+    internal BearerTokens(string ns, ServiceStack services) => (_namespace, _services) = (ns, services);
+
+    /// <summary>Returns the account of a request if it has a right, such as <c>queues.write=orders</c>.</summary>
+    /// <param name="authorization">The header <c>Authorization</c>.</param>
+    /// <param name="service">The service of the right.</param>
+    /// <param name="action">Its action.</param>
+    /// <param name="name">Its name.</param>
+    /// <exception cref="WetwareException">The token is <c>Invalid</c>, or the account is <c>Denied</c>.</exception>
+    public async Task<PeerId> AuthorizeAsync(string authorization, string service, string action, string name)
+    {
+        var token = LoginToken.Read(authorization, _namespace);
+        var rights = await _services.AdmitAsync(token.Account, token.Certificate).ConfigureAwait(false);
+        Invariant.Check(rights.Account == token.Account);
+        rights.Require(service, action, name);
+        return token.Account;
+    }
+}

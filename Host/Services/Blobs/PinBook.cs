@@ -1,0 +1,126 @@
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Loops;
+using Wetware.Host.Services.Queues;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Blobs;
+
+/// <summary>
+/// The pins of the cluster, with their owners. An account that is not an operator can have three quarters of the pins and of the room.
+/// Safe for concurrent use.
+/// </summary>
+/// <param name="keys">A key for each pin.</param>
+/// <param name="version">One key that each change writes, so that changes through several nodes cannot exceed a share together.</param>
+/// <param name="nodeBytes">The room of this node, which stands for that of each.</param>
+internal sealed class PinBook(ReservedKeys keys, ReservedKeys version, long nodeBytes)
+{
+    // Changes through one node would only make each other start again.
+    private readonly AccountTurns _turns = new(1);
+
+    public async Task<List<Pin>> ListAsync() => (await keys.ListAsync("").ConfigureAwait(false)).ConvertAll(Pin.Read);
+
+    public async Task<Pin?> FindAsync(Cid root) =>
+        await keys.GetAsync(root.ToString()).ConfigureAwait(false) is { } entry ? Pin.Read(entry) : null;
+
+    /// <summary>Makes an account an owner. The number of an operator applies to all owners.</summary>
+    /// <returns>The pin before; null if there was none.</returns>
+    public Task<Pin?> AddAsync(Cid root, long size, int replicas, SessionRights rights, int nodes, CancellationToken cancellationToken) =>
+        ChangeAsync(
+            root,
+            rights,
+            async old =>
+            {
+                var owners = old?.Owners.ToDictionary(pair => pair.Key, pair => rights.IsOperator ? replicas : pair.Value) ?? [];
+                if (old is null || !rights.IsOperator || owners.Count < Limits.OwnersMax)
+                {
+                    owners[Pin.OwnerOf(rights.Account)] = replicas;
+                }
+
+                var pin = new Pin(root, size, owners);
+                Require(owners.Count, ExceededLimit.Of(Limits.OwnersMax), $"{root} already has {Limits.OwnersMax} owners");
+                Check([.. (await ListAsync().ConfigureAwait(false)).Where(other => other.Cid != root), pin], rights, nodes);
+                return pin;
+            },
+            cancellationToken
+        );
+
+    /// <summary>Ends the pin of an account, or for an operator those of all. Returns the pin before; null if there was none.</summary>
+    /// <exception cref="WetwareException">Only others have pinned the blob.</exception>
+    public Task<Pin?> RemoveAsync(Cid root, SessionRights rights, CancellationToken cancellationToken) =>
+        ChangeAsync(
+            root,
+            rights,
+            old =>
+                Task.FromResult(
+                    old is null || rights.IsOperator ? null
+                    : old.Owners.Remove(Pin.OwnerOf(rights.Account)) ? old
+                    : throw new WetwareException(FailureReason.Denied, $"peer {rights.Account} has not pinned {root}; ask an operator")
+                ),
+            cancellationToken
+        );
+
+    private static void Require(Int128 amount, ExceededLimit limit, string refusal)
+    {
+        if (amount > limit.Value)
+        {
+            throw new WetwareException(FailureReason.Exhausted, refusal) { Limit = limit };
+        }
+    }
+
+    private void Check(Pin[] pins, SessionRights rights, int nodes)
+    {
+        Require(pins.Length, ExceededLimit.Of(Limits.PinsMax), $"the cluster already has {Limits.PinsMax} pinned blobs");
+        var owner = Pin.OwnerOf(rights.Account);
+        var own = rights.IsOperator ? [] : Array.FindAll(pins, pin => pin.Owners.ContainsKey(owner));
+        var bytes = own.Aggregate(Int128.Zero, (sum, pin) =>
+            sum + ((Int128)(pin.Size + Limits.PinBytes) * Math.Min(pin.Owners[owner], nodes))
+        );
+        var refusal = $"peer {rights.Account} would have more than three quarters of the";
+        Require(own.Length * 4 / 3, ExceededLimit.Of(Limits.PinsMax), $"{refusal} {Limits.PinsMax} pins; remove some of its blobs");
+        Require(
+            bytes * 4 / 3 / nodes,
+            new ExceededLimit("blob-bytes-max", nodeBytes),
+            $"{refusal} room for blobs; remove some of its blobs"
+        );
+    }
+
+    private async Task<Pin?> ChangeAsync(Cid root, SessionRights rights, Func<Pin?, Task<Pin?>> change, CancellationToken cancellationToken)
+    {
+        await _turns.EnterAsync(rights.Account, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            while (true)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                var revision = (await version.GetAsync("").ConfigureAwait(false))?.Revision ?? 0;
+                var (key, entry) = (keys.Key(root.ToString()), await keys.GetAsync(root.ToString()).ConfigureAwait(false));
+                var old = entry is null ? null : Pin.Read(entry);
+
+                // A removal adds no data, so that it works on a full disk.
+                QueueOperation[] write = await change(old).ConfigureAwait(false) is { Owners.Count: > 0 } pin
+                    ?
+                    [
+                        QueueOperation.Expect(version.Key(""), revision),
+                        QueueOperation.Put(version.Key(""), default),
+                        QueueOperation.Put(key, pin.ToBytes()),
+                    ]
+                    : [QueueOperation.Delete(key)];
+
+                // The caller cannot cancel this, because a pin without a holder would never be repaired.
+                if (
+                    await keys.CommitAsync([QueueOperation.Expect(key, entry?.Revision ?? 0), .. write], CancellationToken.None)
+                        .ConfigureAwait(false)
+                )
+                {
+                    return old;
+                }
+            }
+        }
+        finally
+        {
+            _turns.Leave(rights.Account);
+        }
+    }
+}

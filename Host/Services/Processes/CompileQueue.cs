@@ -1,0 +1,58 @@
+using Wetware.Core;
+using Wetware.Host.Loops;
+using Wetware.Wasm;
+
+namespace Wetware.Host.Services.Processes;
+
+/// <summary>
+/// A feedback queue with two levels. Each compilation starts as a short one. If it takes longer, it continues as a long one, or is
+/// cancelled and waits for a turn there. So long compilations do not hold up short ones. Safe for concurrent use.
+/// </summary>
+internal sealed class CompileQueue(TimeSpan shortTime)
+{
+    private readonly AccountTurns _short = new(Limits.CompilationsMax);
+    private readonly AccountTurns _long = new(Limits.CompilationsMax);
+
+    public async Task<IModule> RunAsync(PeerId account, Func<CancellationToken, IModule> compile, CancellationToken cancellationToken)
+    {
+        using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task<IModule>? running;
+        await _short.EnterAsync(account, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            running = StartAsync(compile, attempt.Token);
+            await ((Task)running).WaitAsync(shortTime, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (running.IsCompleted || !_long.TryEnter(account))
+            {
+                await attempt.CancelAsync().ConfigureAwait(false);
+                return await running.ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            running = null;
+        }
+        finally
+        {
+            _short.Leave(account);
+        }
+
+        if (running is null)
+        {
+            await _long.EnterAsync(account, cancellationToken).ConfigureAwait(false);
+        }
+
+        try
+        {
+            return await (running ?? StartAsync(compile, cancellationToken)).ConfigureAwait(false);
+        }
+        finally
+        {
+            _long.Leave(account);
+        }
+    }
+
+    // On a thread of its own, because the few threads of the pool serve the node's connections.
+    public static Task<IModule> StartAsync(Func<CancellationToken, IModule> compile, CancellationToken stop) =>
+        Task.Factory.StartNew(() => compile(stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+}

@@ -1,0 +1,111 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+
+namespace Wetware.Host.Services.Processes;
+
+/// <summary>The scheduler of Linux, for the threads of this process. A call for a thread that has ended has no effect.</summary>
+internal static unsafe partial class LinuxThreads
+{
+    // Longer than the slice of ordinary threads, which is at most 3 ms.
+    private const ulong SliceNanoseconds = 3_100_000;
+    private const ulong ResetOnFork = 1;
+    private const int AttributeBytes = 48;
+    private const int MaskBytes = 128;
+    private const string Tasks = "/proc/self/task";
+
+    /// <summary>The id of this thread; 0 on other systems.</summary>
+    public static int Current =>
+        !OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture is not (Architecture.X64 or Architecture.Arm64)
+            ? 0
+            : (int)SystemCall(IsX64 ? 186 : 178, 0, null, 0, 0);
+
+    private static bool IsX64 => RuntimeInformation.ProcessArchitecture == Architecture.X64;
+
+    /// <summary>The ids of all threads; none if the process has no descriptor left.</summary>
+    public static HashSet<int> List()
+    {
+        try
+        {
+            return [.. Directory.EnumerateFileSystemEntries(Tasks).Select(static path => (int)Number(Path.GetFileName(path)))];
+        }
+        catch (IOException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Whether a thread runs or waits for a processor, and the pages that it has touched for the first time.</summary>
+    public static (bool IsRunnable, long PageFaults) Status(int thread)
+    {
+        try
+        {
+            // The fields after the name; see proc_pid_stat(5).
+            return File.ReadAllText($"{Tasks}/{thread}/stat").Split(") ")[^1].Split(' ', 9) is { Length: 9 } fields
+                ? (fields[0] == "R", Number(fields[7]))
+                : default;
+        }
+        catch (Exception ended) when (ended is IOException or UnauthorizedAccessException)
+        {
+            return default;
+        }
+    }
+
+    public static TimeSpan ProcessorTime(int thread)
+    {
+        // The id of the clock is the one that pthread_getcpuclockid(3) returns.
+        var time = stackalloc long[2];
+        return ClockTime((~thread << 3) | 6, time) == 0
+            ? new TimeSpan((time[0] * TimeSpan.TicksPerSecond) + (time[1] / TimeSpan.NanosecondsPerTick))
+            : default;
+    }
+
+    public static int[] Processors(int thread)
+    {
+        var mask = new byte[MaskBytes];
+        _ = GetAffinity(thread, MaskBytes, mask);
+        return [.. Enumerable.Range(0, 8 * MaskBytes).Where(processor => (mask[processor / 8] & (1 << (processor % 8))) != 0)];
+    }
+
+    public static void Confine(int thread, ReadOnlySpan<int> processors)
+    {
+        Span<byte> mask = stackalloc byte[MaskBytes];
+        mask.Clear();
+        foreach (var processor in processors)
+        {
+            mask[processor / 8] |= (byte)(1 << (processor % 8));
+        }
+
+        _ = SetAffinity(thread, MaskBytes, mask);
+    }
+
+    /// <summary>From Linux 6.12 on, ordinary threads then preempt this one when they wake.</summary>
+    public static void LengthenSlice()
+    {
+        // The number of sched_setattr. That of sched_getattr follows it.
+        var set = IsX64 ? 314 : 274;
+        var attributes = stackalloc ulong[AttributeBytes / sizeof(ulong)];
+        if (SystemCall(set + 1, 0, attributes, AttributeBytes, 0) == 0)
+        {
+            (attributes[1], attributes[3]) = (ResetOnFork, SliceNanoseconds);
+            _ = SystemCall(set, 0, attributes, 0, 0);
+        }
+    }
+
+    private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+
+    [LibraryImport("libc", EntryPoint = "syscall")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial nint SystemCall(nint number, nint thread, ulong* attributes, nint third, nint fourth);
+
+    [LibraryImport("libc", EntryPoint = "clock_gettime")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int ClockTime(int clock, long* time);
+
+    [LibraryImport("libc", EntryPoint = "sched_getaffinity")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int GetAffinity(int thread, nint bytes, Span<byte> mask);
+
+    [LibraryImport("libc", EntryPoint = "sched_setaffinity")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int SetAffinity(int thread, nint bytes, ReadOnlySpan<byte> mask);
+}

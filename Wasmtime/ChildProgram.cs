@@ -1,0 +1,53 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using Wetware.Core;
+using Wetware.Wasm;
+
+namespace Wetware.Wasmtime;
+
+/// <summary>Starts this assembly as a program, with the runtime and the libraries of the application.</summary>
+internal static class ChildProgram
+{
+    public const string Missing =
+        "a self-contained or single-file application cannot start its compiler process; set WasmtimeEngine.CompilesInProcess";
+
+    private static readonly string s_assembly = typeof(ChildProgram).Assembly.Location;
+    private static readonly string s_libraries = (AppContext.GetData("APP_CONTEXT_DEPS_FILES") as string ?? "").Split(';')[0];
+    private static readonly string s_runtime = s_libraries.Replace(".deps.json", ".runtimeconfig.json", StringComparison.Ordinal);
+    private static readonly string s_dotnet = Path.GetFullPath(
+        Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet")
+    );
+
+    public static bool CanStart { get; } = Array.TrueForAll([s_assembly, s_libraries, s_runtime, s_dotnet], File.Exists);
+
+    /// <summary>All standard streams of the child are pipes.</summary>
+    /// <exception cref="ModuleException">The system refuses the process.</exception>
+    public static Process Start()
+    {
+        Invariant.Check(typeof(ChildProgram).Assembly.EntryPoint?.Name == nameof(Main));
+        var start = new ProcessStartInfo(s_dotnet, ["exec", "--runtimeconfig", s_runtime, "--depsfile", s_libraries, s_assembly])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            CreateNoWindow = true,
+            Environment =
+            {
+                ["DOTNET_EnableDiagnostics"] = "0",
+                ["DOTNET_STARTUP_HOOKS"] = null,
+                ["DOTNET_gcServer"] = "0",
+            },
+        };
+        try
+        {
+            return CanStart ? Process.Start(start)! : throw new ModuleException(ModuleFault.LimitExceeded, Missing);
+        }
+        catch (Win32Exception failure)
+        {
+            throw new ModuleException(ModuleFault.LimitExceeded, failure.Message);
+        }
+    }
+
+    private static void Main() => CompilerProcess.Serve();
+}

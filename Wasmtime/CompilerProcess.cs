@@ -1,0 +1,179 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using Wetware.Core;
+using Wetware.Wasm;
+using Wetware.Wasm.Platform;
+
+namespace Wetware.Wasmtime;
+
+/// <summary>
+/// A child process that compiles, because nothing else stops Wasmtime's compiler or bounds its memory. One child is kept for a while, for
+/// the next module. It ends with its standard input, and so with its parent.
+/// </summary>
+internal sealed class CompilerProcess : IDisposable
+{
+    // Between two checks of the limits, a processor fills about 50 MB.
+    private const int CheckMilliseconds = 25;
+    private const int IdleMilliseconds = 5_000;
+
+    // A child that has become larger is not used again, because its memory would count against the next module.
+    private const long IdleBytesMax = 128 << 20;
+
+    // A third of the weight of an ordinary thread. With much less, a busy machine would not start programs at all.
+    private const int Niceness = 5;
+
+    private static readonly Timer s_retirement = new(static _ => Interlocked.Exchange(ref s_idle, null)?.Dispose());
+    private static CompilerProcess? s_idle;
+
+    private readonly Lock _lock = new();
+    private readonly Process _child = ChildProgram.Start();
+    private ModuleLimits? _limits;
+    private TimeSpan _usedBefore;
+    private string? _excess;
+
+    /// <summary>Returns the serialised code of a module or component.</summary>
+    /// <exception cref="ModuleException">It is invalid, exceeds a limit, or has crashed the compiler.</exception>
+    public static byte[] Translate(ReadOnlySpan<byte> bytes, EngineSettings settings, CompileOptions options)
+    {
+        var compiler = Interlocked.Exchange(ref s_idle, null);
+        if (compiler is null || compiler._child.HasExited)
+        {
+            compiler?.Dispose();
+            compiler = new CompilerProcess();
+        }
+
+        var isSound = false;
+        try
+        {
+            var (refusal, code) = compiler.Ask(bytes, settings, options);
+            isSound = compiler._excess is null && !options.Cancellation.IsCancellationRequested && compiler.Usage().Bytes < IdleBytesMax;
+            return refusal.Length == 0 ? code : throw new ModuleException(ModuleFault.Invalid, refusal);
+        }
+        catch (IOException)
+        {
+            options.Cancellation.ThrowIfCancellationRequested();
+            throw new ModuleException(ModuleFault.LimitExceeded, compiler._excess ?? compiler.Crash());
+        }
+        finally
+        {
+            (isSound ? Interlocked.Exchange(ref s_idle, compiler) : compiler)?.Dispose();
+            s_retirement.Change(IdleMilliseconds, Timeout.Infinite);
+        }
+    }
+
+    /// <summary>The child's side. This thread keeps reading, so that it notices the end of the parent during a compilation too.</summary>
+    public static void Serve()
+    {
+        HostThread.LowerPriority(Niceness);
+        using var input = new BinaryReader(Console.OpenStandardInput());
+        using var output = new BinaryWriter(Console.OpenStandardOutput());
+        while (input.BaseStream.ReadByte() is var fuel and >= 0)
+        {
+            var settings = new EngineSettings(fuel != 0, input.ReadBoolean(), input.ReadInt32());
+            var bytes = input.ReadBytes(input.ReadInt32());
+            new Thread(() => Answer(output, bytes, settings)) { IsBackground = true }.Start();
+        }
+    }
+
+    public void Dispose()
+    {
+        _child.Kill();
+        _child.WaitForExit();
+        _child.StandardInput.BaseStream.Dispose();
+        _child.StandardOutput.Dispose();
+        _child.StandardError.Dispose();
+        _child.Dispose();
+    }
+
+    private static void Answer(BinaryWriter output, byte[] bytes, EngineSettings settings)
+    {
+        var (refusal, code) = ("", Array.Empty<byte>());
+        try
+        {
+            code = (WasmtimeComponent.IsComponent(bytes) ? Compiler.Components : Compiler.Modules).Translate(bytes, settings);
+        }
+        catch (ModuleException refused)
+        {
+            refusal = refused.Message;
+        }
+
+        output.Write(refusal);
+        output.Write(code.Length);
+        output.Write(code);
+    }
+
+    private (string Refusal, byte[] Code) Ask(ReadOnlySpan<byte> bytes, EngineSettings settings, CompileOptions options)
+    {
+        Invariant.Check(_limits is null && _excess is null);
+        Watch(options.Limits);
+        try
+        {
+            using var checks = new Timer(_ => Check(), null, CheckMilliseconds, CheckMilliseconds);
+            using var cancellation = options.Cancellation.Register(_child.Kill);
+            var (request, answer) = (new BinaryWriter(_child.StandardInput.BaseStream), new BinaryReader(_child.StandardOutput.BaseStream));
+            request.Write(settings.Fuel);
+            request.Write(settings.Version3);
+            request.Write(settings.StackBytes);
+            request.Write(bytes.Length);
+            request.Write(bytes);
+            request.Flush();
+            var (refusal, code) = (answer.ReadString(), new byte[answer.ReadInt32()]);
+            answer.ReadExactly(code);
+            return (refusal, code);
+        }
+        finally
+        {
+            Watch(null);
+        }
+    }
+
+    private void Watch(ModuleLimits? limits)
+    {
+        lock (_lock)
+        {
+            (_limits, _usedBefore) = (limits, limits is null ? default : Usage().Time);
+        }
+    }
+
+    private void Check()
+    {
+        lock (_lock)
+        {
+            if (_limits is null || _excess is not null)
+            {
+                return;
+            }
+
+            var (bytes, time) = Usage();
+            _excess =
+                bytes > _limits.CompileBytesMax ? $"its compilation needs more than {_limits.CompileBytesMax >> 20} MiB of memory"
+                : time - _usedBefore > _limits.CompileTimeMax ? $"its compilation needs more than {_limits.CompileTimeMax.TotalSeconds} s"
+                : null;
+            if (_excess is not null)
+            {
+                _child.Kill();
+            }
+        }
+    }
+
+    /// <summary>Zero if the child has ended.</summary>
+    private (long Bytes, TimeSpan Time) Usage()
+    {
+        try
+        {
+            _child.Refresh();
+            return (_child.WorkingSet64, _child.TotalProcessorTime);
+        }
+        catch (Exception ended) when (ended is InvalidOperationException or Win32Exception)
+        {
+            return default;
+        }
+    }
+
+    private string Crash()
+    {
+        _child.Kill();
+        _child.WaitForExit();
+        return $"the compiler ended with code {_child.ExitCode} {_child.StandardError.ReadToEnd().Trim().Split('\n')[0]}".TrimEnd();
+    }
+}
