@@ -42,10 +42,31 @@ public static class Limits
     public const long UnwantedBytesMax = 4 * 1024 * 1024;
 
     /// <summary>
-    /// Connections with TLS that have a thread of their own, for the whole process. It makes calls twice as fast, and takes about 100 KB.
-    /// Further connections share the thread pool.
+    /// <see cref="RpcOptions.ReceiveThreadsMax"/> for the connections of a cluster. It is high, because their handlers may write to a disk.
+    /// A thread takes about 100 KB.
     /// </summary>
-    public const int TlsThreadsMax = 256;
+    public const int ClusterReceiveThreadsMax = 256;
+
+    /// <summary>Bytes that are encrypted for one write. The rest follows, so a peer that does not read holds no larger copy.</summary>
+    internal const int TlsSendBytesMax = 2 * SendBatchBytes;
+
+    /// <summary>Bytes reserved for the headers and tags of the records of one write. A record has 22; the buffer grows for more.</summary>
+    internal const int TlsOverheadBytes = 512;
+
+    /// <summary>Milliseconds before a handshake tries a full socket again. Only a huge chain of certificates fills one.</summary>
+    internal const int HandshakePauseMilliseconds = 10;
+
+    /// <summary>Milliseconds for which the thread of a full socket waits for more work. Then it ends, so idle sockets have none.</summary>
+    internal const int SendThreadIdleMilliseconds = 1000;
+
+    /// <summary>Milliseconds in one receiver after which a poller gets a new thread. A batch of calls takes about one.</summary>
+    internal const int PollerBlockedMilliseconds = 20;
+
+    /// <summary>Calls in flight from which new ones form bursts. Fewer are written one by one, for the lowest latency.</summary>
+    internal const int BurstCallsMin = 4;
+
+    /// <summary>Microseconds after a write in which calls join its burst. A later caller writes itself: the pool may be busy.</summary>
+    internal const int BurstMicroseconds = 200;
 
     /// <summary>
     /// Answers that wait for another message to the same peer (<see cref="CallContext.AnswerCanWait"/>). Then they are all sent.
@@ -171,7 +192,7 @@ public static class Limits
     /// <summary>Bytes of the largest congestion window: 100 Gbit/s over 80 ms. A stream never has more in flight.</summary>
     public const long WindowBytesMax = 1L << 30;
 
-    /// <summary>Threads that each receive for one unencrypted socket. With more, switching costs more than polling.</summary>
+    /// <summary>Threads that each receive for one socket. With more, switching costs more than polling.</summary>
     internal const int ReceiveThreadsMax = 16;
 
     /// <summary>Ready sockets that a shared thread takes from the system at once. The others come first in its next round.</summary>

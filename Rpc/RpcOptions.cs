@@ -69,8 +69,8 @@ public sealed record RpcOptions
     public bool RunContinuationsAsynchronously { get; init; } = true;
 
     /// <summary>
-    /// An unencrypted socket gets its own receiving thread while the process has fewer of them than this. Otherwise it shares one, on
-    /// Linux. A thread of its own saves a system call for each message, and keeps a slow handler from delaying other connections.
+    /// A socket gets its own receiving thread while the process has fewer of them than this. Otherwise it shares one. A thread of its own
+    /// saves a system call for each message, and keeps a slow handler from delaying other connections.
     /// </summary>
     public int ReceiveThreadsMax { get; init; } = Limits.ReceiveThreadsMax;
 

@@ -185,7 +185,7 @@ internal sealed class RemoteNode : IAsyncDisposable
             RpcOptions.Default with
             {
                 RunContinuationsAsynchronously = dialer.ContinuesElsewhere,
-                ReceiveThreadsMax = Rpc.Limits.TlsThreadsMax,
+                ReceiveThreadsMax = Rpc.Limits.ClusterReceiveThreadsMax,
                 SilenceMax = s_silenceMax,
                 Memory = dialer.NewQuota?.Invoke(),
             }

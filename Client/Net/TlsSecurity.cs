@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Wetware.Core;
@@ -12,7 +13,8 @@ namespace Wetware.Client.Net;
 
 /// <summary>
 /// TLS 1.3 in which both sides prove their peer ids, as in libp2p's TLS specification. The application protocol, on which both must agree,
-/// contains this protocol's name, its major version and the cluster's namespace, so clusters do not mix.
+/// contains this protocol's name, its major version and the cluster's namespace, so clusters do not mix. A resumed session
+/// contains the certificates of its first handshake, which are checked again (docs/decisions/0140).
 /// </summary>
 internal sealed class TlsSecurity : IConnectionSecurity
 {
@@ -25,7 +27,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
     /// </summary>
     private static readonly TimeSpan s_validity = TimeSpan.FromDays(3650);
 
-    private readonly TimeProvider _clock;
+    private readonly VerifiedCertificates _verified;
     private readonly OwnCertificate _own;
     private readonly SslApplicationProtocol _protocol;
     private readonly string _ns;
@@ -53,7 +55,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
     /// <param name="admission">Decides which peers are accepted; null for all.</param>
     internal TlsSecurity(PeerKey key, Func<PeerKey, X509Certificate2> make, string ns, TimeProvider clock, IAdmission? admission = null)
     {
-        _clock = clock;
+        _verified = new VerifiedCertificates(clock);
         _admission = admission ?? IAdmission.Open;
         _ns = ns;
         _own = new OwnCertificate(key.Copy(), make);
@@ -61,16 +63,16 @@ internal sealed class TlsSecurity : IConnectionSecurity
     }
 
     public Task<PeerConnection> ConnectAsync(EndPoint endPoint, PeerId expected, CancellationToken cancellationToken) =>
-        ConnectAsync(expected, options => Transports.ConnectTlsAsync(endPoint, options, Agree, cancellationToken));
+        ConnectAsync($"{endPoint}", expected, (options, agree) => Transports.ConnectTlsAsync(endPoint, options, agree, cancellationToken));
 
     public Task<PeerConnection> ConnectAsync(Stream stream, string name, PeerId expected, CancellationToken cancellationToken) =>
-        ConnectAsync(expected, async options =>
+        ConnectAsync(name, expected, async (options, agree) =>
         {
             var secured = new SslStream(stream);
             try
             {
                 await secured.AuthenticateAsClientAsync(options, cancellationToken).ConfigureAwait(false);
-                Agree(secured);
+                agree(secured);
                 return Transports.FromStream(secured, name);
             }
             catch
@@ -80,22 +82,25 @@ internal sealed class TlsSecurity : IConnectionSecurity
             }
         });
 
-    private async Task<PeerConnection> ConnectAsync(PeerId expected, Func<SslClientAuthenticationOptions, Task<FrameTransport>> connect)
+    private async Task<PeerConnection> ConnectAsync(
+        string address,
+        PeerId expected,
+        Func<SslClientAuthenticationOptions, Action<SslStream>, Task<FrameTransport>> connect
+    )
     {
-        var (check, own) = (new PeerCheck(expected, _clock, _admission), _own.Current);
+        var (check, own) = (new PeerCheck(expected, _verified, _admission), _own.Current);
         var options = new SslClientAuthenticationOptions
         {
-            TargetHost = "",
+            TargetHost = SessionName(address, own.Der),
             EnabledSslProtocols = SslProtocols.Tls13,
             ApplicationProtocols = [_protocol],
             ClientCertificateContext = own.Context,
             RemoteCertificateValidationCallback = (_, certificate, chain, _) => check.IsBelieved(certificate, chain),
             CertificateChainPolicy = NoChain(),
-            AllowTlsResume = false,
         };
         try
         {
-            var transport = await connect(options).ConfigureAwait(false);
+            var transport = await connect(options, stream => Agree(stream, check)).ConfigureAwait(false);
             return new PeerConnection(transport, check.Peer, ChannelBinding.Of(server: check.Certificate, client: own.Der));
         }
         catch (Exception failure) when (failure is AuthenticationException or IOException)
@@ -106,7 +111,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
 
     public async Task<PeerConnection> AcceptAsync(Socket socket, CancellationToken cancellationToken)
     {
-        var (check, own) = (new PeerCheck(PeerId.None, _clock, _admission), _own.Current);
+        var (check, own) = (new PeerCheck(PeerId.None, _verified, _admission), _own.Current);
         var options = new SslServerAuthenticationOptions
         {
             EnabledSslProtocols = SslProtocols.Tls13,
@@ -115,11 +120,12 @@ internal sealed class TlsSecurity : IConnectionSecurity
             ClientCertificateRequired = true,
             RemoteCertificateValidationCallback = (_, certificate, chain, _) => check.IsBelieved(certificate, chain),
             CertificateChainPolicy = NoChain(),
-            AllowTlsResume = false,
         };
         try
         {
-            var transport = await Transports.AcceptTlsAsync(socket, options, Agree, cancellationToken).ConfigureAwait(false);
+            var transport = await Transports
+                .AcceptTlsAsync(socket, options, stream => Agree(stream, check), cancellationToken)
+                .ConfigureAwait(false);
             return new PeerConnection(transport, check.Peer, ChannelBinding.Of(server: own.Der, client: check.Certificate));
         }
         catch (Exception failure) when (failure is AuthenticationException or IOException or SocketException)
@@ -139,9 +145,22 @@ internal sealed class TlsSecurity : IConnectionSecurity
             DisableCertificateDownloads = true,
         };
 
-    /// <summary>Rejects a peer that does not select the application protocol.</summary>
-    private void Agree(SslStream stream)
+    /// <summary>
+    /// The server name, under which the platform keeps a session. It is sent in the clear, so it names no peer. It depends on this side's
+    /// certificate, so a session never continues under another one.
+    /// </summary>
+    private static string SessionName(string address, byte[] certificate) =>
+        Convert.ToHexStringLower(HMACSHA256.HashData(certificate, Encoding.UTF8.GetBytes(address)).AsSpan(0, 16)) + ".invalid";
+
+    /// <summary>Rejects a peer that is not proved, or does not select the application protocol.</summary>
+    private void Agree(SslStream stream, PeerCheck check)
     {
+        // A platform need not ask for the validation of a resumed session.
+        if (check.Peer.IsNone && !check.IsBelieved(stream.RemoteCertificate, chain: null))
+        {
+            throw new AuthenticationException(check.Refusal);
+        }
+
         if (stream.NegotiatedApplicationProtocol != _protocol)
         {
             throw new HandshakeException(OtherProtocol);

@@ -158,7 +158,7 @@ internal sealed class ConnectionServer(
         {
             var options = RpcOptions.Inline with
             {
-                ReceiveThreadsMax = Rpc.Limits.TlsThreadsMax,
+                ReceiveThreadsMax = Rpc.Limits.ClusterReceiveThreadsMax,
                 Bootstrap = bootstrap,
                 SilenceMax = TimeSpan.FromSeconds(Limits.SilenceSecondsMax),
                 SendQueueBytesMax = Limits.SendQueueBytesMax,

@@ -181,7 +181,7 @@ internal sealed class CallTraffic(LinkCore core)
             }
             else
             {
-                core.Flush();
+                core.FlushCall();
             }
         }
 

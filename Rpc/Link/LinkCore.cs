@@ -191,6 +191,22 @@ internal sealed class LinkCore : IVatLink
         }
     }
 
+    /// <summary>
+    /// Sends a call like <see cref="Flush"/>. Callers on the thread pool have no batch whose end could write, so many calls in flight make
+    /// a burst (docs/decisions/0141).
+    /// </summary>
+    public void FlushCall()
+    {
+        if (Calls.ContinuesElsewhere && Tables.Questions.Count >= Limits.BurstCallsMin && t_looping is null)
+        {
+            Transport.FlushBurst();
+        }
+        else
+        {
+            Flush();
+        }
+    }
+
     /// <summary>Sends the waiting messages like <see cref="Flush"/>, or at the end of the thread's <see cref="AnswerBatch"/>.</summary>
     public void FlushAnswer(bool isRelayed)
     {

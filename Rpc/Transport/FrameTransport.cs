@@ -19,6 +19,9 @@ public abstract class FrameTransport
     /// <summary>Sends the waiting messages, or leaves them to the thread that is sending. Never blocks.</summary>
     internal abstract void Flush();
 
+    /// <summary>Like <see cref="Flush"/>, when more messages are likely to follow. The thread pool may send them together.</summary>
+    internal virtual void FlushBurst() => Flush();
+
     /// <summary>Sends what can be sent at once, and closes the transport.</summary>
     internal abstract void Close();
 

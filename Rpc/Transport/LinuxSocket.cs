@@ -21,8 +21,7 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
     public LinuxSocket(Socket socket)
         : base(socket) => Invariant.Check(socket.Blocking);
 
-    /// <summary>Whether a receive returns -1 instead of waiting, because a <see cref="Poller"/> waits.</summary>
-    public bool IsPolled { get; set; }
+    public override Poller? NextPoller() => Poller.Next();
 
     public override int Receive(Span<byte> room, Span<byte> behind)
     {
@@ -37,7 +36,7 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
             var error = Marshal.GetLastPInvokeError();
             if (error == TryAgain)
             {
-                if (IsPolled)
+                if (!Waits)
                 {
                     return -1;
                 }
@@ -79,7 +78,7 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
     {
         fixed (byte* bytes = room)
         {
-            return Receive(Socket.SafeHandle, bytes, (nuint)room.Length, IsPolled ? DontWait : 0);
+            return Receive(Socket.SafeHandle, bytes, (nuint)room.Length, Waits ? 0 : DontWait);
         }
     }
 
@@ -96,7 +95,7 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
                 new() { Bytes = second, Length = (nuint)behind.Length },
             };
             var message = new Message { Vectors = vectors, VectorCount = 2 };
-            return ReceiveMessage(Socket.SafeHandle, &message, IsPolled ? DontWait : 0);
+            return ReceiveMessage(Socket.SafeHandle, &message, Waits ? 0 : DontWait);
         }
     }
 
@@ -110,10 +109,11 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
 
     private nint SendAll(List<ArraySegment<byte>> buffers)
     {
-        Invariant.Check(buffers.Count <= Limits.SendBuffersMax);
+        // One message can have more large segments than a write takes.
+        var count = Math.Min(buffers.Count, Limits.SendBuffersMax);
         var pins = stackalloc GCHandle[Limits.SendBuffersMax];
         var vectors = stackalloc Vector[Limits.SendBuffersMax];
-        for (var i = 0; i < buffers.Count; i++)
+        for (var i = 0; i < count; i++)
         {
             var buffer = buffers[i];
             pins[i] = GCHandle.Alloc(buffer.Array, GCHandleType.Pinned);
@@ -122,12 +122,12 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
 
         try
         {
-            var message = new Message { Vectors = vectors, VectorCount = (nuint)buffers.Count };
+            var message = new Message { Vectors = vectors, VectorCount = (nuint)count };
             return SendMessage(Socket.SafeHandle, &message, DontWait | NoSignal);
         }
         finally
         {
-            for (var i = 0; i < buffers.Count; i++)
+            for (var i = 0; i < count; i++)
             {
                 pins[i].Free();
             }

@@ -12,12 +12,18 @@ internal sealed class PolledSocket : StreamSocket
     {
         while (true)
         {
-            Socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
+            if (Waits)
+            {
+                Socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
+            }
+
             var count = Socket.Receive(room, SocketFlags.None, out var error);
             switch (error)
             {
                 case SocketError.Success:
                     return count;
+                case SocketError.WouldBlock when !Waits:
+                    return -1;
                 case SocketError.WouldBlock or SocketError.Interrupted:
                     break;
                 default:

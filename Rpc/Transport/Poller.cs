@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Wetware.Core;
@@ -7,14 +7,18 @@ namespace Wetware.Rpc.Transport;
 
 /// <summary>
 /// A thread that receives for many sockets, with the epoll of Linux (docs/decisions/0138). Each ready socket gets one receive in a round,
-/// so a busy peer cannot starve the others.
+/// so a busy peer cannot starve the others. If a receiver blocks, a new thread takes over the other sockets.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "A poller lives as long as its process.")]
 internal sealed unsafe partial class Poller
 {
     private const int CloseOnExec = 0x80000;
     private const int Add = 1;
     private const int Delete = 2;
+    private const int Modify = 3;
     private const int Readable = 1;
+    private const int Writable = 4;
+    private const int OneShot = 1 << 30;
     private const int Interrupted = 4;
 
     // The kernel's epoll_event is 32 bits of flags and 64 bits of data. Only x86 has no padding between them.
@@ -23,13 +27,25 @@ internal sealed unsafe partial class Poller
     private static readonly Lock s_gate = new();
     private static int s_next;
 
-    private readonly ConcurrentDictionary<int, Action> _receivers = new();
+    private readonly Lock _gate = new();
+    private readonly Dictionary<int, Watch> _watches = [];
+    private readonly Timer _watchdog;
     private readonly int _epoll;
+
+    // Invariant: while a receiver runs on the polling thread, the watchdog is armed.
+    private Watch? _running;
+    private bool _isArmed;
+    private bool _hasMoved;
 
     private Poller(int epoll)
     {
         _epoll = epoll;
-        new Thread(Run) { IsBackground = true, Name = "rpc poller" }.UnsafeStart();
+        using (ExecutionContext.SuppressFlow())
+        {
+            _watchdog = new Timer(_ => ReplaceIfBlocked());
+        }
+
+        StartThread();
     }
 
     /// <summary>The poller whose turn it is; null if the system cannot provide one.</summary>
@@ -43,30 +59,45 @@ internal sealed unsafe partial class Poller
     }
 
     /// <summary>Calls a receiver whenever its socket has bytes or has ended. The socket must stay open until it is removed.</summary>
+    /// <param name="socket">The socket.</param>
+    /// <param name="receive">Never runs twice at a time. It may find no bytes.</param>
+    /// <param name="isDue">Whether to call it once without an event.</param>
     /// <returns>False if the system's limit of watched sockets is reached.</returns>
-    public bool TryAdd(Socket socket, Action receive)
+    public bool TryAdd(Socket socket, Action receive, bool isDue)
     {
-        var descriptor = DescriptorOf(socket);
-        Invariant.Check(_receivers.TryAdd(descriptor, receive));
-        var wanted = stackalloc int[] { Readable, 0, 0, 0 };
-        wanted[s_eventInts - 2] = descriptor;
-        if (Control(_epoll, Add, descriptor, wanted) == 0)
+        // The reference keeps the number of the descriptor from being used again while it is watched.
+        var isHeld = false;
+        socket.SafeHandle.DangerousAddRef(ref isHeld);
+        var watch = new Watch(DescriptorOf(socket), receive);
+        lock (_gate)
         {
-            return true;
+            // A new socket is writable, which makes the event.
+            if (TryControl(Add, watch, isDue ? Readable | Writable : Readable))
+            {
+                _watches.Add(watch.Descriptor, watch);
+                return true;
+            }
         }
 
-        Invariant.Check(_receivers.TryRemove(descriptor, out _));
+        socket.SafeHandle.DangerousRelease();
         return false;
     }
 
-    /// <summary>Only the socket's own receiver calls this, so no event of the socket is left in the round.</summary>
+    /// <summary>Stops watching a socket. Only its own receiver calls this.</summary>
     public void Remove(Socket socket)
     {
-        Invariant.Check(Control(_epoll, Delete, DescriptorOf(socket), null) == 0);
-        Invariant.Check(_receivers.TryRemove(DescriptorOf(socket), out _));
+        lock (_gate)
+        {
+            Invariant.Check(_watches.Remove(DescriptorOf(socket), out var watch));
+            Invariant.Check(TryControl(Delete, watch, 0));
+        }
+
+        socket.SafeHandle.DangerousRelease();
     }
 
     private static int DescriptorOf(Socket socket) => (int)socket.SafeHandle.DangerousGetHandle();
+
+    private void StartThread() => new Thread(Run) { IsBackground = true, Name = "rpc poller" }.UnsafeStart();
 
     private void Run()
     {
@@ -76,14 +107,82 @@ internal sealed unsafe partial class Poller
         {
             var count = Wait(_epoll, events, Limits.PolledSocketsPerRound, Timeout.Infinite);
             Invariant.Check(count >= 0 || Marshal.GetLastPInvokeError() == Interrupted);
-            for (var i = 1; i <= count; i++)
+            for (var i = 0; i < count; i++)
             {
-                _receivers[events[(i * s_eventInts) - 2]]();
+                if (!Serve(descriptor: events[((i + 1) * s_eventInts) - 2], flags: events[i * s_eventInts]))
+                {
+                    // The system reports the rest of the round again, to the new thread.
+                    return;
+                }
 
                 // The handlers of one peer must not leave their async locals to the next peer.
                 ExecutionContext.Restore(clean);
             }
         }
+    }
+
+    /// <returns>False if this thread has been replaced meanwhile.</returns>
+    private bool Serve(int descriptor, int flags)
+    {
+        Watch? watch;
+        lock (_gate)
+        {
+            if (!_watches.TryGetValue(descriptor, out watch) || watch.IsBlocked)
+            {
+                return true;
+            }
+
+            if ((flags & Writable) != 0)
+            {
+                Ask(watch, Readable);
+            }
+
+            (_running, _hasMoved) = (watch, true);
+            _isArmed = _isArmed || _watchdog.Change(Limits.PollerBlockedMilliseconds, Timeout.Infinite);
+        }
+
+        watch.Receive();
+        lock (_gate)
+        {
+            if (watch.IsBlocked)
+            {
+                watch.IsBlocked = false;
+                Ask(watch, Readable);
+                return false;
+            }
+
+            _running = null;
+            return true;
+        }
+    }
+
+    private void ReplaceIfBlocked()
+    {
+        lock (_gate)
+        {
+            Invariant.Check(_isArmed);
+            if (_running is { } blocked && !_hasMoved)
+            {
+                // The end of a socket cannot be masked, but it can be limited to one event.
+                Ask(blocked, OneShot);
+                (blocked.IsBlocked, _running) = (true, null);
+                StartThread();
+            }
+
+            _hasMoved = false;
+            _isArmed = _running is not null && _watchdog.Change(Limits.PollerBlockedMilliseconds, Timeout.Infinite);
+        }
+    }
+
+    /// <summary>Chooses the events of a socket, unless it has been removed.</summary>
+    private void Ask(Watch watch, int flags) =>
+        Invariant.Check(_watches.GetValueOrDefault(watch.Descriptor) != watch || TryControl(Modify, watch, flags));
+
+    private bool TryControl(int operation, Watch watch, int flags)
+    {
+        var wanted = stackalloc int[] { flags, 0, 0, 0 };
+        wanted[s_eventInts - 2] = watch.Descriptor;
+        return Control(_epoll, operation, watch.Descriptor, wanted) == 0;
     }
 
     [LibraryImport("libc", EntryPoint = "epoll_create1")]
@@ -97,4 +196,14 @@ internal sealed unsafe partial class Poller
     [LibraryImport("libc", EntryPoint = "epoll_wait", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Wait(int epoll, int* events, int count, int milliseconds);
+
+    private sealed class Watch(int descriptor, Action receive)
+    {
+        public int Descriptor => descriptor;
+
+        public Action Receive => receive;
+
+        /// <summary>Whether its receiver still runs on a thread that has been replaced.</summary>
+        public bool IsBlocked { get; set; }
+    }
 }

@@ -26,7 +26,7 @@ internal sealed class SendBatch
     /// <summary>Takes messages from the sink, after the previous batch has been written.</summary>
     public void Refill(ITransportSink sink)
     {
-        if (_next == _messages.Count && _buffers.Count == 0)
+        if (IsEmpty)
         {
             _messages.Clear();
             _next = _covered = 0;

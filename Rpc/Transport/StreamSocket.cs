@@ -8,15 +8,44 @@ namespace Wetware.Rpc.Transport;
 internal abstract class StreamSocket(Socket socket) : IDisposable
 {
     /// <summary>The socket.</summary>
-    protected Socket Socket => socket;
+    public Socket Socket => socket;
+
+    /// <summary>Whether a receive waits for bytes. False if its thread serves other sockets too.</summary>
+    public bool Waits { get; set; } = true;
+
+    /// <summary>Whether a receive would return something that has left the socket already. The system reports no event for that.</summary>
+    public virtual bool HasMore => false;
 
     /// <summary>Creates the best implementation for this system.</summary>
     public static StreamSocket For(Socket socket) => OperatingSystem.IsLinux() ? new LinuxSocket(socket) : new PolledSocket(socket);
 
-    /// <summary>Waits for bytes.</summary>
+    /// <summary>Whether an exception means that the connection is lost.</summary>
+    public static bool IsLoss(Exception failure) => failure is SocketException or ObjectDisposedException or IOException;
+
+    /// <summary>A poller that can watch this socket; null if only the base library can.</summary>
+    public virtual Poller? NextPoller() => null;
+
+    /// <summary>Completes when the socket has bytes or has ended. It must not be disposed before.</summary>
+    /// <exception cref="SocketException">The connection broke.</exception>
+    public Task WhenReadableAsync()
+    {
+        var readable = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var poller = NextPoller();
+        return poller is not null && poller.TryAdd(socket, Ready, isDue: false)
+            ? readable.Task
+            : socket.ReceiveAsync(Memory<byte>.Empty).AsTask();
+
+        void Ready()
+        {
+            poller.Remove(socket);
+            readable.SetResult();
+        }
+    }
+
+    /// <summary>Receives bytes.</summary>
     /// <param name="room">Filled first; not empty.</param>
     /// <param name="behind">Filled when the first buffer is full. May be empty.</param>
-    /// <returns>The number of received bytes; 0 at the end of the stream.</returns>
+    /// <returns>The number of received bytes; 0 at the end of the stream; -1 if there are none, unless it <see cref="Waits"/>.</returns>
     /// <exception cref="SocketException">The connection broke.</exception>
     /// <exception cref="ObjectDisposedException">This side closed the socket.</exception>
     public abstract int Receive(Span<byte> room, Span<byte> behind);
@@ -37,6 +66,21 @@ internal abstract class StreamSocket(Socket socket) : IDisposable
     /// <exception cref="SocketException">The connection broke.</exception>
     /// <exception cref="ObjectDisposedException">This side closed the socket.</exception>
     public void WaitForRoom() => socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectWrite);
+
+    /// <summary>Ends both directions, and with them all waits.</summary>
+    /// <returns>False if the connection has ended before.</returns>
+    public bool TryShutDown()
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Both);
+            return true;
+        }
+        catch (Exception failure) when (IsLoss(failure))
+        {
+            return false;
+        }
+    }
 
     /// <summary>Closes the socket. No other method must run.</summary>
     public virtual void Dispose() => socket.Dispose();

@@ -1,40 +1,46 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
-using System.Net.Sockets;
 using Wetware.Core;
 
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// TLS over a stream socket. Receives decrypt on the thread that waits for them, and sends encrypt on the sender's thread. So a message
-/// needs no more changes of threads than without TLS (docs/decisions/0136).
+/// TLS over a stream socket. Receives decrypt on the receiver's thread, and sends encrypt on the sender's thread. So a message needs no
+/// more changes of threads than without TLS (docs/decisions/0136 and 0139).
 /// </summary>
+[SuppressMessage("Reliability", "CA2012", Justification = "The stored read is consumed once, after it has completed.")]
 internal sealed class TlsSocket : StreamSocket
 {
-    private static int s_count;
-
     private readonly StreamSocket _socket;
-    private readonly Records _records;
+    private readonly TlsRecords _records;
     private readonly SslStream _tls;
 
-    /// <param name="socket">A connected socket that was never used asynchronously. The new object owns it.</param>
-    public TlsSocket(Socket socket)
-        : base(socket)
+    // A read of no bytes. It completes when the stream has decrypted bytes, or has ended, and holds no buffer until then.
+    private ValueTask<int> _decrypted;
+
+    /// <param name="socket">Connected; owned.</param>
+    public TlsSocket(StreamSocket socket)
+        : base(socket.Socket)
     {
-        _socket = For(socket);
-        _records = new Records(_socket);
+        _socket = socket;
+        _records = new TlsRecords(socket);
         _tls = new SslStream(_records, leaveInnerStreamOpen: true);
-        Interlocked.Increment(ref s_count);
     }
 
-    /// <summary>Whether the process has room for another thread that waits for a secured connection.</summary>
-    public static bool HasRoom => Volatile.Read(ref s_count) < Limits.TlsThreadsMax;
+    public override bool HasMore => _decrypted.IsCompleted;
 
-    /// <summary>Performs the handshake. Must be called once, before all other methods. It waits for the peer.</summary>
+    public override Poller? NextPoller() => _socket.NextPoller();
+
+    /// <summary>Performs the handshake. Must be called once, before all other methods. No thread waits for the peer.</summary>
     /// <param name="authenticate">Calls the stream's method for the client or the server.</param>
-    public void Authenticate(Action<SslStream> authenticate)
+    /// <param name="established">Checks the finished handshake.</param>
+    public async Task AuthenticateAsync(Func<SslStream, Task> authenticate, Action<SslStream>? established)
     {
-        authenticate(_tls);
+        _socket.Waits = false;
+        await authenticate(_tls).ConfigureAwait(false);
+        established?.Invoke(_tls);
         _records.IsOpen = true;
+        _decrypted = _tls.ReadAsync(Memory<byte>.Empty);
     }
 
     /// <inheritdoc/>
@@ -43,7 +49,20 @@ internal sealed class TlsSocket : StreamSocket
     {
         try
         {
-            return _tls.Read(room);
+            _socket.Waits = Waits;
+            while (!HasMore)
+            {
+                _records.Receive();
+                if (!HasMore && !Waits)
+                {
+                    return -1;
+                }
+            }
+
+            _ = _decrypted.Result;
+            var count = _tls.Read(room);
+            _decrypted = _tls.ReadAsync(Memory<byte>.Empty);
+            return count;
         }
         catch (Exception failure)
         {
@@ -57,17 +76,17 @@ internal sealed class TlsSocket : StreamSocket
     {
         Invariant.Check(_records.IsEmpty);
         var taken = 0;
+        foreach (var buffer in buffers)
+        {
+            taken += Math.Min(buffer.Count, Limits.TlsSendBytesMax - taken);
+        }
+
+        _records.Reserve(taken + Limits.TlsOverheadBytes);
         try
         {
-            foreach (var buffer in buffers)
+            for (int i = 0, left = taken; left > 0; left -= buffers[i++].Count)
             {
-                var count = Math.Min(buffer.Count, Limits.SendBatchBytes - taken);
-                _tls.Write(buffer.AsSpan(0, count));
-                taken += count;
-                if (taken == Limits.SendBatchBytes)
-                {
-                    break;
-                }
+                _tls.Write(buffers[i].AsSpan(0, Math.Min(buffers[i].Count, left)));
             }
         }
         catch (Exception failure)
@@ -81,171 +100,14 @@ internal sealed class TlsSocket : StreamSocket
 
     public override bool TryFlush() => _records.TrySend();
 
+    // Buffers are left to the garbage collector, because a late sender may still use one.
     public override void Dispose()
     {
         _tls.Dispose();
-        _records.Drop();
-        _socket.Dispose();
+        _records.Dispose();
         base.Dispose();
-        Interlocked.Decrement(ref s_count);
     }
 
     // The stream wraps the errors of the socket, and says only that there was one.
-    private static IOException Explain(Exception failure)
-    {
-        var cause = failure;
-        while (cause.InnerException is { } inner)
-        {
-            cause = inner;
-        }
-
-        return new IOException(cause.Message, failure);
-    }
-
-    /// <summary>The encrypted side of the TLS stream.</summary>
-    private sealed class Records(StreamSocket socket) : Stream
-    {
-        private readonly List<ArraySegment<byte>> _waiting = [default];
-        private byte[] _bytes = [];
-        private int _start;
-        private int _end;
-        private byte[] _ahead = [];
-        private int _readStart;
-        private int _readEnd;
-        private bool _isStreaming;
-
-        /// <summary>Whether the handshake is over. Before, a write waits until everything is sent.</summary>
-        public bool IsOpen { get; set; }
-
-        /// <summary>Whether everything has been sent.</summary>
-        public bool IsEmpty => _end == 0;
-
-        public override bool CanRead => true;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => true;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position
-        {
-            get => throw new NotSupportedException();
-            set => throw new NotSupportedException();
-        }
-
-        /// <summary>Sends what was written, without waiting.</summary>
-        /// <returns>False if the socket is full.</returns>
-        public bool TrySend()
-        {
-            try
-            {
-                while (_start < _end)
-                {
-                    _waiting[0] = new ArraySegment<byte>(_bytes, _start, _end - _start);
-                    var count = socket.Send(_waiting);
-                    if (count < 0)
-                    {
-                        return false;
-                    }
-
-                    _start += count;
-                }
-            }
-            catch
-            {
-                // Nothing can be sent any more.
-                _start = _end = 0;
-                throw;
-            }
-
-            _start = _end = 0;
-            return true;
-        }
-
-        /// <summary>Gives the memory back.</summary>
-        public void Drop()
-        {
-            if (_bytes.Length > 0)
-            {
-                ByteArrays.Return(_bytes);
-                _bytes = [];
-            }
-
-            _start = _end = 0;
-        }
-
-        public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
-        /// <summary>Receives, ahead if more seems to arrive: the stream asks for one record at a time.</summary>
-        public override int Read(Span<byte> buffer)
-        {
-            if (_readStart == _readEnd)
-            {
-                if (!_isStreaming)
-                {
-                    var count = socket.Receive(buffer, default);
-                    _isStreaming = IsOpen && count == buffer.Length;
-                    return count;
-                }
-
-                ReadAhead();
-            }
-
-            var taken = Math.Min(buffer.Length, _readEnd - _readStart);
-            _ahead.AsSpan(_readStart, taken).CopyTo(buffer);
-            _readStart += taken;
-            return taken;
-        }
-
-        public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
-
-        public override void Write(ReadOnlySpan<byte> buffer)
-        {
-            if (_end + buffer.Length > _bytes.Length)
-            {
-                Grow(_end + buffer.Length);
-            }
-
-            buffer.CopyTo(_bytes.AsSpan(_end));
-            _end += buffer.Length;
-            if (!IsOpen)
-            {
-                Flush();
-            }
-        }
-
-        /// <summary>Sends everything. Only during the handshake.</summary>
-        public override void Flush()
-        {
-            while (!IsOpen && !TrySend())
-            {
-                socket.WaitForRoom();
-            }
-        }
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        private void ReadAhead()
-        {
-            if (_ahead.Length == 0)
-            {
-                _ahead = GC.AllocateUninitializedArray<byte>(Limits.ReceiveBytes);
-            }
-
-            (_readStart, _readEnd) = (0, socket.Receive(_ahead, default));
-            // If less arrived, the next read goes past this buffer.
-            _isStreaming = _readEnd == _ahead.Length;
-        }
-
-        private void Grow(int length)
-        {
-            var (grown, place) = (ByteArrays.Rent(length), (_start, _end));
-            _bytes.AsSpan(0, _end).CopyTo(grown);
-            Drop();
-            (_bytes, (_start, _end)) = (grown, place);
-        }
-    }
+    private static IOException Explain(Exception failure) => new(failure.GetBaseException().Message, failure);
 }

@@ -17,7 +17,7 @@ public static class Transports
     {
         ArgumentNullException.ThrowIfNull(socket);
         Prepare(socket);
-        return new SocketTransport(socket, StreamSocket.For(socket));
+        return new SocketTransport(StreamSocket.For(socket));
     }
 
     /// <summary>Creates a transport over a stream, such as a TLS stream. The transport owns the stream.</summary>
@@ -58,13 +58,12 @@ public static class Transports
 
     /// <summary>Connects over TCP, or to a Unix socket.</summary>
     /// <param name="endPoint">An address, a host name with a port, or a path.</param>
-    /// <param name="cancellationToken">Stops waiting. The connection attempt itself ends later.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="SocketException">No server answers there.</exception>
     public static async Task<FrameTransport> ConnectAsync(EndPoint endPoint, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(endPoint);
-        var connecting = Task.Run(() => Connect(endPoint), cancellationToken);
-        return FromSocket(await connecting.WaitAsync(cancellationToken).ConfigureAwait(false));
+        return FromSocket(await DialAsync(endPoint, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Connects over TCP and secures the connection.</summary>
@@ -75,7 +74,7 @@ public static class Transports
     /// <exception cref="System.Security.Authentication.AuthenticationException">
     /// The handshake failed, or the peer has not proved the expected identity.
     /// </exception>
-    public static Task<FrameTransport> ConnectTlsAsync(
+    public static async Task<FrameTransport> ConnectTlsAsync(
         EndPoint endPoint,
         SslClientAuthenticationOptions options,
         Action<SslStream>? established = null,
@@ -83,45 +82,9 @@ public static class Transports
     )
     {
         ArgumentNullException.ThrowIfNull(endPoint);
-        return ConnectTlsAsync(endPoint, options, established, TlsSocket.HasRoom, cancellationToken);
-    }
-
-    /// <summary>As the public method. <paramref name="hasThread"/> decides whether the connection gets a thread of its own.</summary>
-    internal static async Task<FrameTransport> ConnectTlsAsync(
-        EndPoint endPoint,
-        SslClientAuthenticationOptions options,
-        Action<SslStream>? established,
-        bool hasThread,
-        CancellationToken cancellationToken
-    )
-    {
-        var socket = NewSocket(endPoint);
-        if (hasThread)
-        {
-            return await SecureAsync(
-                    socket,
-                    () => socket.Connect(endPoint),
-                    stream => stream.AuthenticateAsClient(options),
-                    established,
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
-        }
-
-        try
-        {
-            await socket.ConnectAsync(endPoint, cancellationToken).ConfigureAwait(false);
-            Prepare(socket);
-            var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
-            await stream.AuthenticateAsClientAsync(options, cancellationToken).ConfigureAwait(false);
-            established?.Invoke(stream);
-            return FromStream(stream, Name(socket));
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
+        var socket = StreamSocket.For(await DialAsync(endPoint, cancellationToken).ConfigureAwait(false));
+        return await SecureAsync(socket, tls => tls.AuthenticateAsClientAsync(options, cancellationToken), established, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Secures an accepted connection.</summary>
@@ -140,99 +103,40 @@ public static class Transports
     )
     {
         ArgumentNullException.ThrowIfNull(socket);
-        return AcceptTlsAsync(socket, options, established, TlsSocket.HasRoom, cancellationToken);
-    }
-
-    /// <summary>As the public method. <paramref name="hasThread"/> decides whether the connection gets a thread of its own.</summary>
-    internal static async Task<FrameTransport> AcceptTlsAsync(
-        Socket socket,
-        SslServerAuthenticationOptions options,
-        Action<SslStream>? established,
-        bool hasThread,
-        CancellationToken cancellationToken
-    )
-    {
-        if (hasThread)
-        {
-            return await SecureAsync(socket, () => { }, stream => stream.AuthenticateAsServer(options), established, cancellationToken)
-                .ConfigureAwait(false);
-        }
-
-        try
-        {
-            Prepare(socket);
-            var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
-            await stream.AuthenticateAsServerAsync(options, cancellationToken).ConfigureAwait(false);
-            established?.Invoke(stream);
-            return FromStream(stream, Name(socket));
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-
-    /// <summary>Performs a handshake on a thread of its own, because the socket must never be used asynchronously.</summary>
-    private static async Task<FrameTransport> SecureAsync(
-        Socket socket,
-        Action connect,
-        Action<SslStream> authenticate,
-        Action<SslStream>? established,
-        CancellationToken cancellationToken
-    )
-    {
-        TlsSocket? secured = null;
-        var done = Task.Factory.StartNew(
-            () =>
-            {
-                connect();
-                Prepare(socket);
-                secured = new TlsSocket(socket);
-                secured.Authenticate(stream =>
-                {
-                    authenticate(stream);
-                    established?.Invoke(stream);
-                });
-            },
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
+        return SecureAsync(
+            StreamSocket.For(socket),
+            tls => tls.AuthenticateAsServerAsync(options, cancellationToken),
+            established,
+            cancellationToken
         );
+    }
+
+    /// <summary>Performs a handshake. Disposes the socket if it fails.</summary>
+    internal static async Task<FrameTransport> SecureAsync(
+        StreamSocket socket,
+        Func<SslStream, Task> authenticate,
+        Action<SslStream>? established,
+        CancellationToken cancellationToken
+    )
+    {
+        var secured = new TlsSocket(socket);
         try
         {
-            await using (cancellationToken.UnsafeRegister(static socket => Interrupt((Socket)socket!), socket).ConfigureAwait(false))
+            Prepare(socket.Socket);
+            var transport = new SocketTransport(secured);
+            await using (cancellationToken.Register(() => socket.TryShutDown()).ConfigureAwait(false))
             {
-                await done.ConfigureAwait(false);
+                await secured.AuthenticateAsync(authenticate, established).ConfigureAwait(false);
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            return new SocketTransport(socket, secured!);
+            return transport;
         }
         catch (Exception failure)
         {
-            secured?.Dispose();
-            socket.Dispose();
+            secured.Dispose();
             cancellationToken.ThrowIfCancellationRequested();
             throw failure is ObjectDisposedException ? new IOException("the connection was closed", failure) : failure;
-        }
-    }
-
-    /// <summary>Ends the calls that wait for a socket.</summary>
-    private static void Interrupt(Socket socket)
-    {
-        try
-        {
-            socket.Shutdown(SocketShutdown.Both);
-        }
-        catch (SocketException)
-        {
-            // It is not connected yet.
-            socket.Dispose();
-        }
-        catch (ObjectDisposedException)
-        {
-            // It has failed.
         }
     }
 
@@ -246,22 +150,29 @@ public static class Transports
         Liveness.Watch(socket);
     }
 
-    private static Socket Connect(EndPoint endPoint)
+    /// <summary>Connects on an extra thread. After one asynchronous call, each packet would wake a thread of the base library.</summary>
+    private static async Task<Socket> DialAsync(EndPoint endPoint, CancellationToken cancellationToken)
     {
         var socket = NewSocket(endPoint);
+        var connecting = Task.Factory.StartNew(
+            () => socket.Connect(endPoint),
+            cancellationToken,
+            TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+            TaskScheduler.Default
+        );
         try
         {
-            socket.Connect(endPoint);
+            await connecting.WaitAsync(cancellationToken).ConfigureAwait(false);
             return socket;
         }
         catch
         {
+            // This ends the attempt with an error that tells nothing new.
             socket.Dispose();
+            _ = connecting.ContinueWith(static ended => ended.Exception, TaskScheduler.Default);
             throw;
         }
     }
-
-    private static string Name(Socket socket) => socket.RemoteEndPoint?.ToString() is { Length: > 0 } name ? name : "a Unix socket";
 
     private static Socket NewSocket(EndPoint endPoint) =>
         endPoint switch

@@ -44,9 +44,10 @@ internal static class AddressBookBench
 
         var isClean = Stages(builder, reader, plain, packed, sum)
             .Aggregate(true, (isSoFar, stage) => Measure(stage.Name, batches, stage.Run, sum) & isSoFar);
-        if (!isSmoke)
+        if (!isSmoke && Rival.Build("bench/Capnp/Rival/addressbook.cpp", "addressbook.capnp") is { } rival)
         {
-            Rival.Run("addressbook");
+            using var running = Process.Start(rival);
+            running.WaitForExit();
         }
 
         return isClean ? 0 : 1;

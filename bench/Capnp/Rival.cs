@@ -2,67 +2,39 @@ using System.Diagnostics;
 
 namespace Wetware.Bench.Capnp;
 
-/// <summary>Compiles a C++ program with libcapnp-dev and runs it. Prints a note if that is not possible.</summary>
+/// <summary>Builds programs against the C++ implementation. The script bench/Rpc/Cpp/build chooses its release, and prints which.</summary>
 internal static class Rival
 {
-    /// <summary>Runs a program of the Rival folder in the sources.</summary>
-    public static void Run(string program)
+    private const string Script = "bench/Rpc/Cpp/build";
+
+    /// <summary>The path of the built program. Null, with a note, if it cannot be built.</summary>
+    /// <param name="source">Its path from the root of the sources.</param>
+    /// <param name="schemas">Names in the folder of schemas.</param>
+    public static string? Build(string source, params string[] schemas)
     {
-        var source = Find(program + ".cpp");
-        if (source is null || !File.Exists("/usr/include/capnp/message.h"))
+        var root = AppContext.BaseDirectory;
+        while (root is not null && !File.Exists(Path.Combine(root, Script)))
         {
-            Console.WriteLine("C++: skipped, its source or libcapnp-dev is missing");
-            return;
+            root = Path.GetDirectoryName(root);
         }
 
-        var folder = Directory.CreateTempSubdirectory("rival");
-        try
+        if (root is null || !OperatingSystem.IsLinux())
         {
-            var schema = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(source)!, "..", "..", "..", "schemas"));
-            if (
-                Start("capnp", $"compile -oc++:{folder.FullName} --src-prefix={schema} {schema}/{program}.capnp") == 0
-                && Start(
-                    "g++",
-                    $"-O2 -std=c++17 -I{folder.FullName} {source} {folder.FullName}/{program}.capnp.c++ -lcapnp -lkj -o "
-                        + $"{folder.FullName}/rival"
-                ) == 0
-            )
-            {
-                _ = Start(Path.Combine(folder.FullName, "rival"), "");
-            }
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
-    }
-
-    private static int Start(string file, string arguments)
-    {
-        try
-        {
-            using var process = Process.Start(new ProcessStartInfo(file, arguments) { UseShellExecute = false })!;
-            process.WaitForExit();
-            return process.ExitCode;
-        }
-        catch (System.ComponentModel.Win32Exception)
-        {
-            Console.WriteLine($"C++: skipped, {file} is missing");
-            return -1;
-        }
-    }
-
-    private static string? Find(string name)
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            var path = Path.Combine(folder.FullName, "bench", "Capnp", "Rival", name);
-            if (File.Exists(path))
-            {
-                return path;
-            }
+            Console.WriteLine("C++: skipped, it needs Linux and the sources");
+            return null;
         }
 
-        return null;
+        using var build = Process.Start(
+            new ProcessStartInfo("bash", [Script, source, .. schemas]) { WorkingDirectory = root, RedirectStandardOutput = true }
+        )!;
+        var path = build.StandardOutput.ReadToEnd().Trim();
+        build.WaitForExit();
+        if (build.ExitCode != 0)
+        {
+            Console.WriteLine("C++: skipped");
+            return null;
+        }
+
+        return path;
     }
 }

@@ -14,31 +14,8 @@ internal sealed record Peer(string[] Command)
     public static Peer Ours => new([Environment.ProcessPath!, Environment.GetCommandLineArgs()[0], "rpc"]);
 
     /// <summary>The C++ implementation, compiled if necessary. Null, with a note, if that is not possible.</summary>
-    public static async Task<Peer?> BuildCppAsync()
-    {
-        if (FindBuild() is not { } build)
-        {
-            Console.WriteLine("C++: skipped, its source is missing");
-            return null;
-        }
-
-        var folder = Path.Combine(
-            Path.GetTempPath(),
-            $"ww-cpp-peer-{File.GetLastWriteTimeUtc(Path.Combine(Path.GetDirectoryName(build)!, "peer.c++")).Ticks:x}"
-        );
-        using var process = Process.Start(
-            new ProcessStartInfo("bash", [build, folder]) { RedirectStandardError = true, UseShellExecute = false }
-        )!;
-        var errors = await process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
-        {
-            Console.WriteLine("C++: skipped, " + errors.Trim());
-            return null;
-        }
-
-        return new Peer([Path.Combine(folder, "peer")]);
-    }
+    public static Peer? BuildCpp() =>
+        Capnp.Rival.Build("bench/Rpc/Cpp/peer.c++", "bench.capnp", "rpc-test.capnp") is { } path ? new([path]) : null;
 
     /// <summary>Runs a load with a new client against a new server.</summary>
     /// <returns>The line that the client prints.</returns>
@@ -71,19 +48,5 @@ internal sealed record Peer(string[] Command)
     {
         string[] all = s_canPin ? ["taskset", "-c", "0", .. Command, .. arguments] : [.. Command, .. arguments];
         return Process.Start(new ProcessStartInfo(all[0], all[1..]) { RedirectStandardOutput = true, UseShellExecute = false })!;
-    }
-
-    private static string? FindBuild()
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            var path = Path.Combine(folder.FullName, "bench", "Rpc", "Cpp", "build");
-            if (File.Exists(path))
-            {
-                return path;
-            }
-        }
-
-        return null;
     }
 }

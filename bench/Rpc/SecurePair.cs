@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using Wetware.Client.Net;
 using Wetware.Core;
@@ -47,8 +48,10 @@ internal sealed class SecurePair : IAsyncDisposable
     }
 
     /// <summary>Opens a connection, makes one call, and closes it.</summary>
-    public async Task ConnectOnceAsync()
+    /// <returns>The time until the answer.</returns>
+    public async Task<TimeSpan> ConnectOnceAsync()
     {
+        var started = Stopwatch.GetTimestamp();
         var (serving, calling) = await OpenAsync();
         using (var bench = calling.Bootstrap<Generated.Bench.Client>())
         {
@@ -56,8 +59,10 @@ internal sealed class SecurePair : IAsyncDisposable
             Invariant.Check((await answer).X == 7);
         }
 
+        var elapsed = Stopwatch.GetElapsedTime(started);
         await calling.DisposeAsync();
         await serving.DisposeAsync();
+        return elapsed;
     }
 
     public async ValueTask DisposeAsync()

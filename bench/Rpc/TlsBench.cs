@@ -9,7 +9,7 @@ namespace Wetware.Bench.Rpc;
 /// </summary>
 internal static class TlsBench
 {
-    private const int WarmUp = 20_000;
+    private const int WarmUp = 2_000;
     private static TimeSpan s_warmUp;
 
     public static async Task<int> RunAsync(bool isSmoke)
@@ -20,25 +20,27 @@ internal static class TlsBench
         await using var secured = await SecurePair.ConnectAsync(isInsecure: false);
         Console.WriteLine("| load | plain TCP | TLS 1.3 |");
         Console.WriteLine("| --- | --- | --- |");
-        Row(
-            "connect, both prove who they are: p50 / p99 us",
-            await HandshakesAsync(plain, 500 / scale),
-            await HandshakesAsync(secured, 500 / scale)
-        );
         string[][] loads =
         [
             ["ping", $"{50_000 / scale}"],
             ["conc", "64", $"{400_000 / scale}"],
-            ["echo", "65536", $"{10_000 / scale}"],
-            ["stream", "1024", $"{400_000_000 / scale}"],
-            ["stream", "65536", $"{4_000_000_000L / scale}"],
+            ["echo", "65536", $"{3_000 / scale}"],
+            ["stream", "1024", $"{200_000_000 / scale}"],
+            ["stream", "65536", $"{1_000_000_000L / scale}"],
         ];
         foreach (var load in loads)
         {
             Row(string.Join(' ', load), await LoadAsync(plain, load), await LoadAsync(secured, load));
         }
 
-        Row("managed bytes per ping, both ends", await BytesAsync(plain, 100_000 / scale), await BytesAsync(secured, 100_000 / scale));
+        Row("ping of bare sockets", BareSockets.Ping(50_000 / scale).ToString(CultureInfo.InvariantCulture), "");
+        Row("stream 65536 of a bare SslStream", "", BareSockets.StreamTls(65536, 15_000 / scale).ToString(CultureInfo.InvariantCulture));
+        Row(
+            "connect and first call, resumed: p50 / p99 us",
+            await HandshakesAsync(plain, 500 / scale),
+            await HandshakesAsync(secured, 500 / scale)
+        );
+        Row("managed bytes per ping, both ends", await BytesAsync(plain, 20_000 / scale), await BytesAsync(secured, 20_000 / scale));
         return 0;
     }
 
@@ -55,9 +57,7 @@ internal static class TlsBench
         var times = new double[count];
         for (var i = -count / 4; i < count; i++)
         {
-            var started = Stopwatch.GetTimestamp();
-            await pair.ConnectOnceAsync();
-            times[Math.Max(i, 0)] = Stopwatch.GetElapsedTime(started).TotalMicroseconds;
+            times[Math.Max(i, 0)] = (await pair.ConnectOnceAsync()).TotalMicroseconds;
         }
 
         Array.Sort(times);

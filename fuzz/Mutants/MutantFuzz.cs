@@ -22,7 +22,7 @@ internal static class MutantFuzz
         var names = new Argument<string[]>("name")
         {
             Description =
-                "The bugs to plant: names from 'list', by default all; 'smoke' for three quick ones; 'queues' for those of queues.",
+                "The bugs to plant: names from 'list', by default all; 'smoke' for three quick ones; 'queues' or 'vats' for theirs.",
         };
         var seed = new Option<ulong>("--seed") { Description = "The first seed.", DefaultValueFactory = _ => SeedDefault };
         var seeds = new CountOption("--seeds", SeedsDefault, "The maximum number of seeds for each bug.");
@@ -45,6 +45,7 @@ internal static class MutantFuzz
             {
                 "list" => List(),
                 "queues" => QueueMutants.Hunt(seed),
+                "vats" => VatMutants.Hunt(seed, seeds),
                 "smoke" => Hunt(
                     Catalogue.All.Where(mutant => mutant.Name is "ack-before-sync" or "no-sync" or "retry-counts-twice"),
                     seed,

@@ -4,13 +4,15 @@ using Wetware.Rpc;
 namespace Wetware.Fuzz.Rpc;
 
 /// <summary>
-/// Two or three connected vats in a random schedule of calls, pipelined calls, promises, resolutions, releases and deliveries. Calls
+/// Two to four connected vats in a random schedule of calls, pipelined calls, promises, resolutions, releases and deliveries. Calls
 /// through one reference must arrive in order (E-order), whatever its promise resolved to. No call may be lost unless its line was cut and
-/// its caller knows. At the end, all tables must be empty, and each object must have been disposed exactly once.
+/// its caller knows. At the end, all tables must be empty, and each object must have been disposed exactly once. A vat that
+/// passes on a reference of another one becomes a relay. Its deferred writes must have left when the event that caused them ends.
 /// </summary>
 internal sealed class Model : IDisposable
 {
     private const int MovesMax = 20_000;
+    private const ulong EventBytesMax = 1500;
 
     private readonly ModelNetwork _network = new();
     private readonly List<ModelNode> _nodes = [];
@@ -63,6 +65,7 @@ internal sealed class Model : IDisposable
         {
             DrawFor(step);
             Step();
+            _network.CheckWritten();
         }
 
         DrawFor(int.MaxValue);
@@ -70,7 +73,10 @@ internal sealed class Model : IDisposable
         if (cutsLines)
         {
             HasCut = true;
-            _network.AnyLine(ref _prng).Cut();
+            var line = _network.AnyLine(ref _prng);
+            _at = ModelNetwork.Receiver(line);
+            line.Cut((int)_prng.Below(EventBytesMax));
+            _network.CheckWritten();
         }
 
         Settle();
@@ -165,9 +171,13 @@ internal sealed class Model : IDisposable
     private void Deliver()
     {
         var line = _network.AnyLine(ref _prng);
-        if (line.HasSent)
+        _at = ModelNetwork.Receiver(line);
+        if (_prng.Chance(0.4))
         {
-            _at = ModelNetwork.Receiver(line);
+            line.MoveBytes((int)_prng.Below(EventBytesMax));
+        }
+        else if (line.HasSent)
+        {
             line.Move(_isCanary && _prng.Chance(0.05));
         }
     }
@@ -184,7 +194,13 @@ internal sealed class Model : IDisposable
     {
         Invariant.Check(vat.Held.Contains(reference));
         var request = reference.Capability.NewRequest(ModelNode.InterfaceId, ModelNode.Order);
-        var number = Fill(request.Params.InitStruct(new(2, 1)), reference);
+        var parameters = request.Params.InitStruct(new(2, 1));
+        var number = Fill(parameters, reference);
+        if (_prng.Chance(0.02))
+        {
+            parameters.GetPointer(0).SetData(new byte[Wetware.Rpc.Limits.FrameBytesDirect]);
+        }
+
         Ledger.Sent(request.Send(), reference.Id, number);
     }
 

@@ -44,6 +44,9 @@ internal sealed class ModelNetwork : IDisposable
         return moved;
     }
 
+    /// <summary>Checks that no deferred write was forgotten.</summary>
+    public void CheckWritten() => Invariant.Check(!_lines.Exists(static line => line.HasUnwritten), "a message waits for no write");
+
     /// <summary>Checks that no connection has references of a peer that has none.</summary>
     public void CheckIdle()
     {

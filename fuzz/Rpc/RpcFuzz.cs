@@ -29,7 +29,7 @@ internal static class RpcFuzz
                 result.AddError($"--steps {list.Value} is not a list of numbers");
             }
         });
-        var command = new Command("vats", "Two and three vats through random schedules, with and without a line that is cut.")
+        var command = new Command("vats", "Two to four vats through random schedules, with and without a line that is cut.")
         {
             seed,
             cases,

@@ -1,16 +1,25 @@
+using System.Runtime.InteropServices;
 using Wetware.Rpc;
 using Wetware.Rpc.Transport;
 
 namespace Wetware.Fuzz.Rpc;
 
 /// <summary>
-/// One side of a connection whose messages move only when the test moves them, one at a time, on the test's thread. So the run depends only
-/// on the seed.
+/// One side of a connection whose messages move only when the test moves them, on the test's thread. So the run depends only on the seed.
+/// Like a socket on a poller, it writes and reads frames in parts, and shares its buffers with all others between two events.
 /// </summary>
 internal sealed class SimulatedTransport : FrameTransport
 {
+    private const int WriteBytesMax = 300;
+
     private readonly Queue<byte[]> _sent = new();
+    private readonly FrameAssembler _frames = new(Wetware.Rpc.Limits.FrameBytesMax, mayRest: true);
+    private readonly SendBatch _batch = new();
     private ITransportSink? _sink;
+    private bool _isWriting;
+
+    // The bytes of the first sent message that have arrived.
+    private int _moved;
 
     public override string Peer => "simulated";
 
@@ -22,6 +31,9 @@ internal sealed class SimulatedTransport : FrameTransport
 
     /// <summary>Whether a message of this side has not arrived yet.</summary>
     public bool HasSent => _sent.Count > 0;
+
+    /// <summary>Whether a message waits for a write. Between two events, that is a forgotten flush.</summary>
+    public bool HasUnwritten => _sink!.HasOutgoing && !Stopped.IsCompleted;
 
     /// <summary>How often this side has written. Only a flush writes, so a forgotten one shows as a call without an end.</summary>
     public int Writes { get; private set; }
@@ -38,8 +50,9 @@ internal sealed class SimulatedTransport : FrameTransport
     /// <param name="breaksOrder">Whether to deliver the message after it first.</param>
     public void Move(bool breaksOrder = false)
     {
-        var bytes = _sent.Dequeue();
-        if (breaksOrder && _sent.TryDequeue(out var next))
+        var isWhole = _moved == 0;
+        var bytes = Take(_sent.Peek().Length - _moved);
+        if (breaksOrder && isWhole && _sent.TryDequeue(out var next))
         {
             Other.Receive(next);
         }
@@ -48,60 +61,96 @@ internal sealed class SimulatedTransport : FrameTransport
     }
 
     /// <summary>Delivers all messages of this side as one batch.</summary>
-    public void MoveAll()
-    {
-        var all = _sent.ToArray();
-        _sent.Clear();
-        Other.Receive(all);
-    }
+    public void MoveAll() => MoveBytes(int.MaxValue);
 
-    /// <summary>Delivers a batch of messages to this side.</summary>
-    public void Receive(params ReadOnlySpan<byte[]> messages)
-    {
-        _sink!.BatchStarts();
-        foreach (var bytes in messages)
-        {
-            var frame = Frame.Rent(bytes.Length);
-            bytes.CopyTo(frame.Bytes, 0);
-            _sink.Received(frame);
-        }
+    /// <summary>Delivers bytes of this side as one batch, which can begin and end inside frames.</summary>
+    public void MoveBytes(int countMax) => Other.Receive(Take(countMax));
 
-        _sink.BatchEnds(partialBytes: 0);
-    }
-
-    /// <summary>Cuts the line. Messages in flight are lost.</summary>
-    public void Cut()
+    /// <summary>Cuts the line in the middle of a batch of the other side. The other messages in flight are lost.</summary>
+    public void Cut(int arrivingBytesMax)
     {
-        _sink!.Ended(new CloseReason(CloseKind.PeerClosed, "cut"));
+        Other.BeginBatch(Take(arrivingBytesMax));
         Other._sink!.Ended(new CloseReason(CloseKind.PeerClosed, "cut"));
+        _sink!.Ended(new CloseReason(CloseKind.PeerClosed, "cut"));
     }
 
     internal override void Start(ITransportSink sink) => _sink = sink;
 
-    internal override void Close() => HasStopped();
+    internal override void Close()
+    {
+        Flush();
+        HasStopped();
+    }
 
     internal override void Flush()
     {
-        if (!_sink!.HasOutgoing)
+        if (!_sink!.HasOutgoing || _isWriting)
         {
             return;
         }
 
+        // Releasing a written message can send more.
+        _isWriting = true;
         Writes++;
-        foreach (var message in _sink.TakeOutgoing([]))
+        var written = new List<byte>();
+        for (_batch.Refill(_sink); !_batch.IsEmpty; _batch.Refill(_sink))
         {
-            using var stream = new MemoryStream();
-            var header = new byte[FramedMessage.HeaderBytes(message.SegmentCount)];
-            message.WriteHeader(header);
-            stream.Write(header);
-            for (var i = 0; i < message.SegmentCount; i++)
-            {
-                stream.Write(message.SegmentBytes(i));
-            }
+            var count = Math.Min(_batch.Buffers[0].Count, WriteBytesMax);
+            written.AddRange(_batch.Buffers[0].AsSpan(0, count));
+            _batch.Written(count, _sink);
+        }
 
-            _sent.Enqueue(stream.ToArray());
-            _sink.Written(message.HeapBytes);
-            message.Release();
+        _batch.Rest();
+        _isWriting = false;
+        for (var rest = CollectionsMarshal.AsSpan(written); !rest.IsEmpty; rest = rest[FrameBytes(rest)..])
+        {
+            _sent.Enqueue(rest[..FrameBytes(rest)].ToArray());
+        }
+    }
+
+    private static int FrameBytes(ReadOnlySpan<byte> bytes)
+    {
+        var table = MemoryMarshal.Cast<byte, int>(bytes);
+        return FramedMessage.HeaderBytes(table[0] + 1) + (table.Slice(1, table[0] + 1).ToArray().Sum() * sizeof(ulong));
+    }
+
+    private byte[] Take(int countMax)
+    {
+        var taken = new List<byte>();
+        while (taken.Count < countMax && _sent.TryPeek(out var message))
+        {
+            var count = Math.Min(message.Length - _moved, countMax - taken.Count);
+            taken.AddRange(message.AsSpan(_moved, count));
+            _moved = (_moved + count) % message.Length;
+            if (_moved == 0)
+            {
+                _sent.Dequeue();
+            }
+        }
+
+        return [.. taken];
+    }
+
+    private void Receive(byte[] bytes)
+    {
+        BeginBatch(bytes);
+        _sink!.BatchEnds(_frames.PartialBytes);
+        _frames.Rest();
+    }
+
+    private void BeginBatch(ReadOnlySpan<byte> bytes)
+    {
+        _sink!.BatchStarts();
+        while (!bytes.IsEmpty)
+        {
+            var count = Math.Min(bytes.Length, _frames.Free.Length);
+            bytes[..count].CopyTo(_frames.Free.Span);
+            bytes = bytes[count..];
+            _frames.Filled(count);
+            while (_frames.TryTake(out var frame))
+            {
+                _sink.Received(frame!);
+            }
         }
     }
 }

@@ -1,7 +1,7 @@
 namespace Wetware.Fuzz.Rpc;
 
 /// <summary>
-/// Two and three vats in random schedules (see <see cref="Model"/>), with and without a cut line. The canary reorders messages, and must be
+/// Two to four vats in random schedules (see <see cref="Model"/>), with and without a cut line. The canary reorders messages, and must be
 /// detected.
 /// </summary>
 internal static class VatFuzz
@@ -57,9 +57,10 @@ internal static class VatFuzz
         }
     }
 
-    private static void One(ulong seed, bool isCanary, IEnumerable<int> steps)
+    /// <summary>Runs steps of the schedule of one seed, and throws if a check fails.</summary>
+    public static void One(ulong seed, bool isCanary, IEnumerable<int> steps)
     {
-        using var model = new Model(seed, 2 + (int)(seed / 2 % 2), isCanary);
+        using var model = new Model(seed, 2 + (int)(seed / 2 % 3), isCanary);
         model.Run(steps, cutsLines: seed % 2 == 1 && !isCanary);
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Wetware.Rpc.Transport;
 
 namespace Wetware.Rpc.Tests;
@@ -30,18 +31,23 @@ internal sealed class Pair : IAsyncDisposable
         return Over(client, Transports.FromSocket(await accepting), server, null, null);
     }
 
-    /// <param name="server">The bootstrap capability.</param>
-    /// <param name="hasThread">Whether each end has a thread of its own.</param>
-    public static async Task<Pair> TlsAsync(ICapabilityServer server, bool hasThread = true)
+    public static async Task<Pair> TlsAsync(ICapabilityServer server, Receiver receiver = Receiver.Thread)
     {
         using var listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
-        var accepting = AcceptAsync();
-        var client = await Transports.ConnectTlsAsync(listener.EndPoint, Certificates.Client(), null, hasThread, default);
-        return Over(client, await accepting, server, null, null);
-
-        async Task<FrameTransport> AcceptAsync() =>
-            await Transports.AcceptTlsAsync(await listener.AcceptAsync(), Certificates.Server(), null, hasThread, default);
+        var connecting = Transports.ConnectTlsAsync(listener.EndPoint, Certificates.Client());
+        var accepted = await SecureAsync(await listener.AcceptAsync(), receiver);
+        return Over(await connecting, accepted, server, OptionsFor(receiver), OptionsFor(receiver));
     }
+
+    public static RpcOptions OptionsFor(Receiver receiver) => new() { ReceiveThreadsMax = receiver == Receiver.Thread ? int.MaxValue : 0 };
+
+    public static Task<FrameTransport> SecureAsync(Socket accepted, Receiver receiver, CancellationToken stop = default) =>
+        Transports.SecureAsync(
+            receiver == Receiver.Pool ? new PolledSocket(accepted) : StreamSocket.For(accepted),
+            tls => tls.AuthenticateAsServerAsync(Certificates.Server(), stop),
+            established: null,
+            stop
+        );
 
     public async ValueTask DisposeAsync()
     {

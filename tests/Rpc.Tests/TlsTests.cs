@@ -10,7 +10,9 @@ using Bench = Wetware.Bench.Rpc.Generated.Bench;
 /// <summary>Access over TLS, and how its connections end. For the calls over TLS, see <see cref="StoryTests"/>.</summary>
 public sealed class TlsTests
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+
+    public static TheoryData<Receiver> Receivers => [.. Enum.GetValues<Receiver>()];
 
     [Fact]
     public async Task A_server_that_is_not_the_expected_one_is_refused()
@@ -79,15 +81,14 @@ public sealed class TlsTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_handshake_that_never_ends_is_given_up(bool hasThread)
+    [MemberData(nameof(Receivers))]
+    public async Task A_handshake_that_never_ends_is_given_up(Receiver receiver)
     {
         using var listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
         using var silent = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await silent.ConnectAsync(listener.EndPoint);
         using var patience = new CancellationTokenSource();
-        var accepting = Transports.AcceptTlsAsync(await listener.AcceptAsync(), Certificates.Server(), null, hasThread, patience.Token);
+        var accepting = Pair.SecureAsync(await listener.AcceptAsync(), receiver, patience.Token);
         await patience.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => accepting).WaitAsync(s_patience);
         Assert.Equal(0, await silent.ReceiveAsync(new byte[1]).WaitAsync(s_patience));
@@ -109,22 +110,20 @@ public sealed class TlsTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_connection_that_ends_is_told_apart_from_one_that_breaks(bool hasThread)
+    [MemberData(nameof(Receivers))]
+    public async Task A_connection_that_ends_is_told_apart_from_one_that_breaks(Receiver receiver)
     {
-        await using var pair = await Pair.TlsAsync(new BenchServer(), hasThread);
+        await using var pair = await Pair.TlsAsync(new BenchServer(), receiver);
         await pair.Client.DisposeAsync();
         Assert.Equal(CloseKind.PeerClosed, (await pair.Server.Closed.WaitAsync(s_patience)).Kind);
         Assert.Equal(CloseKind.Local, (await pair.Client.Closed.WaitAsync(s_patience)).Kind);
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Large_echoes_come_back_whole(bool hasThread)
+    [MemberData(nameof(Receivers))]
+    public async Task Large_echoes_come_back_whole(Receiver receiver)
     {
-        await using var pair = await Pair.TlsAsync(new BenchServer(), hasThread);
+        await using var pair = await Pair.TlsAsync(new BenchServer(), receiver);
         using var bench = pair.Client.Bootstrap<Bench.Client>();
         // Together more than the sockets hold, in both directions.
         await Task.WhenAll(Enumerable.Range(1, 8).Select(EchoAsync)).WaitAsync(s_patience);

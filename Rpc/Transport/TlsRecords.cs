@@ -1,0 +1,201 @@
+using System.Threading.Tasks.Sources;
+using Wetware.Core;
+
+namespace Wetware.Rpc.Transport;
+
+/// <summary>
+/// The encrypted side of a TLS stream. After the handshake, its owner moves the bytes: a read waits for <see cref="Receive"/>, and written
+/// bytes wait for <see cref="TrySend"/>. It holds buffers only while they contain bytes. For one receiver and one sender at a time.
+/// </summary>
+internal sealed class TlsRecords(StreamSocket socket) : Stream, IValueTaskSource<int>
+{
+    private readonly List<ArraySegment<byte>> _sending = [default];
+    private ArraySegment<byte> _unsent;
+    private ArraySegment<byte> _unread;
+    private ManualResetValueTaskSourceCore<int> _read;
+
+    // The memory of the read that waits. Invariant: null while there are unread bytes.
+    private Memory<byte>? _wanted;
+    private bool _hasEnded;
+
+    /// <summary>Whether the handshake is over.</summary>
+    public bool IsOpen { get; set; }
+
+    /// <summary>Whether everything has been sent.</summary>
+    public bool IsEmpty => _unsent.Count == 0;
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    private bool IsReadable => _unread.Count > 0 || _hasEnded;
+
+    /// <summary>Receives once. The read that waits continues on this thread.</summary>
+    public void Receive()
+    {
+        Invariant.Check(!IsReadable);
+        _unread = ByteArrays.Rent(Limits.ReceiveBytes + Limits.TlsOverheadBytes);
+        var count = socket.Receive(_unread, default);
+        _hasEnded = count == 0;
+        _unread = _unread[..Math.Max(count, 0)];
+        Consume(ref _unread, 0);
+        if (IsReadable && _wanted is { } wanted)
+        {
+            _wanted = null;
+            _read.SetResult(Read(wanted.Span));
+        }
+    }
+
+    /// <summary>Makes room for more written bytes.</summary>
+    public void Reserve(int count)
+    {
+        if (_unsent.Offset + _unsent.Count + count > (_unsent.Array?.Length ?? 0))
+        {
+            var grown = new ArraySegment<byte>(ByteArrays.Rent(_unsent.Count + count), 0, _unsent.Count);
+            _unsent.AsSpan().CopyTo(grown);
+            Consume(ref _unsent, _unsent.Count);
+            _unsent = grown;
+        }
+    }
+
+    /// <summary>Sends what was written, without waiting.</summary>
+    /// <returns>False if the socket is full.</returns>
+    public bool TrySend()
+    {
+        while (!IsEmpty)
+        {
+            // If the socket throws, the bytes are given up.
+            (_sending[0], _unsent) = (_unsent, default);
+            var count = socket.Send(_sending);
+            (_sending[0], _unsent) = (default, _sending[0]);
+            if (count < 0)
+            {
+                return false;
+            }
+
+            Consume(ref _unsent, count);
+        }
+
+        return true;
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
+
+    public override int Read(Span<byte> buffer)
+    {
+        if (!IsReadable)
+        {
+            throw new IOException("the peer interrupted the TLS session");
+        }
+
+        var count = Math.Min(buffer.Length, _unread.Count);
+        _unread.AsSpan(0, count).CopyTo(buffer);
+        Consume(ref _unread, count);
+        return count;
+    }
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        if (IsReadable)
+        {
+            return new(Read(buffer.Span));
+        }
+
+        if (!IsOpen)
+        {
+            return ReadHandshakeAsync(buffer);
+        }
+
+        _read.Reset();
+        _wanted = buffer;
+        return new(this, _read.Version);
+    }
+
+    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
+
+    public override void Write(ReadOnlySpan<byte> buffer)
+    {
+        if (!buffer.IsEmpty)
+        {
+            Reserve(buffer.Length);
+            buffer.CopyTo(_unsent.Array.AsSpan(_unsent.Offset + _unsent.Count));
+            _unsent = new(_unsent.Array!, _unsent.Offset, _unsent.Count + buffer.Length);
+        }
+
+        // The alert that ends a handshake is written this way.
+        if (!IsOpen)
+        {
+            _ = TrySend();
+        }
+    }
+
+    /// <summary>Only handshakes call this. A second one is refused, because senders would have to wait for its end.</summary>
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        if (IsOpen)
+        {
+            throw new IOException("the peer began a second TLS handshake");
+        }
+
+        Write(buffer.Span);
+        while (!TrySend())
+        {
+            await Task.Delay(Limits.HandshakePauseMilliseconds, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public override void Flush() { }
+
+    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    int IValueTaskSource<int>.GetResult(short token) => _read.GetResult(token);
+
+    ValueTaskSourceStatus IValueTaskSource<int>.GetStatus(short token) => _read.GetStatus(token);
+
+    void IValueTaskSource<int>.OnCompleted(
+        Action<object?> continuation,
+        object? state,
+        short token,
+        ValueTaskSourceOnCompletedFlags flags
+    ) => _read.OnCompleted(continuation, state, token, flags);
+
+    /// <summary>Drops the first bytes. Returns the array to the pool when none are left.</summary>
+    private static void Consume(ref ArraySegment<byte> bytes, int count)
+    {
+        if (count < bytes.Count)
+        {
+            bytes = bytes[count..];
+        }
+        else if (bytes.Array is { } array)
+        {
+            bytes = default;
+            ByteArrays.Return(array);
+        }
+    }
+
+    private async ValueTask<int> ReadHandshakeAsync(Memory<byte> buffer)
+    {
+        // It waits first, so the caller's thread, which may be a loop that accepts, never computes for a stranger.
+        while (!IsReadable)
+        {
+            await socket.WhenReadableAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            Receive();
+        }
+
+        return Read(buffer.Span);
+    }
+}
