@@ -30,7 +30,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
             {
                 _accepting.Add(Listen(address));
             }
-            catch (SocketException failure)
+            catch (Exception failure) when (failure is SocketException or IOException)
             {
                 throw new IOException($"cannot listen on {address}: {failure.Message}", failure);
             }
@@ -75,6 +75,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
             var reason = await connection.Closed.ConfigureAwait(false);
             var level = reason.Kind is CloseKind.Local or CloseKind.PeerClosed ? LogLevel.Debug : LogLevel.Information;
             Log.Closed(logger, level, transport.Peer, reason.Text);
+            await connection.WhenHandledAsync().ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -93,8 +94,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
     {
         if (address.Scheme == "pipe")
         {
-            Log.Listening(logger, address);
-            return AcceptPipesAsync(address, RpcAddress.AcceptPipeAsync(address, _stop.Token));
+            return ListenOnPipe(address);
         }
 
         var listener = RpcListener.Listen(
@@ -117,6 +117,16 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
             await AcceptAllAsync(async () => Transports.FromSocket(await listener.AcceptAsync(_stop.Token).ConfigureAwait(false)))
                 .ConfigureAwait(false);
         }
+    }
+
+    // Without the lock, a second server would take the name from the first one in silence.
+    private Task ListenOnPipe(Uri address)
+    {
+        var path = Path.Combine(Path.GetTempPath(), $"capnp-pipe-{Uri.EscapeDataString(address.LocalPath.TrimStart('/'))}.lock");
+        var held = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose);
+        _stop.Token.Register(held.Dispose);
+        Log.Listening(logger, address);
+        return AcceptPipesAsync(address, RpcAddress.AcceptPipeAsync(address, _stop.Token));
     }
 
     // The next instance of the pipe exists before a connection can close the last one.

@@ -201,6 +201,9 @@ public static class Limits
     /// <summary>Milliseconds between two looks at a draining connection. Looking keeps all cost away from the path of calls.</summary>
     internal const int DrainPauseMilliseconds = 10;
 
+    /// <summary>Milliseconds of silence after which a drain takes a peer's streams as ended. Idle peers delay a stop so long.</summary>
+    internal const int DrainQuietMilliseconds = 2000;
+
     /// <summary>Milliseconds before the next accept after one has failed. Without free descriptors, it would fail again at once.</summary>
     public const int AcceptPauseMilliseconds = 100;
 }

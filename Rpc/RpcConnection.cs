@@ -105,7 +105,8 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Closes the connection when no call is in progress in either direction. Meanwhile, new calls to the bootstrap capability fail as
-    /// disconnected. Other capabilities still work, because calls in progress may need their callbacks and streams.
+    /// disconnected. Other capabilities still work, because calls in progress may need their callbacks and streams. While the peer
+    /// holds one of those, it must also be quiet for two seconds, because a stream has no call in progress between its items.
     /// </summary>
     /// <param name="cancellationToken">The deadline. It closes the connection at once, and does not throw.</param>
     public async Task DrainAsync(CancellationToken cancellationToken)
@@ -114,10 +115,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         _core.Effects.Refuse(_bootstrap);
         do
         {
-            while (IsBusy())
-            {
-                await Task.Delay(Limits.DrainPauseMilliseconds, CancellationToken.None).ConfigureAwait(false);
-            }
+            await WhenQuietAsync().ConfigureAwait(false);
 
             // A peer that has sent nothing, such as a check of the port, waits for no answer and would give none.
             if (_core.Received == 0)
@@ -131,6 +129,15 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         } while (IsBusy());
 
         Dispose();
+    }
+
+    /// <summary>
+    /// Completes when the connection has ended and all handlers of the peer's calls have returned. Then what they use can be disposed.
+    /// </summary>
+    public async Task WhenHandledAsync()
+    {
+        await Task.WhenAll(Closed, _core.Transport.Stopped).ConfigureAwait(false);
+        await _core.Budget.WhenIdleAsync().ConfigureAwait(false);
     }
 
     /// <summary>Ends the connection. Calls in progress in both directions fail as disconnected.</summary>
@@ -166,6 +173,35 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         }
 
         End(reason);
+    }
+
+    private async Task WhenQuietAsync()
+    {
+        var (received, since) = (_core.Received, Environment.TickCount64);
+        while (IsBusy() || (Environment.TickCount64 - since < Limits.DrainQuietMilliseconds && PeerHoldsObjects()))
+        {
+            await Task.Delay(Limits.DrainPauseMilliseconds).ConfigureAwait(false);
+            if (_core.Received != received || IsBusy())
+            {
+                (received, since) = (_core.Received, Environment.TickCount64);
+            }
+        }
+    }
+
+    private bool PeerHoldsObjects()
+    {
+        lock (_core.Gate)
+        {
+            for (var id = 0U; _core.Tables.Closed is null && id < _core.Tables.Exports.End; id++)
+            {
+                if (_core.Tables.Exports.TryGet(id, out var export) && export.Hook.Innermost() != _bootstrap.Innermost())
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
     }
 
     private bool IsBusy()

@@ -22,7 +22,7 @@ public sealed class RpcListener : IDisposable
     public EndPoint EndPoint { get; }
 
     /// <summary>Starts to listen.</summary>
-    /// <param name="endPoint">An address and port (0 chooses one), or a path.</param>
+    /// <param name="endPoint">An address and port (0 chooses one), or a path. The socket file of a dead process is replaced.</param>
     /// <exception cref="SocketException">The address is in use, or does not belong to this machine.</exception>
     public static RpcListener Listen(EndPoint endPoint)
     {
@@ -31,6 +31,11 @@ public sealed class RpcListener : IDisposable
         var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, isUnix ? ProtocolType.Unspecified : ProtocolType.Tcp);
         try
         {
+            if (endPoint is UnixDomainSocketEndPoint path)
+            {
+                SocketFile.DeleteIfStale(path);
+            }
+
             socket.Bind(endPoint);
             socket.Listen(Backlog);
             return new RpcListener(socket);

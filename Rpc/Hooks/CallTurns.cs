@@ -17,7 +17,7 @@ internal sealed class CallTurns(LocalHook hook)
     /// <summary>Makes later calls wait until <see cref="LetGo"/>.</summary>
     public void Hold()
     {
-        hook.AddReference();
+        hook.AddUse();
         lock (_gate)
         {
             _holders++;
@@ -41,7 +41,7 @@ internal sealed class CallTurns(LocalHook hook)
                 return false;
             }
 
-            hook.AddReference();
+            hook.AddUse();
             _waiting.AddLast(call.Place);
             return true;
         }
@@ -63,10 +63,10 @@ internal sealed class CallTurns(LocalHook hook)
         {
             call.EndsToWait();
             call.Run(hook);
-            hook.Release();
+            hook.EndUse();
         }
 
-        hook.Release();
+        hook.EndUse();
     }
 
     /// <summary>Fails a waiting call that was canceled. Does nothing if it has started.</summary>
@@ -84,7 +84,7 @@ internal sealed class CallTurns(LocalHook hook)
 
         call.EndsToWait();
         call.Fail(RpcException.Canceled());
-        hook.Release();
+        hook.EndUse();
     }
 
     private CallContext? Next()

@@ -1,3 +1,5 @@
+using Wetware.Core;
+
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
@@ -7,6 +9,9 @@ namespace Wetware.Rpc.Hooks;
 internal sealed class LocalHook(ICapabilityServer server, object? set = null) : ClientHook
 {
     private CallTurns? _turns;
+
+    // One for all references together, and one for each call that runs or waits. Invariant: it never rises from zero again.
+    private int _uses = 1;
 
     /// <summary>The {CapabilitySet{TServer}} that created the reference; null if none did.</summary>
     public object? Set => set;
@@ -44,7 +49,21 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
         return turns;
     }
 
-    protected override void LetGo()
+    /// <summary>Keeps the object alive for a call. That is no reference, so a stream's sender stops waiting without it.</summary>
+    public void AddUse() => Invariant.Check(Interlocked.Increment(ref _uses) > 1);
+
+    /// <summary>Undoes <see cref="AddUse"/>. Must not be called under a lock.</summary>
+    public void EndUse()
+    {
+        if (Interlocked.Decrement(ref _uses) == 0)
+        {
+            DisposeServer();
+        }
+    }
+
+    protected override void LetGo() => EndUse();
+
+    private void DisposeServer()
     {
         if (server is IDisposable disposable)
         {

@@ -34,7 +34,7 @@ internal sealed class LocalRun
         Invariant.Check(_target is null && !_isHandling);
         _target = target;
         _isHandling = true;
-        target.AddReference();
+        target.AddUse();
         Handle(_call.Span is { } span ? DispatchIn(span, target) : Dispatch(target));
     }
 
@@ -176,6 +176,6 @@ internal sealed class LocalRun
             End(_tailResults, _tailError);
         }
 
-        target?.Release();
+        target?.EndUse();
     }
 }

@@ -14,6 +14,7 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
     private readonly Lock _gate = new();
     private readonly Queue<Effect> _waiting = new();
     private readonly Queue<long> _waitingSizes = new();
+    private TaskCompletionSource? _idle;
     private long _inProgress;
     private long _waitingBytes;
     private bool _starting;
@@ -60,6 +61,11 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
         {
             _inProgress -= bytes;
             Invariant.Check(_inProgress >= 0);
+            if (_inProgress == 0)
+            {
+                _idle?.TrySetResult();
+            }
+
             if (_waiting.Count == 0 || _starting)
             {
                 return false;
@@ -67,6 +73,15 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
 
             _starting = true;
             return true;
+        }
+    }
+
+    /// <summary>Completes when no call is in progress. Call it only when no more can arrive.</summary>
+    public Task WhenIdleAsync()
+    {
+        lock (_gate)
+        {
+            return _inProgress == 0 ? Task.CompletedTask : (_idle ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
         }
     }
 

@@ -48,8 +48,8 @@ internal static class InterleavingFuzz
             new(
                 "returns-before-pipelined",
                 "Rpc/Hooks/IncomingCall.cs",
-                "SettleAll(waiting, results, error); _link!.Return(this, results, error);",
-                "_link!.Return(this, results, error); SettleAll(waiting, results, error);"
+                "SettleAll(waiting, results, kept); _link!.Return(this, results, error);",
+                "_link!.Return(this, results, error); SettleAll(waiting, results, kept);"
             )
         ),
     ];

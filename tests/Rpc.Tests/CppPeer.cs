@@ -6,16 +6,16 @@ namespace Wetware.Rpc.Tests;
 internal static class CppPeer
 {
     private const int CannotBuild = 3;
+    private static readonly string s_folder = Path.Combine(Conformance.Root, "bench", "Rpc", "Cpp");
 
     /// <summary>The path of the built program. Skips the running test if it cannot be built.</summary>
-    public static async Task<string> BuildAsync()
+    public static Task<string> BuildAsync() => BuildAsync(Path.Combine(s_folder, "peer.c++"), "bench.capnp", "rpc-test.capnp");
+
+    /// <summary>The same for another program.</summary>
+    public static async Task<string> BuildAsync(string source, params string[] schemas)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the C++ peer is built on Linux only");
-        var sources = Path.Combine(Conformance.Root, "bench", "Rpc", "Cpp");
-        using var build = Programs.Start(
-            "bash",
-            [Path.Combine(sources, "build"), Path.Combine(sources, "peer.c++"), "bench.capnp", "rpc-test.capnp"]
-        );
+        using var build = Programs.Start("bash", [Path.Combine(s_folder, "build"), source, .. schemas]);
         var errors = await build.StandardError.ReadToEndAsync();
         await build.WaitForExitAsync();
         Assert.SkipWhen(build.ExitCode == CannotBuild, errors.Trim());

@@ -1,0 +1,54 @@
+using System.Net.Sockets;
+
+namespace Wetware.Rpc.Transport;
+
+/// <summary>The file of a Unix socket, which stays when its process is killed.</summary>
+internal static class SocketFile
+{
+    // The error of opening a socket as a file: ENXIO on Linux, EOPNOTSUPP on macOS.
+    private static readonly int s_isSocket = OperatingSystem.IsLinux() ? 6 : 102;
+
+    /// <summary>Deletes the file if it is a socket on which no process listens. In all other cases, binding reports the error.</summary>
+    public static void DeleteIfStale(UnixDomainSocketEndPoint endPoint)
+    {
+        var path = endPoint.ToString();
+        try
+        {
+            if (File.Exists(path) && IsRefused(endPoint) && IsSocket(path))
+            {
+                File.Delete(path);
+            }
+        }
+        catch (UnauthorizedAccessException)
+        {
+            throw new SocketException((int)SocketError.AccessDenied);
+        }
+    }
+
+    private static bool IsRefused(UnixDomainSocketEndPoint endPoint)
+    {
+        using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
+        try
+        {
+            probe.Connect(endPoint);
+            return false;
+        }
+        catch (SocketException failure)
+        {
+            return failure.SocketErrorCode == SocketError.ConnectionRefused;
+        }
+    }
+
+    private static bool IsSocket(string path)
+    {
+        try
+        {
+            File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
+            return false;
+        }
+        catch (IOException failure)
+        {
+            return failure.HResult == s_isSocket;
+        }
+    }
+}

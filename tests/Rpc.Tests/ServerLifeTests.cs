@@ -1,0 +1,94 @@
+using System.Net.Sockets;
+using Microsoft.Extensions.Hosting;
+using Wetware.Hosting;
+
+namespace Wetware.Rpc.Tests;
+
+using Bench = Wetware.Bench.Rpc.Generated.Bench;
+
+/// <summary>How servers take their addresses, and how long they serve.</summary>
+public sealed class ServerLifeTests : IDisposable
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private readonly string _path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+
+    public void Dispose() => File.Delete(_path);
+
+    [Fact]
+    public void A_listener_replaces_a_dead_socket_but_no_other_file()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only run on Linux so far");
+        var endPoint = new UnixDomainSocketEndPoint(_path);
+        using var dead = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        dead.Bind(endPoint);
+        RpcListener.Listen(endPoint).Dispose();
+
+        File.WriteAllText(_path, "precious");
+        Assert.Throws<SocketException>(() => RpcListener.Listen(endPoint));
+        Assert.Equal("precious", File.ReadAllText(_path));
+    }
+
+    [Theory]
+    [InlineData("unix")]
+    [InlineData("pipe")]
+    public async Task A_second_server_cannot_take_an_address(string scheme)
+    {
+        var address = new Uri(scheme == "unix" ? "unix://" + _path : "pipe:///" + Path.GetFileName(_path));
+        using IHost first = Build(),
+            second = Build();
+        await first.StartAsync();
+        await Assert.ThrowsAsync<IOException>(() => second.StartAsync());
+        using var clients = new CapnpClientFactory<Bench.Client>(address, new());
+        using var bench = clients.CreateClient();
+        await bench.Ping(1).WhenDoneAsync().WaitAsync(s_patience);
+
+        IHost Build()
+        {
+            var builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Services.AddCapnpServer<BenchServer>(server => server.Listen.Add(address));
+            return builder.Build();
+        }
+    }
+
+    [Fact]
+    public async Task A_connection_tells_when_the_handlers_that_outlive_it_have_returned()
+    {
+        var server = new LateServer();
+        await using var pair = Pair.InMemory(server);
+        using var remote = pair.Client.Bootstrap();
+        using var running = remote.NewRequest(1, 0).Send();
+        using var behind = pair.Client.Bootstrap();
+        await behind.WhenSettledAsync();
+        await pair.Server.DisposeAsync();
+        var handled = pair.Server.WhenHandledAsync();
+        Assert.False(handled.IsCompleted);
+        await server.AnswerAsync([]);
+        await handled.WaitAsync(s_patience);
+    }
+
+    [Fact]
+    public async Task A_drain_waits_for_the_next_item_of_a_peer_that_holds_a_sink()
+    {
+        await using var pair = Pair.InMemory(new BenchServer());
+        using var bench = pair.Client.Bootstrap<Bench.Client>();
+        using var sink = await bench.Next().ThenAsync(static results => results.Node.AddRef());
+        var started = Environment.TickCount64;
+        await pair.Server.DrainAsync(CancellationToken.None).WaitAsync(s_patience);
+        Assert.True(Environment.TickCount64 - started >= Limits.DrainQuietMilliseconds);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_sender_stops_waiting_with_its_client_although_a_handler_still_runs(bool isIntercepted)
+    {
+        var server = new LateServer();
+        using var local = new Bench.Client(Capability.Serve(server));
+        var bench = isIntercepted ? local.Intercept(static (_, next) => next()) : local;
+        var sending = bench.WriteAsync(new byte[1 << 17]).AsTask();
+        Assert.False(sending.IsCompleted);
+        bench.Dispose();
+        await sending.WaitAsync(s_patience);
+        await server.AnswerAsync([]);
+    }
+}
