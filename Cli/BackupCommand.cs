@@ -180,7 +180,11 @@ internal static class BackupCommand
     }
 
     private static Task<RemoteBackup> OpenAsync(WetwareClient client, ulong index, CancellationToken cancellationToken) =>
-        Answers.WithinAsync(s_storing, limit => client.Session.OpenBackupAsync(index, limit), cancellationToken);
+        Answers.WithinAsync(
+            s_storing,
+            limit => client.KeepRunningAsync(() => client.Session.OpenBackupAsync(index, limit), limit),
+            cancellationToken
+        );
 
     private static async Task CopyAsync(
         RemoteBackup backup,

@@ -89,6 +89,18 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         }
     }
 
+    public async Task<bool> LeavesAsync(HeldServices unavailable, CancellationToken cancellationToken)
+    {
+        var connected = _connected;
+        if (connected.Services == unavailable && Others(connected.Remote).Any())
+        {
+            var search = s_pulse + s_leaderlessMax + s_dialMin;
+            await connected.Replaced.Task.WaitAsync(search, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return _connected.Services != unavailable;
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -204,14 +216,18 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <param name="before">A leader that does not count.</param>
     private async Task<RemoteNode?> FindLedAsync(RemoteNode current, NodeId before)
     {
-        var place = Endpoints.ToEndPoint(current.Address);
-        var others = _nodes
-            .Candidates(current.Peer)
-            .Where(known => known.Peer != current.Peer && !Equals(Endpoints.ToEndPoint(known.Address), place));
-        return await DialFirstAsync(others, s_dialMin, Suits).ConfigureAwait(false);
+        return await DialFirstAsync(Others(current), s_dialMin, Suits).ConfigureAwait(false);
 
         bool Suits(RemoteNode found) =>
             found.Peer != current.Peer && found.Directions.Leader is var leader && leader != NodeId.None && leader != before;
+    }
+
+    private IEnumerable<(Multiaddr Address, PeerId Peer)> Others(RemoteNode current)
+    {
+        var place = Endpoints.ToEndPoint(current.Address);
+        return _nodes
+            .Candidates(current.Peer)
+            .Where(known => known.Peer != current.Peer && !Equals(Endpoints.ToEndPoint(known.Address), place));
     }
 
     private async Task<RemoteNode> RedialAsync(PeerId lost)

@@ -17,4 +17,8 @@ internal interface ISessionSource
     /// <returns>False if there will be no other node.</returns>
     /// <exception cref="WetwareException">No node answered in time.</exception>
     ValueTask<bool> RenewAsync(HeldServices lost, CancellationToken cancellationToken);
+
+    /// <summary>Waits for a moment whether another node replaces one that is unavailable.</summary>
+    /// <returns>False if the session stays with it.</returns>
+    Task<bool> LeavesAsync(HeldServices unavailable, CancellationToken cancellationToken) => Task.FromResult(false);
 }

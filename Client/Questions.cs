@@ -5,7 +5,7 @@ namespace Wetware.Client;
 /// <summary>Calls that can be repeated on another node, because they have no effect, or the same one each time.</summary>
 internal static class Questions
 {
-    /// <summary>Asks the current node. If it is lost, asks the next one.</summary>
+    /// <summary>Asks the current node. If it is lost, or has no leader while another node has one, asks the next one.</summary>
     /// <param name="source">The nodes.</param>
     /// <param name="ask">Asks one node.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -26,6 +26,13 @@ internal static class Questions
             catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
             {
                 if (!await source.RenewAsync(services, cancellationToken).ConfigureAwait(false))
+                {
+                    throw;
+                }
+            }
+            catch (RpcException refused) when (refused.Reason == Core.FailureReason.Unavailable)
+            {
+                if (!await source.LeavesAsync(services, cancellationToken).ConfigureAwait(false))
                 {
                     throw;
                 }

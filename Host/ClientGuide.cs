@@ -54,6 +54,13 @@ internal sealed class ClientGuide(RaftGroup group, TableView table, Func<ReadOnl
             }
         }
 
-        return new NodeDirections(status.Leader, status.IsLeader, own.Ids, [.. nodes.Take(NodeDirections.NodesMax)]);
+        // Clients leave a node without a leader.
+        var serves = group.Refusal.Length == 0;
+        return new NodeDirections(
+            serves ? status.Leader : NodeId.None,
+            serves && status.IsLeader,
+            own.Ids,
+            [.. nodes.Take(NodeDirections.NodesMax)]
+        );
     }
 }

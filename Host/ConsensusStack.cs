@@ -86,6 +86,8 @@ internal sealed class ConsensusStack : IDisposable
                 : Volatile.Read(ref _note),
                 Group.Fork.Others,
                 Unreached,
+                Damage(),
+                StateMemory.Trouble,
             ];
             var others = Links
                 .Troubles.Where(other => Group.Status.Voters.Contains(other.Node))
@@ -94,6 +96,9 @@ internal sealed class ConsensusStack : IDisposable
         }
         set => Volatile.Write(ref _note, value);
     }
+
+    /// <summary>Returns which damage is not repaired; empty if there is none. Safe for concurrent use.</summary>
+    public Func<string> Damage { get; set; } = static () => "";
 
     /// <summary>What to do because no other member can connect to this node; empty if one can. Safe for concurrent use.</summary>
     public string Unreached
@@ -113,7 +118,8 @@ internal sealed class ConsensusStack : IDisposable
     /// Whether this node stores no commands, because its disk is full, hangs or has failed, or leads voters most of whose disks are full or
     /// hang. Safe for concurrent use.
     /// </summary>
-    public bool IsBlocked => Loop.Trouble.Length > 0 || Group.Hindrance.Length > 0 || Group.Refusal.Length > 0 || Loop.Ended.IsFaulted;
+    public bool IsBlocked =>
+        StateMemory.IsShort || Loop.Trouble.Length > 0 || Group.Hindrance.Length > 0 || Group.Refusal.Length > 0 || Loop.Ended.IsFaulted;
 
     /// <summary>The last entry in the folder when the node started.</summary>
     public LogIndex LastAtStart { get; private init; }

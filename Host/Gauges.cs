@@ -38,6 +38,9 @@ internal static class Gauges
             "1 while the node stores no commands, because its disk is full, hangs or has failed.",
             node => One(node, node.IsBlocked() ? 1 : 0)
         ),
+        Create("wetware.log.damaged", "{node}", "1 while the stored state has damage that is not repaired.", node =>
+            One(node, node.IsDamaged() ? 1 : 0)
+        ),
         Create("wetware.key.count", "{key}", "Keys with values, in the node's replica.", node => One(node, node.Keys())),
         .. QueueGauges.Create(static () => s_nodes),
     ];

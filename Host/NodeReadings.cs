@@ -11,6 +11,7 @@ namespace Wetware.Host;
 /// <param name="Programs">Returns the number of running programs.</param>
 /// <param name="Groups">Gives its Raft groups.</param>
 /// <param name="IsBlocked">Whether it stores no commands, because of its disk.</param>
+/// <param name="IsDamaged">Whether its stored state has damage that is not repaired.</param>
 /// <param name="IsUnreached">Whether no other member can connect to it.</param>
 /// <param name="Queues">Returns the queues of the node's replica.</param>
 /// <param name="Keys">Returns the number of keys with values in the node's replica.</param>
@@ -21,6 +22,7 @@ internal sealed record NodeReadings(
     Func<long> Programs,
     Func<IEnumerable<GroupStatus>> Groups,
     Func<bool> IsBlocked,
+    Func<bool> IsDamaged,
     Func<bool> IsUnreached,
     Func<IReadOnlyList<QueueInfo>> Queues,
     Func<long> Keys

@@ -9,6 +9,7 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
+using Wetware.Host.Consensus;
 using Wetware.Host.Founding;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
@@ -234,16 +235,16 @@ public sealed class WetwareNode : IAsyncDisposable
         _membership.Listen();
         _membership.Start(_key, Server, _pool, _services.Deliver);
         var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
+        var reception = new Reception(_membership.Listeners, _security, repair, _logger, _stop.Token);
         _consensus = await new LogReplacement(_options, _folder, Peer, _membership, _pool, _logger)
             .StartAsync(() => repair.StartAsync(() => StartConsensus(repair), cancellationToken), cancellationToken)
             .ConfigureAwait(false);
+        _consensus.Damage = () => repair.Trouble;
         _services.Open(_key, Server, _consensus, _membership, _pool);
         Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
-        ConnectionServer[] servers =
-        [
-            .. _membership.Listeners.Select(listener => new ConnectionServer(listener, _security, _services.NewTerminal, _logger)),
-        ];
-        _tasks.AddRange(servers.Select(server => server.RunAsync(_stop.Token)));
+        var servers = reception.Servers;
+        _tasks.Add(reception.RunAsync(_services.NewTerminal));
+        _tasks.Add(StateMemory.WatchAsync(_logger, _stop.Token));
         _tasks.Add(WatchAdmission(servers).RunAsync(_stop.Token));
         _tasks.Add(Heap.WatchAsync(_stop.Token));
         _readings = Gauges.Add(Readings(_consensus, servers));
@@ -255,7 +256,7 @@ public sealed class WetwareNode : IAsyncDisposable
         [
             WatchDiskAsync(_consensus.Loop.Ended),
             _consensus.Links.Refused,
-            repair.RestartAsync(_consensus.Group),
+            repair.RestartAsync(_consensus.Group, _stop.Token),
             _membership.Gossip.Ended,
             _membership.Gossip.Yielded,
         ];
@@ -276,6 +277,7 @@ public sealed class WetwareNode : IAsyncDisposable
             () => _services.Programs,
             () => Groups,
             () => consensus.IsBlocked,
+            () => consensus.Damage().Length > 0,
             () => consensus.Unreached.Length > 0,
             _services.Queues,
             () => consensus.Machine.Keys

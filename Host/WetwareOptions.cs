@@ -179,6 +179,7 @@ public sealed record WetwareOptions
 
     /// <summary>
     /// Bytes of memory for the payloads of queued messages. Others are in files of the data folder, and are read when they are leased.
+    /// The node uses at most a fifth of its memory for them.
     /// </summary>
     [Setting("Memory for queued messages. The others are in files of the data folder until they are leased.", Min = "1MiB", Max = "1TiB")]
     public long PayloadCacheBytes { get; init; } = 256 << 20;
@@ -227,7 +228,7 @@ public sealed record WetwareOptions
     public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Whether this node takes part in the Raft groups. Without a vote, it still gossips, answers queries and crawls.</summary>
-    [Setting("Take part in consensus. With --votes=false the node gossips, answers queries and crawls only.")]
+    [Setting("Take part in consensus. A node that joins with --votes=false gossips, answers queries and crawls only.")]
     public bool Votes { get; init; } = true;
 
     /// <summary>

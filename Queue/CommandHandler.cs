@@ -40,7 +40,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         var place = (int)(command.Sequence % QueueLimits.SessionWindow);
         if (session.Sequences[place] == command.Sequence)
         {
-            reply.Repeat(sessions.Reply(session, place));
+            Repeat(command, sessions.Reply(session, place));
         }
         else if (session.Sequences[place] > command.Sequence)
         {
@@ -58,6 +58,22 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
 
     /// <summary>Replies with a status other than Ok: the command changed nothing.</summary>
     public void Refuse(QueueStatus status) => reply.Status(status, 0, state.Clock);
+
+    /// <summary>Nodes limit the leases in progress, because their replies are large. Another command must not fetch such a reply.</summary>
+    private void Repeat(scoped in CommandReader command, ReadOnlySpan<byte> stored)
+    {
+        const int SmallBytes = 4096;
+        const int OutcomeBytes = 32;
+        var operations = command.Kind == CommandKind.Transact ? Math.Min(command.Operations.Count, QueueLimits.OperationsMax) : 0;
+        if (command.Kind == CommandKind.Lease || stored.Length <= SmallBytes + (operations * OutcomeBytes))
+        {
+            reply.Repeat(stored);
+        }
+        else
+        {
+            Refuse(QueueStatus.Malformed);
+        }
+    }
 
     private void Dispatch(scoped in CommandReader command)
     {

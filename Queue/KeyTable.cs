@@ -12,6 +12,9 @@ namespace Wetware.Queue;
 /// <param name="bytes">Stores the keys and values.</param>
 internal sealed class KeyTable(Arena bytes)
 {
+    /// <summary>Bytes of memory for the record of a key and its place in the order.</summary>
+    public const long OverheadBytes = 104;
+
     private readonly PagedArray<KeyRecord> _slots = new(PagedArray<KeyRecord>.PageLength);
     private readonly byte[] _probe = new byte[QueueLimits.KeyNameBytesMax + 1];
     private int _probeLength;

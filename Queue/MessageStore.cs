@@ -26,7 +26,10 @@ internal sealed class MessageStore
     public ulong HashSum { get; private set; }
 
     /// <summary>Bytes of memory that the messages take.</summary>
-    public long BytesHeld => ((long)(_lastPage - _free.Count) * MessagePage.Length * MessageBytes) + Deliveries.BytesHeld;
+    public long BytesHeld => BytesNeeded + Deliveries.BytesHeld;
+
+    /// <summary>Bytes of the pages that contain messages.</summary>
+    public long BytesNeeded => (long)(_lastPage - _free.Count) * MessagePage.Length * MessageBytes;
 
     private static int MessageBytes => System.Runtime.CompilerServices.Unsafe.SizeOf<Message>();
 

@@ -58,6 +58,9 @@ public sealed class QueueMachine : IDisposable
     public long BytesHeld =>
         _state.Payloads.BytesHeld + _state.KeyBytes.BytesHeld + _state.Messages.BytesHeld + _state.Keys.BytesHeld + _sessions.BytesHeld;
 
+    /// <summary>About how many bytes of memory the keys and the index of messages need. Unlike payloads, they cannot be on disk.</summary>
+    public long BytesNeeded => _state.KeyBytes.BytesUsed + (KeyCount * KeyTable.OverheadBytes) + _state.Messages.BytesNeeded;
+
     /// <summary>The queues that the last command changed. Valid until the next command.</summary>
     public IReadOnlyList<QueueId> Changed => _state.Changed;
 

@@ -126,9 +126,32 @@ internal sealed class HttpServer : IAsyncDisposable
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 
-    private sealed class Forwarded(ILoggerFactory logs) : ILoggerProvider
+    /// <summary>Passes some of the web server's messages on. A client that finds a bug must not be able to fill the log.</summary>
+    private sealed class Forwarded(ILoggerFactory logs) : ILoggerProvider, ILogger
     {
-        public ILogger CreateLogger(string categoryName) => logs.CreateLogger(categoryName);
+        private readonly ILogger _logger = logs.CreateLogger("Microsoft.AspNetCore");
+        private readonly Host.Net.LogPace _pace = new(linesAtOnce: 5, secondsEach: 60, TimeProvider.System);
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => _logger.IsEnabled(logLevel);
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter
+        )
+        {
+            if (_pace.TryTake(out _))
+            {
+                _logger.Log(logLevel, eventId, state, exception, formatter);
+            }
+        }
 
         public void Dispose() { }
     }

@@ -46,15 +46,17 @@ internal static class RegistryRoutes
 
     private static async Task<IResult> PutAsync(HttpCall call, CancellationToken stop)
     {
-        using var body = await JsonDocument.ParseAsync(call.Context.Request.Body, cancellationToken: stop);
+        var body = await JsonSerializer.DeserializeAsync<Dictionary<string, JsonElement>>(
+            call.Context.Request.Body,
+            cancellationToken: stop
+        );
         var name = Text("name") ?? throw Malformed();
         var node = Text("node_id") is { } text ? RegistryCommand.ParseNode(text) : new ServerId(Number("node_id"));
         var process = new ProcessAddress(node, Number("process_id"));
         await call.Session.Names.PutAsync(name, process, Text("environment") ?? Environment(call), stop);
         return Results.Json(RegistryCommand.Describe(name, process), statusCode: StatusCodes.Status201Created);
 
-        JsonElement Field(string field) =>
-            body.RootElement.ValueKind == JsonValueKind.Object && body.RootElement.TryGetProperty(field, out var value) ? value : default;
+        JsonElement Field(string field) => body?.GetValueOrDefault(field) ?? default;
 
         string? Text(string field) => Field(field) is { ValueKind: JsonValueKind.String } value ? value.Deserialize<string>() : null;
 

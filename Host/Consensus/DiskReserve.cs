@@ -20,20 +20,21 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
     public bool IsNeeded { get; set; }
 
     /// <summary>Whether any command may be refused.</summary>
-    public bool IsInUse => log.Trouble != DiskTrouble.None || members.Hindrance.Length > 0;
+    public bool IsInUse => log.Trouble != DiskTrouble.None || members.Hindrance.Length > 0 || StateMemory.IsFull;
 
     /// <summary>Why a command is refused while the reserve is in use; null if it is not.</summary>
     /// <param name="command">The command.</param>
     /// <param name="bytes">Its size, with that of the commands before it in its batch.</param>
     public string? WhyNot(ReadOnlyMemory<byte> command, long bytes)
     {
-        Invariant.Check(IsInUse && bytes >= command.Length);
+        Invariant.Check(bytes >= command.Length);
         var effect = machine.EffectOf(command);
         var fits = effect != SpaceEffect.Fills && log.ReserveBytes - bytes > (effect == SpaceEffect.Clears ? VoteBytes : ClearBytes);
         return log.Trouble != DiskTrouble.None && !(log.Trouble == DiskTrouble.Full && fits)
                 ? $"member {self} refuses commands: {DiskWatch.Describe(log.Trouble)}"
             : members.Hindrance.Length > 0 && (effect == SpaceEffect.Fills || !members.CanDrain)
                 ? $"no majority can store commands: {members.Hindrance}"
+            : effect == SpaceEffect.Fills && StateMemory.IsFull ? StateMemory.Refusal
             : null;
     }
 

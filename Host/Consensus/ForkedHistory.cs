@@ -8,7 +8,7 @@ namespace Wetware.Host.Consensus;
 /// Keeps a member apart from a leader whose log lacks entries that the member has committed (decision 0218). The member keeps its data,
 /// serves no client, and does not count for that leader. Both sides say so. Owned by the loop, except for the properties.
 /// </summary>
-internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks links, ILogger logger)
+internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks links, Func<bool> isConfirmed, ILogger logger)
 {
     /// <summary>Ticks until a leader is compared again. That may cost a snapshot, so the time doubles.</summary>
     private const long PauseTicksMin = 200;
@@ -17,8 +17,9 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
     private const long ReportTicks = 100;
 
     private const string Advice =
-        "A node with an older copy of its data folder has voted, so acknowledged writes may exist only there. Stop it, keep its data "
-        + "folder, and start it with --join and a new, empty one (docs/backup.md says how to read the old one)";
+        "A node with an older copy of its data folder has voted, so acknowledged writes may exist only there. Wait until a majority of the "
+        + "voters is ready ('ww health'). If this message remains, stop the diverged node, keep its data folder, and start it with --join "
+        + "and a new, empty one (docs/backup.md says how to read the old one)";
 
     // Each member is in them until a tick.
     private readonly Dictionary<NodeId, long> _avoided = [];
@@ -96,7 +97,12 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
     {
         _ticks++;
         _ = Expire(_avoided);
-        if (Expire(_reported))
+        if (node.SoftState.Role != Role.Leader && _reported.Count > 0)
+        {
+            _reported.Clear();
+            Describe();
+        }
+        else if (Expire(_reported))
         {
             Describe();
         }
@@ -149,7 +155,8 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
 
     private void Report(NodeId member)
     {
-        if (!node.ConfState.Contains(member))
+        // A leader that has committed nothing in its term may be the odd one, and must not accuse the others.
+        if (!node.ConfState.Contains(member) || !isConfirmed())
         {
             return;
         }

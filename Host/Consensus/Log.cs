@@ -5,6 +5,16 @@ namespace Wetware.Host.Consensus;
 /// <summary>The log messages of the consensus. Event ids are unique in the whole host.</summary>
 internal static partial class Log
 {
+    [LoggerMessage(247, LogLevel.Error, "{Refusal}")]
+    public static partial void MemoryShort(ILogger logger, string refusal);
+
+    [LoggerMessage(
+        248,
+        LogLevel.Warning,
+        "this node votes despite --votes=false, which applies only when a node joins; 'ww member replace' moves its vote to another one"
+    )]
+    public static partial void StillVotes(ILogger logger);
+
     [LoggerMessage(10, LogLevel.Information, "group {Group}: leader {Leader} in term {Term}")]
     public static partial void LeaderChanged(ILogger logger, ulong group, string leader, ulong term);
 

@@ -54,6 +54,7 @@ internal sealed class MemberJoiner(
 
     /// <summary>The peers that answered at addresses without a peer id, so that each is logged once.</summary>
     private readonly ConcurrentDictionary<Multiaddr, PeerId> _unpinned = new();
+    private bool _isVoteTold;
 
     /// <summary>
     /// Asks until a node answers. If there is no answer, it tries again with a longer timeout. If connections are refused, it gives up.
@@ -171,6 +172,16 @@ internal sealed class MemberJoiner(
             if (group.Status.Leader != NodeId.None)
             {
                 note("");
+                if (
+                    !self.Votes
+                    && group.Status.Voters.Length > 1
+                    && group.Status.Voters.Contains(self.Node)
+                    && !Interlocked.Exchange(ref _isVoteTold, true)
+                )
+                {
+                    Log.StillVotes(logger);
+                }
+
                 await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
                 continue;
             }

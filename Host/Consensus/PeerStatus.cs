@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Net;
@@ -18,16 +19,7 @@ internal sealed record PeerStatus(ulong History, NodeId Leader, Term Term, LogIn
             var remote = await pool.MeetAsync(address).WaitAsync(limit).ConfigureAwait(false);
             try
             {
-                using var answer = remote.Consensus.Status(limit);
-                var groups = new List<PeerStatus>();
-                foreach (var wire in (await answer.ConfigureAwait(false)).Groups)
-                {
-                    groups.Add(
-                        new(wire.History, new(wire.Leader), new(wire.Term), new(wire.Commit), NodeList.Read(wire.Voters), wire.Ready)
-                    );
-                }
-
-                return groups;
+                return await AskAsync(remote, limit).ConfigureAwait(false);
             }
             finally
             {
@@ -41,5 +33,18 @@ internal sealed record PeerStatus(ulong History, NodeId Leader, Term Term, LogIn
         {
             return [];
         }
+    }
+
+    /// <summary>Asks a connected node.</summary>
+    public static async Task<List<PeerStatus>> AskAsync(RemoteNode remote, CancellationToken limit)
+    {
+        using var answer = remote.Consensus.Status(limit);
+        var groups = new List<PeerStatus>();
+        foreach (var wire in (await answer.ConfigureAwait(false)).Groups)
+        {
+            groups.Add(new(wire.History, new(wire.Leader), new(wire.Term), new(wire.Commit), NodeList.Read(wire.Voters), wire.Ready));
+        }
+
+        return groups;
     }
 }

@@ -66,7 +66,7 @@ internal sealed class RaftGroup
         _snapshots = new GroupSnapshots(id, node, machine, directory, log, settings, logger);
         _board = new StatusBoard(id, node, machine, logger);
         _heartbeats = new Heartbeats(node, machine, log, _members, _reserve, _board, new CommandClock(settings.TimeAtZero));
-        Fork = new ForkedHistory(id, node, links, logger);
+        Fork = new ForkedHistory(id, node, links, () => _appliedTerm == node.HardState.Term, logger);
     }
 
     public GroupId Id { get; }

@@ -14,11 +14,6 @@ internal static partial class Log
     [LoggerMessage(312, LogLevel.Information, "replaced the damaged state by that of member {Member} at {Index}")]
     public static partial void Repaired(ILogger logger, string member, ulong index);
 
-    [LoggerMessage(
-        313,
-        LogLevel.Error,
-        "the damaged state cannot be repaired: {Reason}; the node runs until it needs the damaged data; start another member, or use "
-            + "'ww restore'"
-    )]
+    [LoggerMessage(313, LogLevel.Error, "{Reason}")]
     public static partial void NotRepaired(ILogger logger, string reason);
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus;
@@ -28,15 +29,31 @@ internal sealed class StateRepair(
     ILogger logger
 )
 {
+    private const int ReasonCharsMax = 200;
+
     /// <summary>How long the members are asked again. They may be starting too.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a node runs with damage that it could not repair, before it restarts for another attempt.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMinutes(10);
 
+    /// <summary>How long only members with a leader are asked. The state of the others is less certain.</summary>
+    private static readonly TimeSpan s_ledFirst = TimeSpan.FromSeconds(5);
+
     private TaskCompletionSource<string> _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isTried;
-    private long? _failedAt;
+    private bool _wasServed;
+    private volatile string _work = "";
+    private volatile string _trouble = "";
+
+    /// <summary>Called when a repair begins. It can take long.</summary>
+    public Action? Begun { get; set; }
+
+    /// <summary>What the repair does at the moment. Safe for concurrent use.</summary>
+    public string Work => _work;
+
+    /// <summary>Which damage is not repaired, and what to do; empty if there is none. Safe for concurrent use.</summary>
+    public string Trouble => _trouble;
 
     /// <summary>Starts the consensus, after a repair if one is needed.</summary>
     /// <param name="start">Starts it, and calls <see cref="Watch"/> before it loads the state.</param>
@@ -44,7 +61,7 @@ internal sealed class StateRepair(
     public async Task<T> StartAsync<T>(Func<T> start, CancellationToken cancellationToken)
     {
         // An earlier call may have failed with a log that was replaced since.
-        (_isTried, _failedAt, _damage) = (false, null, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        (_isTried, _trouble, _damage) = (false, "", new(TaskCreationOptions.RunContinuationsAsynchronously));
         try
         {
             return start();
@@ -54,19 +71,26 @@ internal sealed class StateRepair(
             (_isTried, _damage) = (true, new(TaskCreationOptions.RunContinuationsAsynchronously));
         }
 
+        _work = "reading its log";
+        Begun?.Invoke();
         using (var log = ConsensusStore.Open(folder, peer, ns, logger))
         {
             foreach (var group in log.Groups.Where(static group => group.LatestSnapshot is not null).ToArray())
             {
-                var snapshot = new SuspectSnapshot(log, group, MemberInfo.NodeOf(peer, log.Identity.Incarnation), logger);
+                var snapshot = new SuspectSnapshot(
+                    log,
+                    group,
+                    MemberInfo.NodeOf(peer, log.Identity.Incarnation),
+                    work => _work = work,
+                    logger
+                );
                 if (!snapshot.Verify(cancellationToken) && await ReplaceAsync(snapshot, cancellationToken).ConfigureAwait(false) is { } why)
                 {
-                    Log.NotRepaired(logger, why);
-                    _failedAt = Stopwatch.GetTimestamp();
+                    GiveUp(why);
                 }
             }
 
-            if (_failedAt is null)
+            if (_trouble.Length == 0)
             {
                 log.Snapshots.Parts.Trust();
             }
@@ -88,37 +112,77 @@ internal sealed class StateRepair(
 
         log.Snapshots.Parts.Damaged = reason =>
         {
-            if ((_failedAt is not { } failed || Stopwatch.GetElapsedTime(failed) > s_pause) && _damage.TrySetResult(reason))
+            if (_trouble.Length == 0 && _damage.TrySetResult(reason))
             {
                 Log.Damaged(logger, reason);
             }
         };
     }
 
-    /// <summary>Waits for damage.</summary>
-    /// <exception cref="RestartException">There is some, and the group has other members that can repair it.</exception>
-    public async Task RestartAsync(RaftGroup group)
+    /// <summary>Waits for damage, and for members that can repair it.</summary>
+    /// <exception cref="RestartException">There are both.</exception>
+    public async Task RestartAsync(RaftGroup group, CancellationToken stop)
     {
-        var reason = await _damage.Task.ConfigureAwait(false);
-        if (group.Status.Voters.Length + group.Status.Learners.Length > 1)
+        if (_trouble.Length == 0)
         {
-            throw new RestartException($"{reason}, and a start repairs that", null);
+            var reason = await _damage.Task.ConfigureAwait(false);
+            if (HasOthers())
+            {
+                throw new RestartException($"{reason}, and a start repairs that", null);
+            }
+
+            GiveUp("there is no other member");
         }
+
+        // If members have sent something unusable, another attempt will probably fail too.
+        await Task.Delay(_wasServed ? s_pause : TimeSpan.Zero, stop).ConfigureAwait(false);
+        do
+        {
+            await Task.Delay(s_ledFirst, stop).ConfigureAwait(false);
+        } while (!group.Status.IsReady || group.Status.Voters.All(voter => voter == group.Status.Node));
+        throw new RestartException("the stored state is still damaged, and a start repairs that", null);
+
+        bool HasOthers() => group.Status.Voters.Length + group.Status.Learners.Length > 1;
+    }
+
+    private static async Task RequireLeaderAsync(RemoteNode member, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(s_ledFirst);
+        if (await PeerStatus.AskAsync(member, limit.Token).ConfigureAwait(false) is not [{ IsReady: true }, ..])
+        {
+            throw new IOException("it has no leader");
+        }
+    }
+
+    private void GiveUp(string why)
+    {
+        _trouble =
+            $"the stored state is damaged, and not repaired yet ({why}). The node runs until it needs the damaged data, and tries again "
+            + "when other members have a leader. If none has the data, see docs/backup.md";
+        Log.NotRepaired(logger, _trouble);
     }
 
     /// <returns>Why no member has provided its state; null if one has.</returns>
     private async Task<string?> ReplaceAsync(SuspectSnapshot snapshot, CancellationToken cancellationToken)
     {
         var directory = new MemberDirectory();
-        var (members, reason) = (snapshot.FindOthers(directory), "there is no other member");
+        var (members, reasons) = (snapshot.FindOthers(directory), new Dictionary<NodeId, string>());
         for (var since = Stopwatch.GetTimestamp(); members.Count > 0 && Stopwatch.GetElapsedTime(since) < s_patience; )
         {
             foreach (var member in members)
             {
+                var isAsked = false;
                 try
                 {
                     var (other, addresses) = find(member, directory) ?? throw new IOException("its address is unknown");
                     var remote = await pool.GetAsync(other, addresses).WaitAsync(cancellationToken).ConfigureAwait(false);
+                    if (Stopwatch.GetElapsedTime(since) < s_ledFirst)
+                    {
+                        await RequireLeaderAsync(remote, cancellationToken).ConfigureAwait(false);
+                    }
+
+                    isAsked = true;
                     var index = await snapshot.ReplaceAsync(remote, cancellationToken).ConfigureAwait(false);
                     Log.Repaired(logger, member.ToString(), index.Value);
                     return null;
@@ -127,13 +191,17 @@ internal sealed class StateRepair(
                     when (failure is RpcException or WetwareException or IOException or InvalidDataException or OperationCanceledException)
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    reason = $"member {member}: {(failure is OperationCanceledException ? "it does not answer" : failure.Message)}";
+                    _wasServed |= isAsked && failure is not WetwareException { Reason: FailureReason.Denied };
+                    var why = failure is OperationCanceledException ? "it does not answer" : failure.Message;
+                    // A member that repairs itself too quotes this text, so it must not grow.
+                    reasons[member] = $"member {member}: {why[..Math.Min(why.Length, ReasonCharsMax)]}";
+                    _work = $"looking for a sound state ({string.Join("; ", reasons.Values)})";
                 }
             }
 
             await Task.Delay(Consensus.Limits.SnapshotRetryFirst, cancellationToken).ConfigureAwait(false);
         }
 
-        return reason;
+        return reasons.Count > 0 ? string.Join("; ", reasons.Values) : "there is no other member";
     }
 }

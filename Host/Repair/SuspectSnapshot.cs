@@ -14,8 +14,9 @@ namespace Wetware.Host.Repair;
 /// <param name="log">The log.</param>
 /// <param name="group">The group in the log. It has a snapshot.</param>
 /// <param name="self">This member.</param>
+/// <param name="progress">Learns what is being done, for people.</param>
 /// <param name="logger">Learns of damage and of the progress.</param>
-internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId self, ILogger logger)
+internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId self, Action<string> progress, ILogger logger)
 {
     private const int PieceBytes = Consensus.Limits.BackupPieceBytesMax;
 
@@ -102,6 +103,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
             throw new InvalidDataException("its snapshot is too old");
         }
 
+        RequireSameHistory(metadata.Index, new TermHistory([]).With(metadata.Index, metadata.Term));
         using var intake = new SnapshotIntake(log.Snapshots.Begin(group.Id, metadata), size);
         for (var at = intake.From; at < size; at += PieceBytes)
         {
@@ -132,7 +134,9 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         {
             using var state = new StoredState(log.Snapshots.Open(group.Id, fetched), logger);
             using var machine = new QueueStateMachine(new PayloadOptions(CacheBytes: 0, Open: null));
-            new MemberDirectory().Load(MemberDirectory.Cut(state, out var rest));
+            var directory = new MemberDirectory();
+            directory.Load(MemberDirectory.Cut(state, out var rest));
+            RequireSameHistory(fetched.Metadata.Index, directory.Terms);
             machine.Check(rest);
         }
         catch (InvalidDataException) when (fetched.Metadata.Index > _own.Metadata.Index)
@@ -140,6 +144,18 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
             log.Snapshots.Drop(group.Id, fetched);
             throw;
         }
+    }
+
+    /// <summary>Compares a snapshot with the last committed entry that it must contain. Its member may have diverged unawares.</summary>
+    private void RequireSameHistory(LogIndex snapshot, TermHistory terms)
+    {
+        var index = new LogIndex(Math.Min(snapshot.Value, Math.Min(group.HardState.Commit.Value, group.LastIndex.Value)));
+        if (index <= _own.Metadata.Index || group.Term(index, out var term) != LogRead.Ok)
+        {
+            (index, term, _) = _own.Metadata;
+        }
+
+        Require(terms.Contradicts(index, term) ? $"it lacks entry {index}, which this node has committed" : null);
     }
 
     /// <summary>Does what a follower does with a leader's snapshot (section 7 of the Raft paper): entries that follow it stay.</summary>
@@ -170,6 +186,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
 
     private void Tell(string work, long done, long total)
     {
+        progress($"{work} its state, {done >> 20} of {total >> 20} MiB");
         if (Stopwatch.GetElapsedTime(_told) > s_progressEvery)
         {
             _told = Stopwatch.GetTimestamp();

@@ -21,6 +21,11 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.instance }} stores no commands: a disk is full, hangs or has failed." }
+      - alert: WetwareStateDamaged
+        expr: wetware_log_damaged > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} has damaged data that no member has repaired. See ww status." }
       - alert: WetwareSlowDisk
         expr: histogram_quantile(0.99, rate(wetware_log_sync_duration_seconds_bucket[5m])) > 0.25
         for: 10m

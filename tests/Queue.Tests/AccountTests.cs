@@ -89,6 +89,8 @@ public sealed class AccountTests : IDisposable
             Assert.Single(_queue.Do(QueueCommand.Lease(queue, 1, 60_000), sessions[^1], 1).Messages);
         }
 
+        Assert.Equal(QueueStatus.Malformed, _queue.Do(QueueCommand.Tick, sessions[^1], 1).Status);
+        Assert.Single(_queue.Do(QueueCommand.Lease(queue, 1, 60_000), sessions[^1], 1).Messages);
         Assert.Equal(QueueStatus.SessionUnknown, _queue.Do(QueueCommand.Tick, sessions[0], 2).Status);
         Assert.Equal(QueueStatus.Ok, _queue.Do(QueueCommand.Tick, others, 1).Status);
     }

@@ -140,6 +140,11 @@ internal sealed class ConsensusServer(
             throw new WetwareException(FailureReason.Denied, $"member {node} of group {group} is unknown here");
         }
 
+        if (loop.Find(group)?.Refusal is { Length: > 0 })
+        {
+            throw new WetwareException(FailureReason.Unavailable, "its state is not that of the cluster");
+        }
+
         var reader = await backups.OpenFromAsync(group, new LogIndex(call.Params.From)).ConfigureAwait(false);
         using var data = Wire.Backup.Client.Serve(new BackupServer(backups, group, reader) { IsBare = true });
         var message = new Message

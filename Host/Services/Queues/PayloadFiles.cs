@@ -35,7 +35,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
 
     /// <summary>Options with which machines store their payloads beside a log.</summary>
     public static PayloadOptions Beside(WriteAheadLog log, long cacheBytes, ILogger logger) =>
-        new(cacheBytes, () => new PayloadFiles(log.Snapshots.Parts, TimeSpan.FromSeconds(1), logger));
+        new(Loops.Heap.Limit(cacheBytes, share: 5), () => new PayloadFiles(log.Snapshots.Parts, TimeSpan.FromSeconds(1), logger));
 
     public void Write(long write, ReadOnlyMemory<byte> bytes)
     {

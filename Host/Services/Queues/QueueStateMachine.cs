@@ -10,6 +10,7 @@ namespace Wetware.Host.Services.Queues;
 internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine, IDisposable
 {
     private QueueMachine _machine = new(payloads);
+    private long _charged;
 
     /// <summary>Called on the machine's thread after each command and each replacement of the state. Set before the start.</summary>
     public Action<QueueMachine>? Observed { get; set; }
@@ -33,6 +34,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
         _machine.Apply(index, time, command, reply);
+        Charge(_machine.BytesNeeded);
         Observed?.Invoke(_machine);
     }
 
@@ -44,7 +46,11 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public IStateCapture Capture() => new QueueStateCapture(_machine.Capture());
 
-    public void Dispose() => _machine.Dispose();
+    public void Dispose()
+    {
+        Charge(0);
+        _machine.Dispose();
+    }
 
     public void Check(IStoredBytes snapshot)
     {
@@ -66,8 +72,18 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
         {
             _machine.Dispose();
             _machine = loaded;
+            Charge(loaded.BytesNeeded);
             Observed?.Invoke(loaded);
         };
+    }
+
+    private void Charge(long bytes)
+    {
+        if (bytes != _charged)
+        {
+            StateMemory.Add(bytes - _charged);
+            _charged = bytes;
+        }
     }
 
     private QueueMachine Read(IStoredBytes snapshot)

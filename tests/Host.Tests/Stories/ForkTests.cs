@@ -1,3 +1,4 @@
+using Wetware.Client;
 using Wetware.Core;
 
 namespace Wetware.Host.Tests.Stories;
@@ -18,6 +19,7 @@ public sealed class ForkTests
         await cluster.StartAsync(1);
         await cluster.PutAsync(2, "precious");
         await cluster.PutAsync(2, "more");
+        (await cluster[2].Session.OpenBackupAsync()).Dispose();
         await cluster.StopAsync(1, 2);
         Directory.Delete(cluster.Log(1), recursive: true);
         Directory.Move(copy, cluster.Log(1));
@@ -32,8 +34,23 @@ public sealed class ForkTests
         await RefusesAsync(cluster, 2, "diverged");
         await cluster.UntilAsync(0, status => (status.Note + cluster[1].Note).Contains("this node lacks", StringComparison.Ordinal));
         await cluster.PutAsync(0, "later");
+        Assert.DoesNotContain("this node lacks", cluster[2].Note, StringComparison.Ordinal);
+        await using (
+            var client = await WetwareClient.ConnectAsync(
+                [.. cluster.Options(2).Listen, .. cluster.Options(0).Listen],
+                WetwareClientOptions.Default
+            )
+        )
+        {
+            Assert.NotNull(await client.Session.Keys.GetAsync("later"));
+        }
 
         await cluster.StopAsync(0, 1, 2);
+        if (!isCompacted)
+        {
+            await RepairsFromItsOwnSideAsync(cluster);
+        }
+
         await RecoverAsync(cluster, 2);
         Assert.True(await cluster.HasAsync(2, "precious"));
     }
@@ -52,6 +69,32 @@ public sealed class ForkTests
         await cluster.StopAsync(0, 1);
         await cluster.StartAsync(1);
         await RefusesAsync(cluster, 1, "ww recover");
+    }
+
+    /// <summary>After its restart, node 2 does not know that it has diverged. It is the only one that can answer at first.</summary>
+    private static async Task RepairsFromItsOwnSideAsync(RestartedCluster cluster)
+    {
+        var snapshot = Directory.GetFiles(cluster.Log(0), "*.snapshot").Max(StringComparer.Ordinal)!;
+        var bytes = await File.ReadAllBytesAsync(snapshot);
+        bytes[^1] ^= 1;
+        await File.WriteAllBytesAsync(snapshot, bytes);
+        await cluster.StartAsync(2);
+        var repair = cluster.StartAsync(0);
+        await Processes.Dialogue.UntilAsync(async () =>
+        {
+            Assert.False(repair.IsCompleted);
+            var refused = await Assert.ThrowsAnyAsync<WetwareException>(() =>
+                WetwareClient.ConnectAsync(cluster.Options(0).Listen, WetwareClientOptions.Default)
+            );
+            await Task.WhenAny(repair, Task.Delay(200));
+            return refused.Message.Contains("which this node has committed", StringComparison.Ordinal);
+        });
+        await cluster.StopAsync(2);
+        await cluster.StartAsync(1);
+        await repair;
+        await cluster.UntilAsync(0, static status => status.IsReady);
+        Assert.True(await cluster.HasAsync(0, "later"));
+        await cluster.StopAsync(0, 1);
     }
 
     private static async Task RecoverAsync(RestartedCluster cluster, int node)
