@@ -264,7 +264,7 @@ internal sealed class SimNode : IPeerLinks, IMessageCarrier
     {
         var life = Life;
         _isTurnPlanned = true;
-        _world.Agenda.After(_world.Options.LoopMicrosMax / 2, () =>
+        _world.Agenda.After(Math.Max(1, _world.Options.LoopMicrosMax / 2), () =>
         {
             if (life == Life)
             {
