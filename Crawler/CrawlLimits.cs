@@ -14,8 +14,8 @@ internal static class CrawlLimits
     /// <summary>Leases of a URL that end without a result. Then it has failed, because it may be what kills the nodes.</summary>
     public const uint LeasesMax = 20;
 
-    /// <summary>Distinct URLs of a crawl: the keys of a queue, less those of a command. Further links count as over the budget.</summary>
-    public const ulong UrlsMax = QueueLimits.KeysMax - QueueLimits.OperationsMax;
+    /// <summary>Distinct URLs of a crawl: half of a packed queue, which also takes redirects. Further links are over budget.</summary>
+    public const ulong UrlsMax = 1_000_000_000;
 
     /// <summary>Links in one command, so that it takes a few milliseconds. A page with more takes several commands.</summary>
     public const int CommandLinksMax = 2000;

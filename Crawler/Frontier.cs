@@ -7,13 +7,17 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>The URLs of a crawl: a queue that accepts each once, with a lane for each host (decision 0520).</summary>
+/// <summary>The URLs of a crawl: a queue that accepts each once, with a lane for each host (decision 0511).</summary>
 internal static class Frontier
 {
+    /// <summary>The options of the queues for results and archives.</summary>
+    public static QueueOptions Output => new() { IsPacked = true };
+
     public static QueueOptions Options(CrawlRequest request) =>
         new(Dedupe: true, AcceptedMax: request.PagesMax is 0 or > CrawlLimits.UrlsMax ? CrawlLimits.UrlsMax : request.PagesMax)
         {
             Lanes = new LaneOptions((uint)request.Delay.TotalMilliseconds, request.HostPagesMax),
+            IsPacked = true,
         };
 
     public static ulong LaneOf(CanonicalUrl url) =>

@@ -28,6 +28,9 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>Bytes of memory that the chunks take.</summary>
     public long BytesHeld { get; private set; }
 
+    /// <summary>Bytes of memory beyond which chunks leave.</summary>
+    public long BytesMax { get; set; } = options.CacheBytes;
+
     public void Dispose()
     {
         Files?.Dispose();
@@ -69,16 +72,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     {
         Invariant.Check(chunk is { Bytes: null, IsStored: true });
         var bytes = TakeMemory(chunk.Used);
-        var (source, position) = chunk.File is null ? (Snapshot!, chunk.SnapshotPlace) : (chunk.File, 0);
-        if (Files is null)
-        {
-            source.Read(position, bytes.AsSpan(0, chunk.Used));
-        }
-        else
-        {
-            Files.Read(source, position, bytes.AsMemory(0, chunk.Used));
-        }
-
+        Read(chunk, 0, bytes.AsMemory(0, chunk.Used));
         Hold(chunk, bytes);
         if (chunk.Next is { Bytes: null, File: { } next })
         {
@@ -86,6 +80,22 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         }
 
         Shrink(chunk, filling);
+    }
+
+    /// <summary>Reads a range of a stored chunk from the disk.</summary>
+    /// <exception cref="IOException">It cannot be read.</exception>
+    public void Read(Chunk chunk, int start, Memory<byte> destination)
+    {
+        Invariant.Check(chunk.IsStored && start + destination.Length <= chunk.Used);
+        var (source, position) = chunk.File is null ? (Snapshot!, chunk.SnapshotPlace) : (chunk.File, 0);
+        if (Files is null)
+        {
+            source.Read(position + start, destination.Span);
+        }
+        else
+        {
+            Files.Read(source, position + start, destination);
+        }
     }
 
     /// <summary>Releases the memory and the file of a chunk.</summary>
@@ -179,7 +189,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
             Files is null ? 0
             : _isFailing ? 1
             : int.MaxValue;
-        while (BytesHeld - _writingBytes > options.CacheBytes && Coldest(kept, alsoKept) is { } coldest)
+        while (BytesHeld - _writingBytes > BytesMax && Coldest(kept, alsoKept) is { } coldest)
         {
             if (coldest.IsStored)
             {

@@ -163,6 +163,8 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         options.RetentionMilliseconds <= QueueLimits.TimeToLiveMillisecondsMax
         && options.DedupeMilliseconds <= QueueLimits.TimeToLiveMillisecondsMax
         && (options.Lanes is null || (account == 0 && options is { Dedupe: true, DedupeMilliseconds: 0, AttemptsMax: 0 }))
+        && (!options.IsPacked || (account == 0 && options is { BytesMax: 0, MessagesMax: 0, RetentionMilliseconds: 0 }))
+        && (!options.IsPacked || options.Dedupe == options.Lanes.HasValue)
         && (options.Dedupe || options.DedupeMilliseconds == 0)
         && System.Text.Encoding.UTF8.GetByteCount(options.DeadLetters) <= QueueLimits.QueueNameBytesMax
         && (!options.DropsOldest || options.MessagesMax > 0 || options.BytesMax > 0);
@@ -185,13 +187,13 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         {
             Refuse(QueueStatus.QueueUnknown);
         }
-        else if (queue.Live > QueueLimits.PurgeCountMax)
+        else if (queue.Live + (ulong)(queue.Backlog?.Blocks.Count ?? 0) > QueueLimits.PurgeCountMax)
         {
             Refuse(QueueStatus.QueueNotEmpty);
         }
         else
         {
-            state.Purge(queue, queue.NextOffset, QueueLimits.PurgeCountMax);
+            state.Purge(queue, queue.Accepted, QueueLimits.PurgeCountMax);
             state.RemoveQueue(queue);
             reply.Status(QueueStatus.Ok, 0, state.Clock);
         }

@@ -30,6 +30,8 @@ internal sealed class FrozenQueue(LiveQueue queue)
     /// <summary>Its lanes; null if it has none.</summary>
     public readonly LaneRecord[]? Lanes = queue.Lanes?.All.Select(static lane => lane.Record).ToArray();
 
+    public readonly FrozenBacklog? Backlog = queue.Backlog is { } backlog ? new(backlog) : null;
+
     public readonly uint Live = (uint)queue.Live;
 
     /// <summary>The newer and the older keys; empty if it does not detect duplicates.</summary>

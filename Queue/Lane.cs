@@ -14,9 +14,14 @@ internal sealed class Lane(int number, MessageStore messages)
     public uint Open;
     public uint Leased;
 
+    /// <summary>Its messages in the backlog, which come after the ready ones.</summary>
+    public uint Packed;
+
     /// <summary>Its part of the digest.</summary>
     public ulong Hash;
 
     /// <summary>The set in which it waits for a lease; null if it has no message or no room for a lease.</summary>
     public SortedSet<Lane>? Place;
+
+    public bool HasMessage => Packed > 0 || Line.First != 0;
 }

@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The lanes of a queue (decision 0520). The next lease goes to the lane with the fewest leases, and among those to the one whose last
+/// The lanes of a queue (decision 0511). The next lease goes to the lane with the fewest leases, and among those to the one whose last
 /// lease is oldest. Lanes of several queues with the same group rest together, and take turns if both have a delay.
 /// Invariant: the place of a lane follows from the records, the messages and the clock, so a restored replica leases in the same order.
 /// </summary>
@@ -102,6 +102,43 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         }
     }
 
+    /// <summary>Counts open messages of a lane that are in the backlog.</summary>
+    public void Pack(int number, uint count)
+    {
+        var lane = All[number - 1];
+        lane.Packed += count;
+        Invariant.Check(lane.Packed <= lane.Open);
+        if (lane.Place is null)
+        {
+            Settle(lane);
+        }
+    }
+
+    /// <summary>If the next message is in the backlog, returns the number of its lane, and the caller must append it. Else 0.</summary>
+    public int Unpack()
+    {
+        if (_due.Min is not { Line.First: 0 } lane)
+        {
+            return 0;
+        }
+
+        Invariant.Check(lane.Packed > 0);
+        lane.Packed--;
+        return lane.Number;
+    }
+
+    /// <summary>Forgets the messages of the backlog. There must be no others.</summary>
+    public void DropPacked()
+    {
+        _due.Clear();
+        _resting.Clear();
+        foreach (var lane in All)
+        {
+            Invariant.Check(lane.Open == lane.Packed);
+            (lane.Open, lane.Packed, lane.Place) = (0, 0, null);
+        }
+    }
+
     /// <summary>Takes <see cref="First"/> out of its lane for a lease.</summary>
     /// <returns>The number of the lane.</returns>
     public ulong Lease()
@@ -136,7 +173,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         else if (state == MessageState.Ready)
         {
             lane.Line.Remove(slot);
-            if (lane.Line.First == 0)
+            if (!lane.HasMessage)
             {
                 Settle(Lift(lane));
             }
@@ -262,7 +299,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
             {
                 Rest(Lift(other), Math.Max(rest, hasEnded ? other.Record.Delay : 0));
                 set.Settle(other);
-                if (hasEnded && other.Record.Delay is > 0 and <= SharedDelayMillisecondsMax && other.Line.First != 0)
+                if (hasEnded && other.Record.Delay is > 0 and <= SharedDelayMillisecondsMax && other.HasMessage)
                 {
                     Rest(lane, Math.Max(lane.Record.Delay, other.Record.Delay) + YieldMilliseconds);
                 }
@@ -275,7 +312,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     private void Settle(Lane lane)
     {
         Invariant.Check(lane.Place is null && lane.Leased <= lane.Open);
-        if (lane.Line.First != 0 && HasRoom(lane))
+        if (lane.HasMessage && HasRoom(lane))
         {
             lane.Place = lane.Record.RestsUntil > _clock ? _resting : _due;
             Invariant.Check(lane.Place.Add(lane));

@@ -7,25 +7,28 @@ internal static class LaneSnapshot
 {
     public const int LaneBytesMin = 44 + (8 * QueueLimits.LaneCounters);
     private const byte WithLanes = 2;
+    private const byte Packed = 4;
 
     public static void SaveKind(ref SnapshotWriter writer, in QueueOptions options)
     {
+        var packed = options.IsPacked ? Packed : 0;
         if (options.Lanes is not { } lanes)
         {
-            writer.Byte(options.Dedupe ? (byte)1 : (byte)0);
+            writer.Byte((byte)(packed | (options.Dedupe ? 1 : 0)));
             return;
         }
 
-        writer.Byte(WithLanes);
+        writer.Byte((byte)(packed | WithLanes));
         writer.UInt32(lanes.DelayMilliseconds);
         writer.UInt64(lanes.AcceptedMax);
     }
 
-    public static (bool Dedupe, LaneOptions? Lanes) LoadKind(SnapshotReader reader)
+    public static (bool Dedupe, LaneOptions? Lanes, bool IsPacked) LoadKind(SnapshotReader reader)
     {
-        var kind = reader.Byte();
+        var flags = reader.Byte();
+        var kind = flags & ~Packed;
         SnapshotReader.Require(kind <= WithLanes, "the snapshot's queue options are unknown");
-        return (kind > 0, kind == WithLanes ? new LaneOptions(reader.UInt32(), reader.UInt64()) : null);
+        return (kind > 0, kind == WithLanes ? new LaneOptions(reader.UInt32(), reader.UInt64()) : null, flags != kind);
     }
 
     public static void Save(ref SnapshotWriter writer, LaneRecord[]? lanes)

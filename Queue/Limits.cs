@@ -29,6 +29,33 @@ internal static class Limits
     /// <summary>Chunks that are written at once before their memory is needed: few enough that the machine does not wait.</summary>
     internal const int EarlyWritesMax = 8;
 
+    /// <summary>Slots of messages and blocks: more than clients can fill, so that a full machine still leases from packed queues.</summary>
+    internal const int SlotsMax = QueueLimits.MessagesMax + (1 << 20);
+
+    /// <summary>Bytes at which the tail of a short packed list becomes a block. Each lane can have so much in memory.</summary>
+    internal const int BlockBytesMin = 1 << 10;
+
+    /// <summary>Bytes by which each block of a list makes the next one larger: about the memory that a block takes.</summary>
+    internal const int BlockBytesStep = 32;
+
+    /// <summary>Bytes at which the blocks of a lane stop growing, because each lease reads one.</summary>
+    internal const int LaneBlockBytesMax = 8 << 10;
+
+    /// <summary>Bytes at which the blocks of a queue without lanes stop growing. Their slots suffice for the limit of payloads.</summary>
+    internal const int ScannedBlockBytesMax = 48 << 10;
+
+    /// <summary>Keys of a block: half a page of a disk. A bucket has fewer than this in memory.</summary>
+    internal const int BlockKeys = 128;
+
+    /// <summary>Keys of a bucket on average. Then one is split, so that a tag of 16 bits rarely matches by chance.</summary>
+    internal const int BucketKeys = 1024;
+
+    /// <summary>Keys for which a packed queue caches its answers, in 17 bytes each. A new one replaces another.</summary>
+    internal const int RecentKeysMax = 1 << 20;
+
+    /// <summary>Chunks that stay in memory for blocks, which are read one by one. Older ones are left to the system's cache.</summary>
+    internal const int BlockChunksMax = 8;
+
     /// <summary>Checks the relations between the limits once, when the first machine is made.</summary>
     internal static void Check()
     {
@@ -38,6 +65,7 @@ internal static class Limits
                 < QueueLimits.ReplyBytesMax
         );
         Core.Invariant.Check(QueueLimits.OperationsMax * ReplyBytesPerMessage < QueueLimits.ReplyBytesMax);
+        Core.Invariant.Check(QueueLimits.PackedBytesMax + (2 * ScannedBlockBytesMax) < QueueLimits.PayloadBytesMax);
         Core.Invariant.Check(QueueLimits.ValueBytesMax <= ArenaChunkBytes);
         Core.Invariant.Check(QueueLimits.PayloadBytesMax + QueueLimits.KeyBytesMax < QueueLimits.CommandBytesMax);
         Core.Invariant.Check(QueueLimits.ReplyBytesMax <= ArenaChunkBytes); // The arena stores a reply as one block.

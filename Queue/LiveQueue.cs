@@ -22,7 +22,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public readonly GroupLines Groups = new(messages);
 
-    public readonly KnownKeys? Keys = options.Dedupe ? new KnownKeys(options.DedupeMilliseconds) : null;
+    public readonly KnownKeys? Keys = options is { Dedupe: true, IsPacked: false } ? new KnownKeys(options.DedupeMilliseconds) : null;
 
     /// <summary>When the messages were published.</summary>
     public readonly Timeline Timeline = new();
@@ -32,6 +32,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     /// <summary>Its lanes, which take the place of <see cref="Line"/> and <see cref="Groups"/>; null if it has none.</summary>
     public LaneSet? Lanes;
+
+    /// <summary>Its keys and the messages without slots; null unless it is packed.</summary>
+    public Backlog? Backlog;
 
     public ulong NextOffset;
 
@@ -66,17 +69,19 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public bool IsRemoved;
     private ulong _hash;
 
-    // Every accepted message has an offset, and nothing else does.
-    public ulong Accepted => NextOffset;
+    // Every accepted message has an offset or is in the backlog.
+    public ulong Accepted => NextOffset + Packed;
 
     /// <summary>What counts towards the limit of accepted messages.</summary>
-    public ulong Counted => Lanes is null ? Accepted : (ulong)Keys!.Count;
+    public ulong Counted => Lanes is null ? Accepted : Backlog?.KeysAccepted ?? (ulong)Keys!.Count;
 
     /// <summary>The slot of the message that is leased next; 0 if there is none.</summary>
     public int First => Lanes?.First ?? Line.First;
 
-    /// <summary>Ready messages that wait for their lanes.</summary>
-    private ulong Held => Lanes is null ? 0 : Ready - (ulong)Lanes.DueCount;
+    /// <summary>Messages that can be leased now. A lane offers one at a time.</summary>
+    private ulong Offered => Lanes is null ? Ready : (ulong)Lanes.DueCount;
+
+    private ulong Packed => Backlog?.Count ?? 0;
 
     public ulong Live => Ready + Delayed + Leased + Dead + Waiting;
 
@@ -90,7 +95,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public QueueStats Stats =>
         new()
         {
-            Ready = Ready - Held,
+            Ready = Offered,
             Delayed = Delayed,
             Leased = Leased,
             Dead = Dead,
@@ -101,8 +106,8 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
             Refused = Refused,
             Expired = Expired,
             Nacked = Nacked,
-            Waiting = Waiting + Held,
-            Bytes = Bytes,
+            Waiting = Waiting + Packed + Ready - Offered,
+            Bytes = Bytes + (Backlog?.Bytes ?? 0),
             Oldest = Live == 0 ? 0 : Timeline.Spans[0].First,
         };
 
@@ -124,6 +129,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         }
     }
 
+    /// <exception cref="IOException">The keys cannot be read from the disk.</exception>
+    public bool Knows(UInt128 key) => Keys?.Contains(key) ?? Backlog!.Keys.Contains(key);
+
     /// <summary>Appends a message that has become ready.</summary>
     public void Append(int slot)
     {
@@ -141,6 +149,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <param name="bytes">Bytes of its payload and headers.</param>
     public bool CanTake(ulong bytes) =>
         Keys is null
+        && Backlog is null
         && (Options.AcceptedMax == 0 || Accepted < Options.AcceptedMax)
         && (Options.DropsOldest ? bytes <= BytesMax : Live < MessagesMax && Bytes + bytes <= BytesMax)
         && NextOffset - Index.Oldest(NextOffset) < QueueLimits.OffsetSpanMax;
@@ -159,7 +168,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         hash = StateHash.Mix(hash ^ Acked, Dropped);
         hash = StateHash.Mix(hash ^ Duplicates, Refused);
         hash = StateHash.Mix(hash ^ Expired, Nacked);
-        hash = StateHash.Mix(hash, Keys?.Hash ?? 0);
+        hash = StateHash.Mix(hash, Keys?.Hash ?? Backlog?.Hash ?? 0);
         hash = RetentionCodec.IsNeeded(Options) ? StateHash.Mix(hash, HashOfRetention()) : hash;
         hash += Lanes?.Hash ?? 0;
         Lanes?.IsDirty = false;

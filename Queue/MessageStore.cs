@@ -70,7 +70,7 @@ internal sealed class MessageStore
     /// <returns>Its slot.</returns>
     public int Add(int page, int index)
     {
-        Invariant.Check(Count < QueueLimits.MessagesMax);
+        Invariant.Check(Count < Limits.SlotsMax);
         var owned = Own(page);
         Invariant.Check(owned[index].State == MessageState.None);
         owned.Add();

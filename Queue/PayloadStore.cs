@@ -17,10 +17,14 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     private Chunk? _attached;
     private int _snapshotChunks;
     private FrozenPayloads? _frozen;
+    private byte[] _alone = [];
     private bool _isDisposed;
 
     /// <summary>The bytes of all payloads.</summary>
     public long BytesUsed { get; private set; }
+
+    /// <summary>The part of <see cref="BytesUsed"/> that is read with <see cref="ReadAlone"/>, and so needs little cache.</summary>
+    public long BlockBytes { get; set; }
 
     /// <summary>The bytes of all records, also of freed ones whose chunk is still needed.</summary>
     private long _recordBytes;
@@ -161,6 +165,30 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             : chunk.Bytes.AsSpan(place.Start + PayloadRecord.HeaderBytes, place.Length);
     }
 
+    /// <summary>Like <see cref="Read"/>, for a payload whose neighbours are not needed soon. Its chunk stays on the disk.</summary>
+    public ReadOnlySpan<byte> ReadAlone(in Message message, int queue, ulong offset)
+    {
+        var (chunk, bytes) = (_chunks[message.Payload.Chunk], PayloadRecord.Bytes(message.Payload.Length));
+        if (chunk.Bytes is not null)
+        {
+            return Read(message, queue, offset);
+        }
+
+        // A read that has failed can still write to its memory.
+        (var record, _alone) = (_alone.Length < bytes ? new byte[bytes] : _alone, []);
+        _cache.Read(chunk, message.Payload.Start, record.AsMemory(0, bytes));
+        _alone = record;
+        try
+        {
+            return PayloadRecord.Open(record.AsSpan(0, bytes), queue, offset, message);
+        }
+        catch (IOException)
+        {
+            // A file notices and reports its damage when it is read as a whole.
+            return Read(message, queue, offset);
+        }
+    }
+
     /// <summary>
     /// Finds a chunk whose payloads should move: one of a few that keep a snapshot on the disk, or the one with most freed bytes if a third
     /// of all records is freed. Null while a frozen copy exists.
@@ -283,6 +311,8 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             }
         }
 
+        var useful = (4 * (BytesUsed - BlockBytes)) + (Limits.BlockChunksMax * (long)options.ChunkBytes);
+        _cache.BytesMax = BlockBytes > BytesUsed / 2 ? Math.Min(useful, options.CacheBytes) : options.CacheBytes;
         _cache.Begin(chunk, bytes, _filling);
         if (IsLarge)
         {

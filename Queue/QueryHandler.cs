@@ -99,6 +99,9 @@ internal sealed class QueryHandler : IDisposable
         wire.Waiting = stats.Waiting;
     }
 
+    private static (int Count, int Bytes) LimitsOf(Wire.Query.Scan.Reader scan) =>
+        ((int)Math.Min(scan.Count, QueueLimits.ScanCountMax), scan.Bytes is 0 or > QueueLimits.ScanBytesMax ? QueueLimits.ScanBytesMax : (int)scan.Bytes);
+
     private Wire.Answer.Builder Begin(QueueState state)
     {
         var answer = _output.Begin<Wire.Answer.Builder>();
@@ -164,6 +167,12 @@ internal sealed class QueryHandler : IDisposable
             return;
         }
 
+        if (queue is { Backlog: { } backlog, Lanes: null })
+        {
+            ScanPacked(Begin(state), backlog, queue.NextOffset, scan);
+            return;
+        }
+
         var count = Collect(state, queue, scan, out var next);
         var entries = Begin(state).InitEntries();
         entries.Next = next;
@@ -187,10 +196,26 @@ internal sealed class QueryHandler : IDisposable
         _output.Finish();
     }
 
+    private void ScanPacked(Wire.Answer.Builder answer, Backlog backlog, ulong first, Wire.Query.Scan.Reader scan)
+    {
+        var ((countMax, bytesMax), from) = (LimitsOf(scan), Math.Max(scan.From, scan.DeadOnly ? first + backlog.Count : first));
+        var found = backlog.Scan(from - first, countMax, bytesMax);
+        var entries = answer.InitEntries();
+        entries.Next = from + (uint)found.Count;
+        var list = entries.InitList(found.Count);
+        for (var i = 0; i < found.Count; i++)
+        {
+            var entry = list[i];
+            (entry.Offset, entry.State) = (from + (uint)i, (ushort)MessageState.Waiting);
+            entry.SetPayload(found[i]);
+        }
+
+        _output.Finish();
+    }
+
     private int Collect(QueueState state, LiveQueue queue, Wire.Query.Scan.Reader scan, out ulong next)
     {
-        var countMax = (int)Math.Min(scan.Count, QueueLimits.ScanCountMax);
-        var bytesMax = scan.Bytes is 0 or > QueueLimits.ScanBytesMax ? QueueLimits.ScanBytesMax : (int)scan.Bytes;
+        var (countMax, bytesMax) = LimitsOf(scan);
         var count = 0;
         var bytes = 0;
         next = scan.Since == 0 ? scan.From : Math.Max(scan.From, queue.Timeline.FindFrom(scan.Since, queue.NextOffset));

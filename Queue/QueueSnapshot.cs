@@ -65,6 +65,7 @@ internal static class QueueSnapshot
         foreach (var queue in state.Queues.All)
         {
             bytes += QueueBytesMin + (16L * (queue.Keys?.Count ?? 0)) + (LaneSnapshot.LaneBytesMin * (queue.Lanes?.All.Count ?? 0));
+            bytes += queue.Backlog is { } backlog ? FrozenBacklog.Measure(backlog) : 0;
         }
 
         return bytes + sessions.Bytes + ((long)sessions.Count * SessionBytesMin);
@@ -74,18 +75,15 @@ internal static class QueueSnapshot
     private static long SaveRecords(SnapshotWriter writer, FrozenState state, int[] chunks)
     {
         var written = 0L;
-        foreach (var queue in state.Queues)
+        foreach (var number in state.Queues.SelectMany(static queue => queue.Pages.Concat(queue.Backlog?.Pages ?? [])))
         {
-            foreach (var number in queue.Pages)
+            for (var (page, i) = Open(state, number); i >= 0; i = page!.FindFrom(i + 1))
             {
-                for (var (page, i) = Open(state, number); i >= 0; i = page!.FindFrom(i + 1))
+                if (Locate(page![i].Payload, chunks).Chunk == 0)
                 {
-                    if (Locate(page![i].Payload, chunks).Chunk == 0)
-                    {
-                        var record = state.Payloads.Read(page[i], queue.Number, page.First + (uint)i);
-                        writer.Unchecked(record);
-                        written += record.Length;
-                    }
+                    var record = state.Payloads.Read(page[i], page.Queue, page.First + (uint)i);
+                    writer.Unchecked(record);
+                    written += record.Length;
                 }
             }
         }
@@ -132,14 +130,19 @@ internal static class QueueSnapshot
         }
 
         LaneSnapshot.Save(ref writer, queue.Lanes);
-        SaveMessages(ref writer, state, queue, chunks);
+        SaveMessages(ref writer, state, queue.Live, queue.Pages, chunks);
+        if (queue.Backlog is { } backlog)
+        {
+            SaveMessages(ref writer, state, backlog.BlockCount, backlog.Pages, chunks);
+            backlog.Save(ref writer);
+        }
     }
 
-    private static void SaveMessages(ref SnapshotWriter writer, FrozenState state, FrozenQueue queue, int[] chunks)
+    private static void SaveMessages(ref SnapshotWriter writer, FrozenState state, uint count, int[] pages, int[] chunks)
     {
         var format = default(SavedMessageFormat);
-        writer.UInt32(queue.Live);
-        foreach (var number in queue.Pages)
+        writer.UInt32(count);
+        foreach (var number in pages)
         {
             for (var (page, i) = Open(state, number); i >= 0; i = page!.FindFrom(i + 1))
             {

@@ -126,7 +126,7 @@ internal sealed partial class QueueState
             queue.DeadLetters.Length == 0
             || Queues.Find(queue.DeadLetters) is not { } other
             || other == queue
-            || Messages.Count == QueueLimits.MessagesMax
+            || Messages.Count >= QueueLimits.MessagesMax
             || !other.CanTake((uint)place.Length)
         )
         {

@@ -126,6 +126,7 @@ internal sealed partial class QueueState
     {
         Invariant.Check(Queues.Find(name) is null);
         var queue = new LiveQueue(number, name.ToArray(), options, account, Messages);
+        queue.Backlog = options.IsPacked ? new Backlog(new BlockStore(number, Messages, Payloads)) : null;
         if (options.Lanes is { } lanes)
         {
             (queue.Lanes, queue.NextOrder) = (new LaneSet(lanes, Messages, _lanes), LaneSet.OrderStep);
@@ -142,7 +143,7 @@ internal sealed partial class QueueState
     /// <summary>Removes a queue that has no messages.</summary>
     public void RemoveQueue(LiveQueue queue)
     {
-        Invariant.Check(queue.Live == 0);
+        Invariant.Check(queue.Live == 0 && queue.Backlog is null or { Count: 0, Blocks.Count: 0 });
         Invariant.Check(queue.Lanes is null || (_lanes.Remove(queue.Lanes) && _withLanes.Remove(queue)));
         queue.IsRemoved = true;
         Touch(queue);
@@ -152,8 +153,29 @@ internal sealed partial class QueueState
     /// <summary>Adds a message at the queue's next offset.</summary>
     public ulong Enqueue(LiveQueue queue, in NewMessage added)
     {
+        if (queue.Backlog is { } backlog)
+        {
+            backlog.Add(queue.Lanes is null ? 0 : (int)added.Group, added.Priority, added.Payload);
+            queue.Lanes?.Pack((int)added.Group, 1);
+            Touch(queue);
+            return queue.Accepted - 1;
+        }
+
         var stored = Content.Join(added.Headers, added.Payload, ref _scratch);
         return Enqueue(queue, stored, !added.Headers.IsEmpty, added);
+    }
+
+    /// <summary>The slot of the message that is leased next, which leaves the backlog for this; 0 if there is none.</summary>
+    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    public int Offer(LiveQueue queue)
+    {
+        if (queue.Backlog is { } backlog && Messages.Count < Limits.SlotsMax && queue.Lanes?.Unpack() is > 0 and int lane)
+        {
+            var message = backlog.Take(lane);
+            Enqueue(queue, message.Payload, hasHeaders: false, message);
+        }
+
+        return queue.First;
     }
 
     /// <summary>Leases the first ready message, which must exist. Returns its slot.</summary>
@@ -243,7 +265,7 @@ internal sealed partial class QueueState
     }
 
     /// <summary>Removes the oldest messages below an offset, whatever their state.</summary>
-    /// <returns>The number of removed messages.</returns>
+    /// <returns>The number of removed messages and blocks.</returns>
     public int Purge(LiveQueue queue, ulong below, int most)
     {
         var count = 0;
@@ -252,7 +274,20 @@ internal sealed partial class QueueState
             Discard(queue, slot);
         }
 
-        return count;
+        if (queue is not { Backlog: { } backlog, Live: 0 } || below < queue.Accepted)
+        {
+            return count;
+        }
+
+        if (backlog.Count > 0)
+        {
+            queue.Lanes?.DropPacked();
+            (queue.NextOffset, queue.Dropped) = (queue.Accepted, queue.Dropped + backlog.Count);
+        }
+
+        backlog.Clear();
+        Touch(queue);
+        return count + backlog.Blocks.Purge(most - count);
     }
 
     /// <summary>Sets the clock while a snapshot is loaded.</summary>

@@ -126,10 +126,10 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
             name.Length > 0 && state.Queues.Find(name) is null,
             "the snapshot contains a queue without a name or with a duplicate one"
         );
-        var (dedupe, lanes) = LaneSnapshot.LoadKind(_reader);
+        var (dedupe, lanes, isPacked) = LaneSnapshot.LoadKind(_reader);
         var attemptsMax = _reader.UInt32();
         var options = ReadRetention(new QueueOptions(dedupe, _reader.UInt64(), attemptsMax, _reader.UInt64()) { Lanes = lanes });
-        var queue = state.AddQueue(number, name, options, account);
+        var queue = state.AddQueue(number, name, options with { IsPacked = isPacked }, account);
         queue.NextOffset = _reader.UInt64();
         queue.NextOrder = _reader.UInt64();
         queue.Acked = _reader.UInt64();
@@ -142,6 +142,11 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         LoadKeys(queue);
         LaneSnapshot.Load(_reader, queue.Lanes);
         LoadMessages(queue);
+        if (queue.Backlog is { } backlog)
+        {
+            SnapshotReader.Require(HasChunks, "the snapshot's queue options are unknown");
+            new BacklogLoader(_reader, backlog, queue.Lanes).Load(_payloads, _format, Limits.SlotsMax - state.Messages.Count);
+        }
     }
 
     private void LoadKeys(LiveQueue queue)
@@ -217,7 +222,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
     private void LoadMessages(LiveQueue queue)
     {
         var count = _reader.Count(
-            QueueLimits.MessagesMax - state.Messages.Count,
+            Limits.SlotsMax - state.Messages.Count,
             HasPayloadsFirst ? SavedMessageFormat.BytesMin : OldMessageBytesMin
         );
         var (ready, format) = (new List<int>(count), default(SavedMessageFormat));

@@ -56,12 +56,17 @@ internal sealed class Transaction(QueueState state)
             return QueueStatus.KeyMismatch;
         }
 
+        if (queue.Backlog is not null && message is not { Headers: [], Delay: 0, TimeToLive: 0, Length: <= QueueLimits.PackedBytesMax })
+        {
+            return QueueStatus.Malformed;
+        }
+
         if ((ulong)message.Length > queue.BytesMax)
         {
             return QueueStatus.QueueBytesFull;
         }
 
-        var known = hasKey && queue.Keys!.Contains(Remember(KeySet.Fingerprint(key)));
+        var known = hasKey && queue.Knows(Remember(KeySet.Fingerprint(key)));
         Touch(queue);
         if (!known && !LimitReached(queue, hasKey, message.Group))
         {
@@ -122,7 +127,7 @@ internal sealed class Transaction(QueueState state)
         var queue = state.Queues.Find(id)!;
         offset = 0;
         var key = hasKey ? _keys[_keyNext++] : UInt128.Zero;
-        if (hasKey && queue.Keys!.Contains(key))
+        if (hasKey && queue.Knows(key))
         {
             queue.Duplicates++;
             state.Touch(queue);
@@ -138,7 +143,8 @@ internal sealed class Transaction(QueueState state)
 
         if (hasKey)
         {
-            queue.Keys!.Add(key);
+            queue.Keys?.Add(key);
+            queue.Backlog?.AddKey(key);
         }
 
         offset = queue.Lanes is { } lanes
@@ -192,6 +198,7 @@ internal sealed class Transaction(QueueState state)
         return isLimited && live > queue.MessagesMax ? QueueStatus.QueueMessagesFull
             : isLimited && bytes > queue.BytesMax ? QueueStatus.QueueBytesFull
             : queue.Keys is not null && keys > QueueLimits.KeysMax ? QueueStatus.QueueKeysFull
+            : queue.Backlog is not null && queue.Accepted + queue.PendingAdded > QueueLimits.PackedCountMax ? QueueStatus.QueueSpanFull
             : span > QueueLimits.OffsetSpanMax ? QueueStatus.QueueSpanFull
             : QueueStatus.Ok;
     }

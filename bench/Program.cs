@@ -12,6 +12,7 @@ Area[] areas =
     new(Wetware.Bench.Queue.QueueBench.Command(), "--smoke"),
     new(Wetware.Bench.Rpc.Driver.Command(), "smoke") { Full = "compare" },
     new(Wetware.Bench.Crawls.CrawlBench.Command(), "--pages 200 --runs 1"),
+    new(Wetware.Bench.Crawls.FrontierBench.Command(), "--urls 20000 --hosts 100 --cancel"),
     new(Wetware.Bench.Log.LogBench.Command(), "--smoke"),
     new(Wetware.Bench.Checker.CheckerBench.Command(), "--smoke"),
     new(Wetware.Bench.Pages.LinkBench.Command(), "--smoke"),

@@ -86,10 +86,14 @@ struct Retention {
 
   lanes @5 :LaneOptions;
   # Null if the queue has no lanes. Only the cluster itself can create one with lanes.
+
+  isPacked @6 :Bool;
+  # Keys and waiting messages are in blocks on disk (decision 0512). Only the cluster itself can create such a queue. Its messages have no
+  # headers, delay or expiry. Without lanes, they can only be scanned. A purge of all messages removes the keys too.
 }
 
 struct LaneOptions {
-  # In a queue with lanes, the group of a message names its lane. Lanes take turns, and each has its own pace (decision 0520).
+  # In a queue with lanes, the group of a message names its lane. Lanes take turns, and each has its own pace (decision 0511).
 
   delay @0 :UInt32;
   # The delay of a new lane.

@@ -162,6 +162,12 @@ public static class QueueLimits
     /// </summary>
     internal const int LanesMax = 250_000;
 
+    /// <summary>Messages that a packed queue accepts in all, so that its counts fit 32 bits. Then enqueueing fails.</summary>
+    internal const int PackedCountMax = int.MaxValue;
+
+    /// <summary>Bytes of a message of a packed queue, so that it fits a block with others. Larger ones are malformed.</summary>
+    internal const int PackedBytesMax = PayloadBytesMax / 2;
+
     /// <summary>Counters of a lane, enough for the outcomes of a crawl. A pace with more is malformed.</summary>
     internal const int LaneCounters = 8;
 

@@ -43,4 +43,7 @@ public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMa
 
     /// <summary>The options of its lanes; null if it has none.</summary>
     internal LaneOptions? Lanes { get; init; }
+
+    /// <summary>Whether keys and waiting messages are in blocks on disk: <c>isPacked</c> in <c>queue.capnp</c>.</summary>
+    internal bool IsPacked { get; init; }
 }

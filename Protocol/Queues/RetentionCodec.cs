@@ -7,6 +7,7 @@ internal static class RetentionCodec
     public static bool IsNeeded(in QueueOptions options) =>
         options.BytesMax > 0
         || options.DropsOldest
+        || options.IsPacked
         || options.Lanes is not null
         || options.RetentionMilliseconds > 0
         || options.DedupeMilliseconds > 0
@@ -17,6 +18,7 @@ internal static class RetentionCodec
     {
         wire.BytesMax = options.BytesMax;
         wire.DropsOldest = options.DropsOldest;
+        wire.IsPacked = options.IsPacked;
         wire.Milliseconds = options.RetentionMilliseconds;
         wire.DedupeMilliseconds = options.DedupeMilliseconds;
         wire.SetDeadLetters(options.DeadLetters);
@@ -35,6 +37,7 @@ internal static class RetentionCodec
         {
             BytesMax = wire.BytesMax,
             DropsOldest = wire.DropsOldest,
+            IsPacked = wire.IsPacked,
             RetentionMilliseconds = wire.Milliseconds,
             DedupeMilliseconds = wire.DedupeMilliseconds,
             DeadLetters = wire.DeadLetters.ToString(),

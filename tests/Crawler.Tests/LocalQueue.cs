@@ -69,7 +69,7 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
     public CrawlPlan Plan(CrawlRequest request, CanonicalUrl seed, RetryPolicy? retry = null) =>
         new(
             Execute(QueueCommand.CreateQueue("urls", Frontier.Options(request))).Queue,
-            Execute(QueueCommand.CreateQueue("results", default)).Queue,
+            Execute(QueueCommand.CreateQueue("results", Frontier.Output)).Queue,
             "keys/",
             request,
             new CrawlScope(request, [seed.Authority]),

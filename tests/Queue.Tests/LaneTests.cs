@@ -70,7 +70,7 @@ public sealed class LaneTests
     public void Gaps_hold_and_nothing_is_lost_on_a_replica_that_is_restored_at_any_time() =>
         Property.Check(Gen.Choose(0, 9).Zip(Gen.Choose(0, 255)), steps => new Run().Play(steps), cases: 60, steps: 200);
 
-    private static QueueOptions Options(uint delay) => new(Dedupe: true) { Lanes = new(delay, 0) };
+    private static QueueOptions Options(uint delay) => new(Dedupe: true) { Lanes = new(delay, 0), IsPacked = true };
 
     private static QueueOperation Add(QueueId queue, ulong lane, byte key) =>
         QueueOperation.Enqueue(queue, new[] { key }, new[] { key }) with

@@ -36,10 +36,10 @@ internal sealed class CrawlStarter(CrawlBook book)
         try
         {
             await _store.CreateAsync(CrawlNames.Urls(id), Frontier.Options(request), cancellationToken).ConfigureAwait(false);
-            await _store.CreateAsync(CrawlNames.Results(id), QueueOptions.Default, cancellationToken).ConfigureAwait(false);
+            await _store.CreateAsync(CrawlNames.Results(id), Frontier.Output, cancellationToken).ConfigureAwait(false);
             if (request.Fetch.Archive)
             {
-                await _store.CreateAsync(CrawlNames.Archive(id), QueueOptions.Default, cancellationToken).ConfigureAwait(false);
+                await _store.CreateAsync(CrawlNames.Archive(id), Frontier.Output, cancellationToken).ConfigureAwait(false);
             }
 
             foreach (var (stage, rom) in roms.Index())

@@ -11,7 +11,7 @@ namespace Wetware.Host.Services.Queues;
 
 /// <summary>
 /// Stores payloads as parts beside the log, where snapshots can refer to them. Other threads wait for the disk, so that the machine can
-/// give up if it hangs. Safe for concurrent use.
+/// give up if it hangs. Only one thread at a time may read.
 /// </summary>
 /// <param name="parts">The files.</param>
 /// <param name="patience">How long the machine waits for the disk before it says so.</param>
@@ -27,6 +27,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     private readonly object _gate = new();
     private readonly Queue<(long Write, ReadOnlyMemory<byte> Bytes)> _waiting = new();
     private readonly Queue<(long Write, IStoredBytes? File)> _ended = new();
+    private PayloadReader? _reader;
     private int _isReadingAhead;
     private bool _isRunning;
     private bool _isDisposed;
@@ -64,7 +65,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
             if (!_isRunning)
             {
                 _isRunning = true;
-                _ = Start(Run);
+                new Thread(Run) { IsBackground = true, Name = "wetware-payloads" }.UnsafeStart();
             }
         }
     }
@@ -83,10 +84,13 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     public void Read(IStoredBytes file, long position, Memory<byte> destination)
     {
         Invariant.Check(position >= 0 && position + destination.Length <= file.Length);
-        IOException? failure = null;
-        var thread = Start(() => failure = TryRead(file, position, destination.Span));
+        if (_reader?.TryBegin(file, position, destination) != true)
+        {
+            _reader = new PayloadReader(file, position, destination);
+        }
+
         // The waits are counted, so that a pause of the whole process is not taken for one of the disk.
-        for (var waits = 1; !thread.Join(patience); waits++)
+        for (var waits = 1; !_reader.Wait(patience); waits++)
         {
             if (waits == 2)
             {
@@ -98,7 +102,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
             }
         }
 
-        if (failure is not null)
+        if (_reader.Failure is { } failure)
         {
             throw new IOException($"queued messages cannot be read: {failure.Message}", failure);
         }
@@ -122,27 +126,6 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
             {
                 ended.File?.Dispose();
             }
-        }
-    }
-
-    /// <summary>Starts a thread. The machine can run on the thread pool, and must not wait for work that is queued there.</summary>
-    private static Thread Start(ThreadStart work)
-    {
-        var thread = new Thread(work) { IsBackground = true, Name = "wetware-payloads" };
-        thread.UnsafeStart();
-        return thread;
-    }
-
-    private static IOException? TryRead(IStoredBytes file, long position, Span<byte> destination)
-    {
-        try
-        {
-            file.Read(position, destination);
-            return null;
-        }
-        catch (IOException failure)
-        {
-            return failure;
         }
     }
 
@@ -207,7 +190,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
         var buffer = ArrayPool<byte>.Shared.Rent(1 << 18);
         for (var at = 0L; at < file.Length; at += buffer.Length)
         {
-            _ = TryRead(file, at, buffer.AsSpan(0, (int)Math.Min(buffer.Length, file.Length - at)));
+            _ = PayloadReader.TryRead(file, at, buffer.AsSpan(0, (int)Math.Min(buffer.Length, file.Length - at)));
         }
 
         ArrayPool<byte>.Shared.Return(buffer);

@@ -557,6 +557,12 @@ internal static class Retention
         /// <summary>Null if the queue has no lanes. Only the cluster itself can create one with lanes.</summary>
         public global::Wetware.Protocol.Queues.Generated.LaneOptions.Reader Lanes => _raw.GetPointer(1).Get<global::Wetware.Protocol.Queues.Generated.LaneOptions.Reader>();
 
+        /// <summary>
+        /// Keys and waiting messages are in blocks on disk (decision 0512). Only the cluster itself can create such a queue. Its messages have no
+        /// headers, delay or expiry. Without lanes, they can only be scanned. A purge of all messages removes the keys too.
+        /// </summary>
+        public bool IsPacked => _raw.GetBool(65);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -637,6 +643,16 @@ internal static class Retention
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownLanes() => _raw.GetPointer(1).Disown();
 
+        /// <summary>
+        /// Keys and waiting messages are in blocks on disk (decision 0512). Only the cluster itself can create such a queue. Its messages have no
+        /// headers, delay or expiry. Without lanes, they can only be scanned. A purge of all messages removes the keys too.
+        /// </summary>
+        public bool IsPacked
+        {
+            get => _raw.GetBool(65);
+            set => _raw.SetBool(65, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Retention.Reader AsReader() => new(_raw.AsReader());
 
@@ -648,7 +664,7 @@ internal static class Retention
     }
 }
 
-/// <summary>In a queue with lanes, the group of a message names its lane. Lanes take turns, and each has its own pace (decision 0520).</summary>
+/// <summary>In a queue with lanes, the group of a message names its lane. Lanes take turns, and each has its own pace (decision 0511).</summary>
 internal static class LaneOptions
 {
     /// <summary>The id of the type.</summary>

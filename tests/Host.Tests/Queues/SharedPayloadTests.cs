@@ -29,7 +29,7 @@ public sealed class SharedPayloadTests : IDisposable
         _disk = new SimulatedDisk(_random.Next()) { IsPrompt = true };
         Start();
         Do(QueueCommand.CreateQueue("one", default));
-        Do(QueueCommand.CreateQueue("two", default));
+        Do(QueueCommand.CreateQueue("two", new(Dedupe: true) { Lanes = new(0, 0), IsPacked = true }));
     }
 
     private string[] Parts => [.. _disk.List().Where(static name => name.EndsWith(".part", StringComparison.Ordinal))];
@@ -168,7 +168,8 @@ public sealed class SharedPayloadTests : IDisposable
             {
                 var payload = new byte[_random.Between(0, _random.Chance(0.1) ? 3000 : 400)];
                 _random.Fill(payload);
-                Do(QueueCommand.Transact(QueueOperation.Enqueue(queue, payload)));
+                var keyed = QueueOperation.Enqueue(queue, BitConverter.GetBytes(_random.Below(4000)), payload);
+                Do(QueueCommand.Transact(queue.Value == 1 ? QueueOperation.Enqueue(queue, payload) : keyed with { Group = _random.Below(9) }));
                 continue;
             }
 

@@ -1,0 +1,100 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+
+namespace Wetware.Queue;
+
+/// <summary>Reads what <see cref="FrozenBacklog"/> has written. The blocks stay on the disk.</summary>
+internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, LaneSet? lanes)
+{
+    private const string Damage = "the snapshot contains an impossible backlog";
+
+    /// <summary>Loads the backlog, after the lanes and messages of its queue.</summary>
+    /// <param name="payloads">Finds the blocks.</param>
+    /// <param name="version">The number of the snapshot's format.</param>
+    /// <param name="room">The slots that are left.</param>
+    public void Load(PayloadLoader payloads, int version, int room)
+    {
+        var (format, least) = (default(SavedMessageFormat), 0UL);
+        for (var left = reader.Count(room, SavedMessageFormat.BytesMin); left > 0; left--)
+        {
+            var saved = format.Read(reader, version, out var place);
+            SnapshotReader.Require(saved.Offset >= least && saved.Offset < uint.MaxValue, Damage);
+            backlog.Blocks.Place((uint)saved.Offset, payloads.Add(place, hasHeaders: false), saved.PayloadHash);
+            least = saved.Offset + 1;
+        }
+
+        backlog.Blocks.Next = reader.UInt32();
+        SnapshotReader.Require(backlog.Blocks.Next >= least, Damage);
+        (backlog.Bytes, backlog.KeysAccepted, backlog.History) = (reader.UInt64(), reader.UInt64(), reader.UInt64());
+        for (var left = reader.Count(int.MaxValue, FrozenBacklog.ListBytesMin); left > 0; left--)
+        {
+            LoadList();
+        }
+
+        backlog.Keys.Buckets.Clear();
+        for (var left = reader.Count(int.MaxValue, FrozenBacklog.BucketBytesMin); left > 0; left--)
+        {
+            LoadBucket();
+        }
+
+        SnapshotReader.Require(backlog.Keys.Buckets.Count == (backlog.Keys.Count / Limits.BucketKeys) + 1, Damage);
+    }
+
+    private void LoadList()
+    {
+        var number = (int)reader.UInt32();
+        var list = new PackedList
+        {
+            Added = reader.UInt32(),
+            Taken = reader.UInt32(),
+            Position = (int)reader.UInt32(),
+            Blocks = Read<PackedList.BlockEnd>(),
+            Tail = Read<byte>(),
+        };
+        var (end, position) = (list.Taken, (uint)list.Position);
+        foreach (var block in list.Blocks.Items)
+        {
+            SnapshotReader.Require(block.End > end && backlog.Blocks.LengthOf(block.Number) > position, Damage);
+            (end, position) = (block.End, 0);
+        }
+
+        var lane = number / Backlog.Priorities;
+        var fits = lanes is null ? number == 0 && list.Taken == 0 : lane > 0 && lane <= lanes.All.Count;
+        SnapshotReader.Require(fits && position == 0 && end <= list.Added && list.Count > 0 && backlog.TryRestore(number, list), Damage);
+        lanes?.All[lane - 1].Open += list.Count;
+        lanes?.Pack(lane, list.Count);
+    }
+
+    private void LoadBucket()
+    {
+        var bucket = new KeyBucket
+        {
+            Blocks = Read<uint>(),
+            Tags = Read<ushort>(),
+            Newest = Read<UInt128>(),
+        };
+        SnapshotReader.Require(bucket.Tags.Count == (long)bucket.Blocks.Count * Limits.BlockKeys, Damage);
+        foreach (var block in bucket.Blocks.Items)
+        {
+            SnapshotReader.Require(backlog.Blocks.LengthOf(block) == Limits.BlockKeys * Unsafe.SizeOf<UInt128>(), Damage);
+        }
+
+        backlog.Keys.Buckets.Add(bucket);
+        backlog.Keys.Count += bucket.Tags.Count + bucket.Newest.Count;
+    }
+
+    private AppendList<T> Read<T>()
+        where T : unmanaged
+    {
+        var (list, bytes) = (default(AppendList<T>), reader.Count(Array.MaxLength, bytesEach: 1));
+        SnapshotReader.Require(bytes % Unsafe.SizeOf<T>() == 0, Damage);
+        for (var rest = MemoryMarshal.AsBytes(list.Extend(bytes / Unsafe.SizeOf<T>())); !rest.IsEmpty; )
+        {
+            var piece = reader.Take(Math.Min(rest.Length, Limits.ArenaChunkBytes));
+            piece.CopyTo(rest);
+            rest = rest[piece.Length..];
+        }
+
+        return list;
+    }
+}

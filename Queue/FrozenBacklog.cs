@@ -1,0 +1,52 @@
+using System.Runtime.InteropServices;
+
+namespace Wetware.Queue;
+
+/// <summary>A copy of a backlog that any thread can read, and its part of a snapshot.</summary>
+internal sealed class FrozenBacklog(Backlog backlog)
+{
+    public const int ListBytesMin = 24;
+    public const int BucketBytesMin = 12;
+
+    /// <summary>The numbers of the pages with its blocks; 0 for empty ones.</summary>
+    public readonly int[] Pages = backlog.Blocks.Index.Pages();
+    public readonly uint BlockCount = (uint)backlog.Blocks.Count;
+
+    private readonly uint _nextBlock = backlog.Blocks.Next;
+    private readonly ulong[] _counters = [backlog.Bytes, backlog.KeysAccepted, backlog.History];
+    private readonly KeyValuePair<int, PackedList>[] _lists = [.. backlog.Lists];
+    private readonly KeyBucket[] _buckets = [.. backlog.Keys.Buckets];
+
+    /// <summary>About how many bytes <see cref="Save"/> would write. A key takes its tag, and a share of the newest keys.</summary>
+    public static long Measure(Backlog backlog) =>
+        backlog.TailBytes + (3L * backlog.Keys.Count) + (8L * backlog.Blocks.Count) + ((long)ListBytesMin * backlog.Lists.Count);
+
+    /// <summary>Writes all but the blocks.</summary>
+    public void Save(ref SnapshotWriter writer)
+    {
+        writer.UInt32(_nextBlock);
+        foreach (var counter in _counters)
+        {
+            writer.UInt64(counter);
+        }
+
+        writer.UInt32((uint)_lists.Length);
+        foreach (var (number, list) in _lists)
+        {
+            writer.UInt32((uint)number);
+            writer.UInt32(list.Added);
+            writer.UInt32(list.Taken);
+            writer.UInt32((uint)list.Position);
+            writer.Bytes(MemoryMarshal.AsBytes(list.Blocks.Items));
+            writer.Bytes(list.Tail.Items);
+        }
+
+        writer.UInt32((uint)_buckets.Length);
+        foreach (var bucket in _buckets)
+        {
+            writer.Bytes(MemoryMarshal.AsBytes(bucket.Blocks.Items));
+            writer.Bytes(MemoryMarshal.AsBytes(bucket.Tags.Items));
+            writer.Bytes(MemoryMarshal.AsBytes(bucket.Newest.Items));
+        }
+    }
+}

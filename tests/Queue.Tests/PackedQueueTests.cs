@@ -1,0 +1,114 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Fuzz.Raft;
+using Wetware.Protocol.Queues;
+using Wetware.Testing;
+
+namespace Wetware.Queue.Tests;
+
+/// <summary>Packed queues behave like those whose keys and messages have places in memory.</summary>
+public sealed class PackedQueueTests
+{
+    private static readonly QueueId s_urls = new(1);
+    private static readonly QueueId s_results = new(2);
+    private readonly Replica _model = new(new QueueMachine());
+    private readonly Replica _packed = new(new QueueMachine());
+    private readonly Replica _restored = new();
+    private Prng _random = new(Property.Seed());
+
+    public PackedQueueTests()
+    {
+        foreach (var replica in All)
+        {
+            replica.Queue("urls", new(Dedupe: true) { Lanes = new(0, 0), IsPacked = replica != _model });
+            replica.Queue("results", new() { IsPacked = replica != _model });
+        }
+    }
+
+    private Replica[] All => [_model, _packed, _restored];
+
+    [Fact]
+    public void Outcomes_order_and_scans_are_the_same_on_a_replica_that_is_restored_at_any_time()
+    {
+        for (var step = 0; step < 60 || _model.Stats(s_urls).Open > 0; step++)
+        {
+            Add(step < 60 ? 100 : 0);
+            Work();
+            if (step % 13 == 0 && (step < 100 || _random.Chance(0.1)))
+            {
+                _restored.Reincarnate();
+                var scan = QueueQuery.Scan(s_results, _random.Below(_model.Stats(s_results).Accepted + 2), 300);
+                Same(replica => replica.Ask(scan).Entries.Select(entry => (entry.Offset, Convert.ToHexString(entry.Payload.Span))));
+            }
+        }
+    }
+
+    [Fact]
+    public void A_capture_does_not_change_with_its_machine()
+    {
+        Add(3000);
+        Work();
+        var (before, capture, after) = (_restored.Snapshot(), _restored.Machine.Capture(), new ArrayBufferWriter<byte>());
+        Add(3000);
+        Work();
+        _restored.Do(QueueCommand.DeleteQueue(s_urls));
+        capture.Write(after);
+        capture.Release();
+        Assert.True(after.WrittenSpan.SequenceEqual(before));
+    }
+
+    [Fact]
+    public void A_purge_frees_all_blocks_and_keeps_the_counts()
+    {
+        Add(5000);
+        Work();
+        Same(replica => new[] { s_urls, s_results }.Select(queue => replica.Do(QueueCommand.Purge(queue, ulong.MaxValue)).Status));
+        _restored.Reincarnate();
+        Same(replica => new[] { replica.Ask(QueueQuery.Lanes(s_urls, 0)).Lanes!.Accepted });
+        Assert.InRange(_restored.Snapshot().Length, 0, 2000);
+    }
+
+    [Fact]
+    public void Keys_with_the_same_bucket_and_tag_are_told_apart()
+    {
+        using var payloads = new PayloadStore(MemoryPayloadFiles.Tiny);
+        var keys = new StoredKeys(new BlockStore(1, new MessageStore(), payloads));
+        var all = Enumerable.Range(1, 2500).Select(static i => (UInt128)i << 32).ToList();
+        all[..2200].ForEach(keys.Add);
+        Assert.Equal(all[..2200], all.Where(keys.Contains));
+    }
+
+    private void Add(int count)
+    {
+        var links = new QueueOperation[count];
+        for (var i = 0; i < count; i++)
+        {
+            var (key, payload) = (_random.Below(8000), new byte[_random.Between(0, _random.Chance(0.01) ? 10_000 : 100)]);
+            _random.Fill(payload);
+            links[i] = QueueOperation.Enqueue(s_urls, BitConverter.GetBytes(key), payload) with { Group = key % 7, Priority = (byte)(key & 5) };
+        }
+
+        Same(replica => replica.Do(QueueCommand.Transact(links)).Outcomes.Select(static one => one.Outcome));
+    }
+
+    private void Work()
+    {
+        var returned = _random.Between(0, 15);
+        Same(replica =>
+        {
+            var leased = replica.Lease(s_urls, 7);
+            var payloads = leased.Select(static message => message.Payload.ToArray()).ToArray();
+            var ends = leased.Select((one, i) => i == returned ? QueueOperation.Nack(s_urls, one.Token) : QueueOperation.Ack(s_urls, one.Token));
+            replica.Do(QueueCommand.Transact([.. ends, .. payloads.Select(static payload => QueueOperation.Enqueue(s_results, payload))]));
+            return payloads.Select(Convert.ToHexString);
+        });
+    }
+
+    private void Same<T>(Func<Replica, IEnumerable<T>> act)
+    {
+        var seen = Array.ConvertAll(All, replica => act(replica).ToArray());
+        Assert.All(seen, one => Assert.Equal(seen[0], one));
+        Assert.Equal(_model.Stats(s_urls) with { Oldest = 0 }, _restored.Stats(s_urls) with { Oldest = 0 });
+        Assert.Equal(_packed.Machine.Digest, _restored.Machine.Digest);
+    }
+}
