@@ -83,7 +83,7 @@ internal sealed class CrawlCommand
                 throw new CommandException($"crawl {earlier} is not done, so a recrawl would miss pages; crawl without --recrawl");
             }
 
-            // They come first, because the first mention of a URL counts. Traps stay out, because start URLs are not checked.
+            // They come first, because the first mention of a URL counts. Traps stay out.
             var seeds = Answers
                 .WithinAsync(connector.Timeout, stop => crawls.ResultsAsync(earlier, 0, stop), cancellationToken)
                 .Where(result =>

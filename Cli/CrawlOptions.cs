@@ -114,6 +114,11 @@ internal sealed class CrawlOptions
         HelpName = "factor",
     };
 
+    private readonly Option<bool> _byDomain = new("--by-domain")
+    {
+        Description = "Give all hosts of a registrable domain one pace and one budget, and one request at a time.",
+    };
+
     private readonly Option<FileInfo[]> _roms = new("--rom")
     {
         Description = "A WebAssembly program that makes an item of each page. Further ones get the item of the one before.",
@@ -133,7 +138,7 @@ internal sealed class CrawlOptions
         _urls.Validators.Add(RejectUrls);
         command.Add(_urls);
         Option[] rules = [_hosts, _subdomains, _ports, _schemes, _include, _exclude, _scores, _languages, _depth, _pages, _hostPages];
-        Option[] others = [_allowTraps, _skipSimilar, _workers, _hostRequests, _delay, _delayFactor, _roms, _schema];
+        Option[] others = [_allowTraps, _skipSimilar, _workers, _hostRequests, _delay, _delayFactor, _byDomain, _roms, _schema];
         Array.ForEach([.. rules, .. others], command.Options.Add);
         _fetch.AddTo(command);
     }
@@ -163,6 +168,7 @@ internal sealed class CrawlOptions
             PagesMax = parsed.GetValue(_pages),
             HostPagesMax = parsed.GetValue(_hostPages),
             AllowTraps = parsed.GetValue(_allowTraps),
+            ByDomain = parsed.GetValue(_byDomain),
             SkipSimilar = parsed.GetValue(_skipSimilar),
             DelayFactor = parsed.GetValue(_delayFactor),
             Fetch = _fetch.Read(parsed, usual.Seeds, parsed.GetValue(_hosts) ?? []),

@@ -80,7 +80,7 @@ internal sealed class FetchFlags
         Add<string>("--max-body", "size", "Cut a body at this size. The result says so. [default: 16MiB]", (all, value) =>
             all with
             {
-                BodyBytesMax = Measure<int>(value, "a size such as 4MiB"),
+                BodyBytesMax = Measure<int>(value, "a size such as 4MiB, up to 128MiB"),
             }
         );
         Add<string>(

@@ -239,6 +239,7 @@ public sealed class CrawlClient
                     var wire = list[i];
                     wire.SetUrl(seeds[i].Url);
                     wire.SetValidators(seeds[i].Validators);
+                    wire.SetReferrer(seeds[i].Referrer);
                     wire.Depth = seeds[i].Depth;
                 }
 

@@ -19,9 +19,9 @@ public static class CrawlCodec
         wire.SetUrl(task.Url.Text);
         wire.Depth = task.Depth;
         wire.SetReferrer(task.Referrer);
-        if (task.Validators.Length > 0 || task.Hops.Count > 0)
+        if (task.Validators.Length > 0 || task.Hops.Count + task.RobotsHops.Count > 0)
         {
-            wire.SetCookies(task.Cookies);
+            TextList.Write(wire.InitRobotsHops(task.RobotsHops.Count), [.. task.RobotsHops.Select(static hop => hop.Text)]);
             wire.SetValidators(task.Validators);
             TextList.Write(wire.InitHops(task.Hops.Count), [.. task.Hops.Select(static hop => hop.Text)]);
         }
@@ -47,18 +47,9 @@ public static class CrawlCodec
             task = new UrlTask(url, wire.Depth, wire.Referrer.ToString())
             {
                 Validators = wire.Validators.ToString(),
-                Cookies = wire.Cookies.ToString(),
+                Hops = [.. TextList.Read(wire.Hops).Select(Hop)],
+                RobotsHops = [.. TextList.Read(wire.RobotsHops).Select(Hop)],
             };
-            foreach (var hop in TextList.Read(wire.Hops))
-            {
-                if (!CanonicalUrl.TryParse(hop, out var target))
-                {
-                    return false;
-                }
-
-                task = task with { Hops = [.. task.Hops, target] };
-            }
-
             return true;
         }
         catch (DecodeException)
@@ -66,4 +57,7 @@ public static class CrawlCodec
             return false;
         }
     }
+
+    private static CanonicalUrl Hop(string text) =>
+        CanonicalUrl.TryParse(text, out var url) ? url : throw new DecodeException("the target of a redirect is not a URL");
 }

@@ -29,6 +29,15 @@ internal static class CrawlLimits
     /// <summary>Characters of a pattern, which bound the memory of its automaton. Longer ones are refused.</summary>
     public const int PatternCharactersMax = 1024;
 
+    /// <summary>Regular expressions of a crawl, each of which has an automaton on every node. Crawls with more are refused.</summary>
+    public const int ExpressionsMax = 16;
+
+    /// <summary>Milliseconds after which a visit is slow. Then a host without a request under way can have its worker.</summary>
+    public const int SlowVisitMilliseconds = 100;
+
+    /// <summary>Visits for each worker, slow ones included, because each can hold a body. Then all hosts wait.</summary>
+    public const int WorkerVisitsMax = 4;
+
     /// <summary>Bytes of robots.txt files whose rules a node keeps for a crawl. Then it reads them from the cluster again.</summary>
     public const int RobotsCacheBytesMax = 8 << 20;
 }

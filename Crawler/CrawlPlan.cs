@@ -1,3 +1,4 @@
+using Wetware.Crawler.Urls;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 
@@ -24,7 +25,19 @@ internal sealed record CrawlPlan(QueueId Urls, QueueId Results, string Keys, Cra
         return Math.Max(rules.CrawlDelayMilliseconds, (uint)Math.Max(adaptive, Request.Delay.TotalMilliseconds));
     }
 
+    public ulong LaneOf(CanonicalUrl url) =>
+        Request.ByDomain ? Frontier.LaneOf(PublicSuffixes.DomainOf(url.Host.TrimEnd('.'))) : Frontier.LaneOf(url);
+
+    public Turn TurnOf(LeasedMessage lease, UrlTask task) => new(lease, task, LaneOf(task.Next));
+
+    /// <summary>Ends a lease, and lets its URL wait for the host of its next request. It does not count as another URL.</summary>
+    public QueueOperation[] Continue(Turn turn, UrlTask next) =>
+        [
+            QueueOperation.Ack(Urls, turn.Lease.Token),
+            QueueOperation.Enqueue(Urls, CrawlCodec.Encode(next)) with { Group = LaneOf(next.Next), Priority = QueueLimits.PriorityMax },
+        ];
+
     /// <summary>Adds a start URL.</summary>
     public QueueOperation Seed(UrlTask task) =>
-        Frontier.Add(Urls, Frontier.KeyOf(Request, task.Url), task, Frontier.LaneOf(task.Url), Scope.ScoreOf(task.Url));
+        Frontier.Add(Urls, Frontier.KeyOf(Request, task.Url), task, LaneOf(task.Url), Scope.ScoreOf(task.Url));
 }

@@ -27,6 +27,12 @@ internal sealed class CrawlScope
             throw new FormatException($"a crawl has at most {CrawlLimits.PatternsMax} patterns");
         }
 
+        var patterns = request.Include.Concat(request.Exclude).Concat(request.Scores);
+        if (patterns.Count(static text => text.StartsWith(UrlPattern.RegexPrefix, StringComparison.Ordinal)) > CrawlLimits.ExpressionsMax)
+        {
+            throw new FormatException($"a crawl has at most {CrawlLimits.ExpressionsMax} regular expressions; join some with |");
+        }
+
         if (request.Schemes.FirstOrDefault(static scheme => scheme is not ("http" or "https")) is { } unknown)
         {
             throw new FormatException($"the scheme '{unknown}' is neither http nor https");
@@ -46,8 +52,12 @@ internal sealed class CrawlScope
 
     /// <summary>Whether to follow a link or a redirect. The redirects of a start URL need not be included by a pattern.</summary>
     public bool Contains(CanonicalUrl url, uint depth) =>
+        Permits(url, depth)
+        && (_isEveryHost || Covers(_authorities, url.Authority) || (_request.Ports.Contains((ushort)url.Port) && Covers(_names, url.Host)));
+
+    /// <summary>Applies all rules but those for hosts.</summary>
+    public bool Permits(CanonicalUrl url, uint depth) =>
         depth <= _request.DepthMax
-        && (_isEveryHost || Covers(_authorities, url.Authority) || (_request.Ports.Contains((ushort)url.Port) && Covers(_names, url.Host)))
         && (_request.Schemes.Count == 0 || _request.Schemes.Contains(url.Scheme, StringComparer.Ordinal))
         && !Matches(_exclude, url)
         && (_include.Length == 0 || depth == 0 || Matches(_include, url));

@@ -20,7 +20,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         var pace = PaceAfter(turn, visit, rules);
         if (plan.Retry.ShouldRetry(visit, turn.Lease.Attempts, turn.Task.Url, out var delay))
         {
-            return Retry(turn, pace, delay);
+            return Retry(turn, pace, delay, Rest(visit));
         }
 
         var page = PageReader.Read(visit, plan.Request.Fetch);
@@ -31,19 +31,16 @@ internal sealed class CrawlStep(CrawlPlan plan)
             : "language not wanted";
         // A start page in another language leads to those in the right one.
         var found = (visit.Extract.Links ?? []).Concat(page.Links.Select(static url => new ScoredLink(url, null)));
-        var (batches, links) = Choose(turn, refusal is null || turn.Task.Depth == 0 ? found : [], pace);
+        var follows = !page.NoFollow && (refusal is null || turn.Task.Depth == 0);
+        var (batches, links) = Choose(turn, follows ? found : [], DepthOfLinks(turn.Task, page), pace);
         var item = PageReport.Describe(turn.Task, visit, page, turn.Lease.Attempts, links);
         item = refusal is null ? item : item with { Outcome = PageOutcome.Refused, Error = refusal, Extracted = "" };
-        Count(pace, item, isTrap: twin is not null);
-        var archive = page.NoArchive || refusal is not null ? [] : Archive(turn, visit);
-        if (archive.Sum(static part => part.Payload.Length) > ArchiveCodec.PartBytes && batches[^1].Count > 0)
+        Count(pace, item, isTrap: twin is not null || (!plan.Request.AllowTraps && Traps.WithoutSession(item.Url) != item.Url));
+        var (archive, early) = page.NoArchive || refusal is not null ? ([], []) : VisitArchive.Of(turn.Task, visit);
+        QueueOperation[] end = [Pace(pace), Ack(turn), .. batches[^1], .. archive.Select(Archive), Append(item), .. Rest(visit)];
+        return new CrawlDecision(QueueCommand.Transact(end))
         {
-            // Large records need the room of the links.
-            batches.Add([]);
-        }
-
-        return new CrawlDecision(QueueCommand.Transact([Pace(pace), Ack(turn), .. batches[^1], .. archive, Append(item)]))
-        {
+            EarlyParts = early,
             Item = item,
             Before = [.. batches.SkipLast(1).Select(static batch => QueueCommand.Transact(batch))],
         };
@@ -72,9 +69,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         return new(
             QueueCommand.Transact([
                 Pace(PaceAfter(turn, visit, rules)),
-                Ack(turn),
-                Frontier.Continue(plan.Urls, next),
-                .. Archive(turn, visit),
+.. plan.Continue(turn, next), .. VisitArchive.Of(turn.Task, visit).Messages.Select(Archive),
             ])
         );
     }
@@ -105,7 +100,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
             Attempts = lease.Attempts,
             Error = error,
         };
-        var pace = new LanePace(task is null ? 0 : Frontier.LaneOf(task.Target), 0, 0, Counts: new ulong[QueueLimits.LaneCounters]);
+        var pace = new LanePace(task is null ? 0 : plan.LaneOf(task.Next), 0, 0, Counts: new ulong[QueueLimits.LaneCounters]);
         Count(pace, item, isTrap: false);
         return new(QueueCommand.Transact(Pace(pace), QueueOperation.Ack(plan.Urls, lease.Token), Append(item))) { Item = item };
     }
@@ -113,14 +108,9 @@ internal sealed class CrawlStep(CrawlPlan plan)
     /// <summary>The pace of a host after a response. One that says it is overloaded rests, and then starts with one request.</summary>
     public LanePace PaceAfter(Turn turn, Visit visit, RobotsRules rules)
     {
-        var rest = visit switch
-        {
-            { Status: 429 or 503, RetryAfterMilliseconds: > 0 } => (uint)
-                Math.Min(visit.RetryAfterMilliseconds, CrawlLimits.WaitMillisecondsMax),
-            { Status: 429 } => plan.Retry.PauseAfter(turn.Lease.Attempts, turn.Task.Url),
-            _ => 0u,
-        };
-        var leases = rest > 0 || visit.Problem == FetchProblem.Timeout ? 1 : plan.Request.HostRequestsMax;
+        var rest = AskedRest(visit) is > 0 and var asked ? asked : visit.Status == 429 ? plan.Retry.PauseAfter(turn.Lease.Attempts, turn.Task.Url) : 0;
+        // The hosts of a domain can have different delays, which hold only if their requests do not overlap.
+        var leases = rest > 0 || visit.Problem == FetchProblem.Timeout || plan.Request.ByDomain ? 1 : plan.Request.HostRequestsMax;
         var delay = plan.DelayAfter(rules, visit.ElapsedMilliseconds);
         Invariant.Check(leases > 0 && delay <= QueueLimits.DelayMillisecondsMax);
         return new LanePace(turn.Lane, leases, delay, rest, new ulong[QueueLimits.LaneCounters]);
@@ -139,6 +129,13 @@ internal sealed class CrawlStep(CrawlPlan plan)
         }
     }
 
+    /// <summary>Tells later crawls of a Retry-After.</summary>
+    public static QueueOperation[] Rest(Visit visit) =>
+        AskedRest(visit) is > 0 and var rest ? [QueueOperation.Put(Frontier.RestKeyOf(visit.FinalUrl), default, rest)] : [];
+
+    private static uint AskedRest(Visit visit) =>
+        visit.Status is 429 or 503 ? (uint)Math.Min(visit.RetryAfterMilliseconds, CrawlLimits.WaitMillisecondsMax) : 0;
+
     private static void Count(LanePace pace, PageItem item, bool isTrap)
     {
         var counter = item.Outcome switch
@@ -147,14 +144,23 @@ internal sealed class CrawlStep(CrawlPlan plan)
             PageOutcome.Failed => HostCounter.Failed,
             _ => HostCounter.Pages,
         };
-        Invariant.Check(!isTrap || counter == HostCounter.Refused);
-        pace.Counts![(int)counter]++;
+        Invariant.Check(pace.Counts is not null);
+        pace.Counts[(int)counter]++;
         pace.Counts[(int)HostCounter.Traps] += isTrap ? 1u : 0;
         pace.Counts[(int)HostCounter.Bytes] += item.Length;
     }
 
+    /// <summary>The sitemaps of a start site count as start URLs, also through one index. So no pattern needs to include them.</summary>
+    private uint DepthOfLinks(UrlTask task, PageLinks page)
+    {
+        var isSource = task.Referrer.Length == 0 || (IsRobots(task.Referrer) && !IsRobots(task.Url.Text));
+        return page.ListsSitemaps && isSource && task.Depth == 0 && plan.Request.DepthMax > 0 ? 0 : task.Depth + 1;
+
+        static bool IsRobots(string url) => url.EndsWith("/robots.txt", StringComparison.Ordinal);
+    }
+
     /// <summary>The operations for the links that may be new, in batches that fit a command, and the number of links in scope.</summary>
-    private (List<List<QueueOperation>> Batches, int Links) Choose(Turn turn, IEnumerable<ScoredLink> found, LanePace pace)
+    private (List<List<QueueOperation>> Batches, int Links) Choose(Turn turn, IEnumerable<ScoredLink> found, uint depth, LanePace pace)
     {
         List<List<QueueOperation>> batches =
         [
@@ -163,7 +169,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         var (task, links, bytes) = (turn.Task, 0, 0);
         foreach (var (url, score) in found)
         {
-            if (url.Equals(task.Url) || !plan.Scope.Contains(url, task.Depth + 1))
+            if (url.Equals(task.Url) || !plan.Scope.Contains(url, depth))
             {
                 continue;
             }
@@ -182,8 +188,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
                 bytes = 0;
             }
 
-            var lane = url.Origin == task.Target.Origin ? turn.Lane : Frontier.LaneOf(url);
-            var add = Frontier.Add(plan.Urls, key, new UrlTask(url, task.Depth + 1, task.Url.Text), lane, score ?? plan.Scope.ScoreOf(url));
+            var lane = url.Origin == task.Target.Origin ? turn.Lane : plan.LaneOf(url);
+            var add = Frontier.Add(plan.Urls, key, new UrlTask(url, depth, task.Url.Text), lane, score ?? plan.Scope.ScoreOf(url));
             batches[^1].Add(add);
             bytes += key.Length + add.Payload.Length;
         }
@@ -192,8 +198,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         return (batches, links);
     }
 
-    private List<QueueOperation> Archive(Turn turn, Visit visit) =>
-        VisitArchive.Messages(turn.Task, visit).ConvertAll(part => QueueOperation.Enqueue(plan.Archive, part));
+    private QueueOperation Archive(byte[] part) => QueueOperation.Enqueue(plan.Archive, part);
 
     private QueueOperation Pace(LanePace pace) => QueueOperation.Pace(plan.Urls, pace);
 

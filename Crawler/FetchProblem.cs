@@ -56,4 +56,7 @@ public enum FetchProblem
 
     /// <summary>The proxy is unreachable, or refused the request.</summary>
     ProxyFailed = 17,
+
+    /// <summary>A redirect leads to a page that has another result, and is not fetched again.</summary>
+    RedirectKnown = 18,
 }

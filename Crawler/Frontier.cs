@@ -20,8 +20,13 @@ internal static class Frontier
             IsPacked = true,
         };
 
-    public static ulong LaneOf(CanonicalUrl url) =>
-        BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(url.Authority)));
+    /// <summary>The lane of a host. A dot at the end of its name makes no other server.</summary>
+    public static ulong LaneOf(CanonicalUrl url) => LaneOf(url.Host.TrimEnd('.') + url.Authority[url.Host.Length..]);
+
+    public static ulong LaneOf(string name) => BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
+
+    /// <summary>The key that exists while a host's Retry-After lasts. It outlives the crawl, so that later ones wait too.</summary>
+    public static byte[] RestKeyOf(CanonicalUrl url) => Encoding.UTF8.GetBytes($"ww/crawls/rests/{LaneOf(url):x}");
 
     /// <summary>The text by which the frontier recognizes a URL.</summary>
     public static string KeyOf(CrawlRequest request, CanonicalUrl url)
@@ -38,17 +43,6 @@ internal static class Frontier
             Group = lane,
             Priority = score,
         };
-
-    /// <summary>Lets a redirected URL wait for the host of its target. It does not count as another URL.</summary>
-    public static QueueOperation Continue(QueueId urls, UrlTask task)
-    {
-        Invariant.Check(task.Hops.Count > 0);
-        return QueueOperation.Enqueue(urls, CrawlCodec.Encode(task)) with
-        {
-            Group = LaneOf(task.Target),
-            Priority = QueueLimits.PriorityMax,
-        };
-    }
 
     /// <summary>Fills in the counts of a crawl.</summary>
     /// <param name="status">The crawl.</param>

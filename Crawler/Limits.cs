@@ -94,8 +94,17 @@ public static class Limits
     /// <summary>Bytes of memory for a host's cookies, so that their header stays below 8 KiB. The oldest cookies are dropped.</summary>
     internal const int CookieBytesPerHostMax = 16 << 10;
 
-    /// <summary>Bytes of memory for a crawl's cookies. Beyond them, the host that has set none for longest loses its cookies.</summary>
-    internal const int CookieBytesMax = 8 << 20;
+    /// <summary>Sends of a request to a host without a delay, while used connections turn out to be closed. Then it fails.</summary>
+    internal const int SendsMax = 8;
+
+    /// <summary>Bytes of a body that all workers can decode at once. Those with larger ones take turns.</summary>
+    internal const int SmallBodyBytesMax = 1 << 20;
+
+    /// <summary>Characters that the wildcards of a robots.txt search for one URL: some milliseconds. Then the URL is forbidden.</summary>
+    internal const int RobotsSearchCharactersMax = 4 << 20;
+
+    /// <summary>Characters that are read of a title, a rel attribute or robots directives. Later ones are ignored.</summary>
+    internal const int WordCharactersMax = 16 * TitleCharactersMax;
 
     /// <summary>Host names whose addresses a crawl remembers. Beyond them, the oldest is forgotten.</summary>
     internal const int NamesCachedMax = 10_000;
@@ -109,8 +118,8 @@ public static class Limits
     /// <summary>Milliseconds for connecting to an address, enough for one lost packet. Then the name's next address is tried.</summary>
     internal const int AddressAttemptMilliseconds = 1500;
 
-    /// <summary>Bytes of a visit's compressed WARC records, so that they fit one command with its result. A longer body is cut.</summary>
-    internal const int ArchiveBytesMax = 7 << 19;
+    /// <summary>Bytes of compressed WARC records in one command, so that it takes little time. More take several commands.</summary>
+    internal const int ArchiveBytesMax = 1 << 20;
 
     /// <summary>Bytes of the body of a redirect or an error in the archive, enough for its message. A longer one is cut.</summary>
     internal const int ErrorBodyBytesMax = 64 << 10;

@@ -16,6 +16,7 @@ public static class PageReader
         var page = new PageDraft(visit.FinalUrl, settings);
         if (settings.Sitemaps && visit.FinalUrl.PathAndQuery is "/robots.txt")
         {
+            page.ListsSitemaps = true;
             foreach (var sitemap in RobotsParser.Sitemaps(visit.Body.Span).DefaultIfEmpty("/sitemap.xml"))
             {
                 page.Add(LinkKinds.Pages, sitemap);

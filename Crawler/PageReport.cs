@@ -64,6 +64,7 @@ public static class PageReport
             FetchProblem.RobotsDisallow => "robots.txt forbids it",
             FetchProblem.RobotsUnreachable => "robots.txt is unreachable",
             FetchProblem.OutOfScope => "redirected out of scope",
+            FetchProblem.RedirectKnown => "redirected to a known URL",
             FetchProblem.RedirectLoop => "redirects in a circle",
             FetchProblem.RedirectsTooMany => "too many redirects",
             FetchProblem.RedirectBroken => "redirected to no URL",
@@ -89,6 +90,7 @@ public static class PageReport
             FetchProblem.None => visit.IsPage ? PageOutcome.Page : PageOutcome.Failed,
             FetchProblem.RobotsDisallow
             or FetchProblem.OutOfScope
+            or FetchProblem.RedirectKnown
             or FetchProblem.ContentTypeUnwanted
             or FetchProblem.TooLarge
             or FetchProblem.AddressForbidden

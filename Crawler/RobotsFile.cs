@@ -31,19 +31,13 @@ internal sealed record RobotsFile(ReadOnlyMemory<byte> Body, FetchProblem Proble
             : null;
     }
 
-    /// <summary>Encodes it as the value of a key. A file that is too random to fit loses its end.</summary>
+    /// <summary>Encodes it for the values of at most two keys.</summary>
     public byte[] Encode()
     {
-        var body = Body.Span[..Math.Min(Body.Length, 2 * Limits.RobotsBytesMax)];
-        var bytes = new byte[Math.Min(QueueLimits.ValueBytesMax, HeadBytes + BrotliEncoder.GetMaxCompressedLength(body.Length))];
-        int written;
-        while (!BrotliEncoder.TryCompress(body, bytes.AsSpan(HeadBytes), out written, quality: 4, window: 19))
-        {
-            Invariant.Check(!body.IsEmpty);
-            body = body[..(body[..(body.Length * 3 / 4)].LastIndexOf((byte)'\n') + 1)];
-        }
-
-        Invariant.Check(HeadBytes + written <= QueueLimits.ValueBytesMax);
+        var body = Body.Span[..Math.Min(Body.Length, Limits.RobotsBytesMax + 1)];
+        var bytes = new byte[HeadBytes + BrotliEncoder.GetMaxCompressedLength(body.Length)];
+        Invariant.Check(BrotliEncoder.TryCompress(body, bytes.AsSpan(HeadBytes), out var written, quality: 4, window: 19));
+        Invariant.Check(HeadBytes + written <= 2 * QueueLimits.ValueBytesMax);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, FreshUntil);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(8), body.Length);
         bytes[12] = (byte)Problem;

@@ -32,7 +32,8 @@ internal readonly struct RobotsRule
     public static string Spell(ReadOnlySpan<char> text) =>
         Percent.Normalize(text).Replace("%2A", "*", StringComparison.Ordinal).Replace("%24", "$", StringComparison.Ordinal);
 
-    public bool Matches(ReadOnlySpan<char> path)
+    /// <summary>Compares a path, and counts the characters that wildcards search.</summary>
+    public bool Matches(ReadOnlySpan<char> path, ref int searched)
     {
         if (!path.StartsWith(_parts[0], StringComparison.Ordinal))
         {
@@ -40,6 +41,7 @@ internal readonly struct RobotsRule
         }
 
         var rest = path[_parts[0].Length..];
+        searched += _parts.Length > 1 ? rest.Length : 0;
         for (var i = 1; i < _parts.Length; i++)
         {
             var part = _parts[i].AsSpan();

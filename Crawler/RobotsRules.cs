@@ -45,14 +45,19 @@ public sealed class RobotsRules
         }
 
         pathAndQuery = _dialect == RobotsDialect.Google ? pathAndQuery : RobotsRule.Spell(pathAndQuery);
-        var longest = -1;
+        var (longest, searched) = (-1, 0);
         var allows = true;
         foreach (ref readonly var rule in _rules.AsSpan())
         {
-            if ((rule.Length > longest || (rule.Length == longest && rule.Allows)) && rule.Matches(pathAndQuery))
+            if ((rule.Length > longest || (rule.Length == longest && rule.Allows)) && rule.Matches(pathAndQuery, ref searched))
             {
                 longest = rule.Length;
                 allows = rule.Allows;
+            }
+
+            if (searched > Limits.RobotsSearchCharactersMax)
+            {
+                return false;
             }
         }
 

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Text;
 using Wetware.Core;
 
 namespace Wetware.Crawler;
@@ -13,6 +14,10 @@ internal sealed class SimilarPages
 
     /// <summary>Shorter texts say too little: such pages often differ only in their pictures and links.</summary>
     private const int WordsMin = 32;
+
+    /// <summary>Longer texts are not compared, because their pairs would take megabytes.</summary>
+    private const int PairsMax = 100_000;
+    private static readonly string[] s_common = ["script", "style", "nav", "footer", "aside", "select", "template"];
     private readonly Page?[] _pages = new Page?[Blocks << 16];
 
     /// <summary>Returns the URL of a similar page of the same host. If there is none, remembers this page.</summary>
@@ -40,33 +45,64 @@ internal sealed class SimilarPages
         return null;
     }
 
-    /// <summary>The simhash of the distinct pairs of words outside tags.</summary>
+    /// <summary>The simhash of the distinct pairs of words in the text of a page.</summary>
     private static ulong? Hash(ReadOnlySpan<byte> html)
     {
         var pairs = new HashSet<ulong>();
-        var (word, before, isTag) = (0UL, 0UL, false);
-        foreach (var letter in html)
+        Span<int> votes = stackalloc int[64];
+        var (word, before) = (0UL, 0UL);
+        for (var at = 0; at < html.Length && pairs.Count < PairsMax; at += html[at] == '<' ? MarkupLength(html[at..]) : 1)
         {
-            isTag = letter == '<' || (isTag && letter != '>');
-            if (!isTag && (letter > 127 || char.IsAsciiLetterOrDigit((char)letter)))
+            if (html[at] > 127 || char.IsAsciiLetterOrDigit((char)html[at]))
             {
-                word = (word + letter) * 0x9E3779B97F4A7C15;
+                word = (word + html[at]) * 0x9E3779B97F4A7C15;
             }
             else if (word != 0)
             {
-                pairs.Add(Math.BigMul(word, before ^ 0xBB67AE8584CAA73B, out var low) ^ low);
+                var pair = Math.BigMul(word, before ^ 0xBB67AE8584CAA73B, out var low) ^ low;
+                for (var bits = pairs.Add(pair) ? pair : 0; bits != 0; bits &= bits - 1)
+                {
+                    votes[BitOperations.TrailingZeroCount(bits)]++;
+                }
+
                 (before, word) = (word, 0);
             }
         }
 
         var hash = 0UL;
-        for (var bit = 1UL; bit != 0; bit <<= 1)
+        for (var bit = 0; bit < votes.Length; bit++)
         {
-            hash |= 2 * pairs.Count(pair => (pair & bit) != 0) > pairs.Count ? bit : 0;
+            hash |= 2 * votes[bit] > pairs.Count ? 1UL << bit : 0;
         }
 
-        return pairs.Count < WordsMin ? null : hash;
+        return pairs.Count is < WordsMin or PairsMax ? null : hash;
     }
+
+    /// <summary>The bytes of the tag or comment at the start, or of an element that the pages of a site have in common.</summary>
+    private static int MarkupLength(ReadOnlySpan<byte> html)
+    {
+        foreach (var name in s_common)
+        {
+            if (HasName(html[1..], name))
+            {
+                var at = 0;
+                while (at < html.Length && !HasName(html[at..], name))
+                {
+                    at += Through(html[at..], "</"u8);
+                }
+
+                return at + Through(html[at..], ">"u8);
+            }
+        }
+
+        return Through(html, html.StartsWith("<!--"u8) ? "-->"u8 : ">"u8);
+    }
+
+    private static bool HasName(ReadOnlySpan<byte> tag, string name) =>
+        tag.Length > name.Length && tag[name.Length] is (byte)'>' or <= (byte)' ' && Ascii.EqualsIgnoreCase(tag[..name.Length], name);
+
+    private static int Through(ReadOnlySpan<byte> html, ReadOnlySpan<byte> end) =>
+        html.IndexOf(end) is >= 0 and var at ? at + end.Length : html.Length;
 
     private ref Page? Place(Page page, int block)
     {

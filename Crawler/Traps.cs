@@ -10,7 +10,8 @@ internal static partial class Traps
     /// <summary>Real paths repeat a name up to three times, as in /log/log/log/index.html.</summary>
     private const int RepeatsMax = 3;
     private const int YearsAheadMax = 2;
-    private const int YearFirst = 1990;
+    private const int YearFirst = 1900;
+    private const int YearStepMax = 10;
     private const int TimeoutMilliseconds = -1;
 
     /// <summary>Why a link looks like a trap; null if it does not.</summary>
@@ -18,7 +19,7 @@ internal static partial class Traps
     /// <param name="year">The current year.</param>
     public static string? Find(UrlTask task, int year) =>
         task.Referrer.Length == 0 ? null
-        : Repeats(task.Url.PathAndQuery) ? "trap: the URL repeats itself"
+        : Repeats(task.Url.PathAndQuery, RepeatsMax) && Repeats("/" + task.Referrer, RepeatsMax - 1) ? "trap: the URL repeats itself"
         : IsCalendar(task.Url.Text, task.Referrer, year) ? "trap: an endless calendar"
         : null;
 
@@ -27,17 +28,17 @@ internal static partial class Traps
         key.Contains('=', StringComparison.Ordinal) ? Session().Replace(key, "${name}") : key;
 
     /// <summary>Whether a run of segments or parameters follows itself too often. Runs of digits do so in versions and hashes.</summary>
-    private static bool Repeats(ReadOnlySpan<char> path)
+    private static bool Repeats(ReadOnlySpan<char> path, int most)
     {
         Invariant.Check(path is ['/', ..]);
         var parts = path[1..].ToString().Split('/', '?', '&');
-        for (var period = 1; period * (RepeatsMax + 1) <= parts.Length; period++)
+        for (var period = 1; period * (most + 1) <= parts.Length; period++)
         {
             var (run, isWord) = (0, false);
             for (var i = period; i < parts.Length; i++)
             {
                 (run, isWord) = parts[i] == parts[i - period] ? (run + 1, isWord || !parts[i].All(char.IsAsciiDigit)) : (0, false);
-                if (run >= period * RepeatsMax * (isWord ? 1 : 4))
+                if (run >= period * most * (isWord ? 1 : 4))
                 {
                     return true;
                 }
@@ -47,32 +48,36 @@ internal static partial class Traps
         return false;
     }
 
-    /// <summary>Whether a page links to the same page for the next year, far from the present and away from it.</summary>
+    /// <summary>Whether a page links to the same page for a nearby year, far from the present and away from it.</summary>
     private static bool IsCalendar(string url, string referrer, int now)
     {
-        var year = YearOf(url);
-        var step =
-            year > now + YearsAheadMax ? 1
-            : year is > 0 and < YearFirst ? -1
-            : 0;
-        return step != 0 && YearOf(referrer) == year - step && Digits().Replace(url, "0") == Digits().Replace(referrer, "0");
+        var date = Date().Match(url);
+        var (year, last) = (YearOf(date), now + YearsAheadMax);
+        var step = year > last ? 1 : year is > 0 and < YearFirst ? -1 : 0;
+        var from = step == 0 ? 0 : YearOf(Date().Match(referrer));
+        // A number that may be an id counts only where it crosses the limit.
+        return (year - from) * step is > 0 and <= YearStepMax
+            && (!date.Groups["vague"].Success || (from >= YearFirst && from <= last))
+            && Digits().Replace(url, "0") == Digits().Replace(referrer, "0");
     }
 
-    private static int YearOf(string url) =>
-        Date().Match(url) is { Success: true } date ? int.Parse(date.Groups["year"].ValueSpan, CultureInfo.InvariantCulture) : 0;
+    private static int YearOf(Match date) => date.Success ? int.Parse(date.Groups["year"].ValueSpan, CultureInfo.InvariantCulture) : 0;
 
-    // No expression here nests repetitions, so each takes linear time.
+    // No expression here nests repetitions, so each takes linear time. Common names count only with a value that looks random.
     [GeneratedRegex(
-        "(?<name>[;?&](jsessionid|phpsessid|aspsessionid[a-z]{8}|session_?id|sessid|oscsid|zenid|cftoken)=)[^&;?/]{8,}"
-            + "|(?<name>[;?&](sid|session)=)[0-9a-z]{16,}",
+        "(?<name>[;?&](jsessionid|phpsessid|aspsessionid[a-z]{8}|oscsid|zenid|cftoken)=)[^&;?/]{8,}"
+            + "|(?<name>[;?&](sid|sessid|session(_?id)?)=)(?=[0-9]*[a-z]+[0-9]+[a-z])[0-9a-z]{24,}",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
         TimeoutMilliseconds
     )]
     private static partial Regex Session();
 
     [GeneratedRegex(
-        @"([?&](year|yr|y)=|calendar/)(?<year>[12][0-9]{3})\b|[/=_-](?<year>(19|20)[0-9]{2})[/-](0?[1-9]|1[0-2])\b",
-        RegexOptions.ExplicitCapture,
+        @"((year|yr)=|calendar/|(?<vague>[?&]y=|(events?|agenda)/))(?<year>[12][0-9]{3})\b"
+            + @"|(date|day|week|month)=(?<year>(18|19|20)[0-9]{2})[0-9]{2,4}\b"
+            + @"|[/=_-](?<year>(18|19|20)[0-9]{2})[/-](0?[1-9]|1[0-2])\b"
+            + @"|[/=][0-3]?[0-9][.-][0-3]?[0-9][.-](?<year>(18|19|20)[0-9]{2})\b",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
         TimeoutMilliseconds
     )]
     private static partial Regex Date();

@@ -5,7 +5,5 @@ namespace Wetware.Crawler;
 /// <summary>A leased URL. Its lease is also the permission to ask its host.</summary>
 /// <param name="Lease">The lease.</param>
 /// <param name="Task">The URL.</param>
-internal sealed record Turn(LeasedMessage Lease, UrlTask Task)
-{
-    public ulong Lane { get; } = Frontier.LaneOf(Task.Target);
-}
+/// <param name="Lane">The lane of its host.</param>
+internal sealed record Turn(LeasedMessage Lease, UrlTask Task, ulong Lane);

@@ -12,9 +12,12 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// <summary>The targets of the redirects so far.</summary>
     public IReadOnlyList<CanonicalUrl> Hops { get; init; } = [];
 
-    /// <summary>The Cookie header for the last hop, because another node may request it.</summary>
-    public string Cookies { get; init; } = "";
+    /// <summary>The redirects of the robots.txt for <see cref="Target"/>, while the last one waits for the turn of another host.</summary>
+    internal IReadOnlyList<CanonicalUrl> RobotsHops { get; init; } = [];
 
-    /// <summary>The URL that is requested next.</summary>
+    /// <summary>The URL whose host gets the next request.</summary>
+    internal CanonicalUrl Next => RobotsHops.Count == 0 ? Target : RobotsHops[^1];
+
+    /// <summary>The page that is requested next.</summary>
     public CanonicalUrl Target => Hops.Count == 0 ? Url : Hops[^1];
 }

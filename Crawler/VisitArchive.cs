@@ -4,29 +4,22 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler;
 
-/// <summary>Turns the responses of a visit into WARC records that fit the command with which the visit ends.</summary>
+/// <summary>Turns the responses of a visit into WARC records.</summary>
 internal static class VisitArchive
 {
-    /// <summary>The messages for the crawl's archive.</summary>
-    public static List<byte[]> Messages(UrlTask task, Visit visit)
+    /// <summary>The messages for the command with which the visit ends, and the early parts of a last response that is too large.</summary>
+    public static (List<byte[]> Messages, List<byte[]> Early) Of(UrlTask task, Visit visit)
     {
-        var (messages, room) = (new List<byte[]>(), Limits.ArchiveBytesMax);
+        var (messages, early) = (new List<byte[]>(), new List<byte[]>());
         foreach (var exchange in visit.Exchanges)
         {
-            var (response, kept) = (Archive(task, visit, exchange), exchange.Body.Length);
-            while (response.Records.Length > room && kept > 0)
-            {
-                // If the start of the body compresses worse than its end, the second attempt counts on no compression.
-                kept = (int)(0.95 * (kept == exchange.Body.Length ? (double)kept * room / response.Records.Length : Math.Min(kept, room)));
-                response = Archive(task, visit, exchange with { Body = exchange.Body[..kept], IsCut = true });
-            }
-
-            room -= response.Records.Length;
-            Invariant.Check(room >= 0);
-            messages.AddRange(ArchiveCodec.Encode(response));
+            Invariant.Check(early.Count == 0);
+            var response = Archive(task, visit, exchange);
+            var isEarly = response.Records.Length > Limits.ArchiveBytesMax;
+            (isEarly ? early : messages).AddRange(ArchiveCodec.Encode(response, isEarly));
         }
 
-        return messages;
+        return (messages, early);
     }
 
     private static ArchivedResponse Archive(UrlTask task, Visit visit, Exchange exchange)

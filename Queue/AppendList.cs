@@ -19,11 +19,13 @@ internal struct AppendList<T>
     public void Add(T item) => Extend(1)[0] = item;
 
     /// <summary>Appends places, which the caller must fill before the list is copied.</summary>
-    public Span<T> Extend(int count)
+    /// <param name="count">Their number.</param>
+    /// <param name="capacity">The least length of a new array; null for half as much again as is used.</param>
+    public Span<T> Extend(int count, int? capacity = null)
     {
         if (_start + Count + count > (_items?.Length ?? 0))
         {
-            var larger = new T[Count + Math.Max(count, Count / 2)];
+            var larger = new T[Math.Max(Count + count, capacity ?? (Count + (Count / 2)))];
             Items.CopyTo(larger);
             (_items, _start) = (larger, 0);
         }

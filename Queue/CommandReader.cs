@@ -41,6 +41,8 @@ internal readonly ref struct CommandReader
 
     public uint LeaseBytes => _raw.Lease.Bytes;
 
+    public bool LeaseIdleOnly => _raw.Lease.IdleOnly;
+
     public QueueId PurgeQueue => new(_raw.Purge.Queue);
 
     public ulong PurgeBelow => _raw.Purge.Below;

@@ -43,7 +43,7 @@ internal struct KeyBucket
             Newest = default;
         }
 
-        var tags = Tags.Extend(keys.Length / Limits.BlockKeys * Limits.BlockKeys);
+        var tags = Tags.Extend(keys.Length / Limits.BlockKeys * Limits.BlockKeys, capacity: 0);
         for (var i = 0; i < tags.Length; i++)
         {
             tags[i] = TagOf(keys[i]);

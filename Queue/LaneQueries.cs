@@ -8,6 +8,7 @@ internal static class LaneQueries
 {
     public static void Fill(Wire.Lanes.Builder wire, LaneSet lanes, uint countMax)
     {
+        wire.HasIdle = lanes.HasIdle;
         wire.Count = (uint)lanes.All.Count;
         LaneCodec.Write(wire.InitCounts(QueueLimits.LaneCounters), lanes.Counts);
         var largest = Largest(lanes.All, (int)Math.Min(countMax, QueueLimits.LaneAnswerCountMax));

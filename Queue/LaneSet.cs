@@ -52,6 +52,9 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>The number of lanes from which a message can be leased now.</summary>
     public int DueCount => _due.Count;
 
+    /// <summary>Whether the next lease goes to a lane that has none.</summary>
+    public bool HasIdle => _due.Min?.Leased == 0;
+
     /// <summary>The slot of the message that is leased next; 0 if there is none.</summary>
     public int First => _due.Min?.Line.First ?? 0;
 

@@ -40,11 +40,12 @@ internal struct PackedList
     public void Add(ReadOnlySpan<byte> payload, BlockStore store, int blockBytesMax)
     {
         Invariant.Check(Added < uint.MaxValue);
-        var entry = Tail.Extend(LengthBytes + payload.Length);
+        var blockBytes = (int)Math.Min(Limits.BlockBytesMin + ((long)Blocks.Count * Limits.BlockBytesStep), blockBytesMax);
+        var entry = Tail.Extend(LengthBytes + payload.Length, Blocks.Count > 0 ? blockBytes : null);
         BinaryPrimitives.WriteInt32LittleEndian(entry, payload.Length);
         payload.CopyTo(entry[LengthBytes..]);
         Added++;
-        if (Tail.Count >= Math.Min(Limits.BlockBytesMin + ((long)Blocks.Count * Limits.BlockBytesStep), blockBytesMax))
+        if (Tail.Count >= blockBytes)
         {
             Blocks.Add(new(store.Add(Tail.Items), Added));
             Tail = default;

@@ -143,6 +143,7 @@ internal sealed class QueryHandler : IDisposable
 
         var wire = Begin(state).InitLanes();
         wire.Accepted = queue.Counted;
+        wire.IsKnown = !query.Key.Span.IsEmpty && queue.Knows(KeySet.Fingerprint(query.Key.Span));
         Fill(wire.InitStats(), queue.Stats);
         LaneQueries.Fill(wire, lanes, query.Count);
         _output.Finish();

@@ -18,7 +18,10 @@ struct UrlTask {
   # The targets of the redirects so far. The last one is requested next.
 
   cookies @5 :Text;
-  # The Cookie header for the last hop, which another node may request.
+  # Not used any more.
+
+  robotsHops @6 :List(Text);
+  # The redirects of the robots.txt, while the last one waits for the turn of another host.
 }
 
 struct PageItem {
@@ -131,4 +134,10 @@ struct ArchivePart {
 
   records @8 :Data;
   # One gzip member for each record.
+
+  isEarly @9 :Bool;
+  # The part was stored before the result of its URL. It counts only where a later message names it.
+
+  earlyParts @10 :List(UInt64);
+  # The offsets of early parts. A message with these has no other fields.
 }

@@ -46,6 +46,9 @@ struct Command {
 
       bytes @14 :UInt32;
       # The most payload bytes; 0 for the machine's limit. The first message is returned whatever its size.
+
+      idleOnly @20 :Bool;
+      # Only from lanes that have no lease.
     }
 
     purge :group {
@@ -127,6 +130,12 @@ struct Lanes {
   # Sums over all lanes.
 
   largest @4 :List(Lane);
+
+  isKnown @5 :Bool;
+  # Whether the queue has accepted the key of the query.
+
+  hasIdle @6 :Bool;
+  # Whether a lane without a lease is due.
 
   struct Lane {
     label @0 :Data;
@@ -350,6 +359,7 @@ struct Query {
 
       queue @17 :UInt32;
       count @18 :UInt32;
+      key @19 :Data;
     }
   }
 }

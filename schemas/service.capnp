@@ -51,6 +51,7 @@ interface CrawlService {
     url @0 :Text;
     depth @1 :UInt32;
     validators @2 :Text;
+    referrer @3 :Text;
   }
 
   interface Handler {
@@ -99,6 +100,9 @@ struct CrawlSpec {
   skipSimilar @22 :Bool;
   itemSchema @23 :Text;
   # See docs/crawler.md.
+
+  byDomain @25 :Bool;
+  # The hosts of a registrable domain count as one.
 
   programLimits @24 :List(Text);
   # The limits for the programs of the account, as in policies. Set by the service.

@@ -6,8 +6,8 @@ using Wetware.Crawler.Tables;
 namespace Wetware.Crawler.Encodings;
 
 /// <summary>
-/// An encoding of the WHATWG Encoding standard. Single-byte encodings use the standard's tables, and the others the code pages of the base
-/// library. Safe for concurrent use.
+/// An encoding of the WHATWG Encoding standard. Single-byte encodings, Big5 and EUC-JP are decoded by the standard's tables, and the others
+/// by the code pages of the base library. Safe for concurrent use.
 /// </summary>
 public sealed class WebEncoding
 {
@@ -27,6 +27,8 @@ public sealed class WebEncoding
 
     /// <summary>The standard's name of the encoding, in lower case.</summary>
     public string Name { get; }
+
+    private MultiByteTable Index => field ??= new(Name);
 
     private Encoding Codec =>
         field ??= Name switch
@@ -55,6 +57,7 @@ public sealed class WebEncoding
             return Name switch
             {
                 "replacement" => bytes.IsEmpty ? "" : "\uFFFD",
+                "big5" or "euc-jp" => Index.Decode(bytes),
                 "gbk" => Labels["gb18030"].Decode(bytes),
                 _ => Codec.GetString(bytes.StartsWith(Codec.Preamble) ? bytes[Codec.Preamble.Length..] : bytes),
             };

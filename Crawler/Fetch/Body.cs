@@ -12,6 +12,7 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
 {
     /// <summary>RFC 9659: a decoder of the content coding zstd needs a window of at most 8 MiB.</summary>
     private const int ZstdWindowBits = 23;
+    private const int GzipBytesMin = 20;
 
     public bool IsGzip => Bytes.AsSpan() is [0x1F, 0x8B, ..];
 
@@ -36,7 +37,7 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
     }
 
     /// <summary>Undoes content codings, the last one first (RFC 9110, section 8.4). Returns null if the bytes do not match them.</summary>
-    public async ValueTask<Body?> DecodeAsync(string codings, int bytesMax, CancellationToken cancellationToken)
+    public async ValueTask<Body?> DecodeAsync(string codings, int bytesMax)
     {
         var names = codings.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var most = (int)Math.Min(bytesMax, Math.Max((long)Bytes.Count * Limits.DecompressionRatioMax, Limits.DecompressedBytesMin));
@@ -45,7 +46,8 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
         {
             for (var at = names.Length - 1; at >= 0 && body.Bytes.Count > 0; at--)
             {
-                using var decoder = body.Open(names[at]);
+                using var source = new Source(body.Bytes);
+                using var decoder = body.Open(names[at], source);
 
                 // Some servers put a charset or "none" in the header, and send plain text.
                 if (at >= Limits.CodingsMax || (decoder is null && names[at] != "identity" && ContentType.IsBinary(body.Bytes)))
@@ -55,8 +57,14 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
 
                 var decoded = decoder is null
                     ? body
-                    : await ReadAsync(decoder, body.Bytes.Count * 5L, most, cancellationToken).ConfigureAwait(false);
-                body = decoded with { IsCut = body.IsCut || decoded.IsCut };
+                    : await ReadAsync(decoder, body.Bytes.Count * 5L, most, CancellationToken.None).ConfigureAwait(false);
+                var isTruncated = source.IsDrained && decoder is not DecompressionStream && !body.EndsGzipOf(decoded);
+                if (isTruncated && decoded.Bytes.Count == 0)
+                {
+                    return null;
+                }
+
+                body = decoded with { IsCut = body.IsCut || decoded.IsCut || isTruncated };
             }
         }
         catch (Exception failure) when (failure is InvalidDataException or InvalidOperationException or IOException or ZstdException)
@@ -67,9 +75,16 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
         return body;
     }
 
-    private Stream? Open(string coding)
+    /// <summary>The decoder of gzip always looks for another member. A whole member ends with its length (RFC 1952).</summary>
+    private bool EndsGzipOf(Body decoded) =>
+        IsGzip
+        && Bytes.Count >= GzipBytesMin
+        && System.Buffers.Binary.BinaryPrimitives.ReadUInt32LittleEndian(Bytes.AsSpan(^4)) is var length
+        && length <= decoded.Bytes.Count
+        && (length > 0 || decoded.Bytes.Count == 0);
+
+    private Stream? Open(string coding, Source source)
     {
-        var source = new MemoryStream(Bytes.Array!, Bytes.Offset, Bytes.Count);
         switch (coding)
         {
             case "gzip" or "x-gzip":
@@ -86,6 +101,18 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
                 return zstd;
             default:
                 return null;
+        }
+    }
+
+    /// <summary>Notices a decoder that wants more than there is. Those of the base library then end without an error.</summary>
+    private sealed class Source(ArraySegment<byte> bytes) : MemoryStream(bytes.Array!, bytes.Offset, bytes.Count)
+    {
+        public bool IsDrained { get; private set; }
+
+        public override ValueTask<int> ReadAsync(Memory<byte> destination, CancellationToken cancellationToken = default)
+        {
+            IsDrained |= Position == Length && !destination.IsEmpty;
+            return base.ReadAsync(destination, cancellationToken);
         }
     }
 }

@@ -5,59 +5,68 @@ using Wetware.Crawler.Pages;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// The cookies of one crawl on one node (RFC 6265). A cookie goes back only to the host that set it, whatever its Domain says. Safe for
-/// concurrent use.
+/// The cookies of one host at one moment (RFC 6265). A cookie goes back only to the host that set it, whatever its Domain says.
 /// </summary>
-internal sealed class CookieJar(TimeProvider time)
+internal sealed class CookieJar
 {
     private const int OverheadBytes = 160;
 
-    private readonly HostCache<List<Cookie>> _hosts = new(Limits.CookieBytesMax, SizeOf);
+    private readonly List<Cookie> _cookies = [];
+    private readonly DateTimeOffset _now;
+
+    /// <param name="stored">What <see cref="Encode"/> has returned; empty for no cookies.</param>
+    /// <param name="now">The time.</param>
+    public CookieJar(ReadOnlySpan<byte> stored, DateTimeOffset now)
+    {
+        _now = now;
+        using var reader = new BinaryReader(new MemoryStream(stored.ToArray()));
+        while (reader.BaseStream.Position < stored.Length)
+        {
+            _cookies.Add(new(reader.ReadString(), reader.ReadString(), reader.ReadBoolean(), new(reader.ReadInt64(), TimeSpan.Zero)));
+        }
+    }
 
     /// <summary>The Cookie header of a request; empty if no cookie applies.</summary>
     public string HeaderFor(CanonicalUrl url) =>
-        _hosts.Find(url.Host) is { } cookies
-            ? string.Join(
-                "; ",
-                cookies.Where(cookie => Applies(cookie, url)).OrderByDescending(cookie => cookie.Path.Length).Select(cookie => cookie.Pair)
-            )
-            : "";
+        string.Join("; ", _cookies.Where(one => Applies(one, url)).OrderByDescending(one => one.Path.Length).Select(one => one.Pair));
 
-    /// <summary>Takes the Set-Cookie headers of a response. Returns whether one of them was valid.</summary>
+    /// <summary>Takes the Set-Cookie headers of a response. Returns whether one of them did not replace another cookie.</summary>
     public bool Take(CanonicalUrl url, ResponseHeaders headers)
     {
-        var took = false;
-        foreach (var header in headers.All("Set-Cookie"))
+        var hasNewName = false;
+        foreach (var cookie in headers.All("Set-Cookie").Select(header => Parse(header, url)).OfType<Cookie>())
         {
-            if (Parse(header, url) is { } cookie)
-            {
-                _hosts.Update(url.Host, old => With(old ?? [], cookie));
-                took = true;
-            }
+            hasNewName |= _cookies.RemoveAll(other => other.Path == cookie.Path && other.Name.SequenceEqual(cookie.Name)) == 0;
+            _cookies.Add(cookie);
         }
 
-        return took;
+        _cookies.RemoveAll(one => one.Expires <= _now);
+        while (_cookies.Sum(one => OverheadBytes + (sizeof(char) * (one.Pair.Length + one.Path.Length))) > Limits.CookieBytesPerHostMax)
+        {
+            _cookies.RemoveAt(0);
+        }
+
+        return hasNewName;
     }
 
-    private static int SizeOf(List<Cookie> cookies) =>
-        OverheadBytes + cookies.Sum(cookie => OverheadBytes + (sizeof(char) * (cookie.Pair.Length + cookie.Path.Length)));
-
-    private List<Cookie> With(List<Cookie> old, Cookie cookie)
+    public byte[] Encode()
     {
-        var cookies = old.FindAll(other => other.Path != cookie.Path || !other.Name.SequenceEqual(cookie.Name));
-        cookies.Add(cookie);
-        cookies.RemoveAll(one => one.Expires <= time.GetUtcNow());
-        while (SizeOf(cookies) > Limits.CookieBytesPerHostMax)
+        using var bytes = new MemoryStream();
+        using var writer = new BinaryWriter(bytes);
+        foreach (var cookie in _cookies)
         {
-            cookies.RemoveAt(0);
+            writer.Write(cookie.Pair);
+            writer.Write(cookie.Path);
+            writer.Write(cookie.IsSecure);
+            writer.Write(cookie.Expires.UtcTicks);
         }
 
-        Invariant.Check(cookies.Count <= old.Count + 1);
-        return cookies;
+        Invariant.Check(bytes.Length <= Limits.CookieBytesPerHostMax);
+        return bytes.ToArray();
     }
 
     private bool Applies(Cookie cookie, CanonicalUrl url) =>
-        cookie.Expires > time.GetUtcNow()
+        cookie.Expires > _now
         && (!cookie.IsSecure || url.Scheme == "https")
         && url.Path.StartsWith(cookie.Path)
         && (cookie.Path[^1] == '/' || url.Path[cookie.Path.Length..] is [] or ['/', ..]);
@@ -74,7 +83,7 @@ internal sealed class CookieJar(TimeProvider time)
         var date = HeaderText.Parameter(attributes, "Expires")?.Split(',')[^1].Replace('-', ' ');
         var expires =
             int.TryParse(HeaderText.Parameter(attributes, "Max-Age"), CultureInfo.InvariantCulture, out var age)
-                ? time.GetUtcNow().AddSeconds(age)
+                ? _now.AddSeconds(age)
             : DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) ? at
             : DateTimeOffset.MaxValue;
         return new Cookie(

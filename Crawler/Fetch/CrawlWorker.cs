@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Wetware.Core;
+using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler.Fetch;
@@ -11,6 +12,7 @@ namespace Wetware.Crawler.Fetch;
 internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor visitor, CrawlWorkerOptions options, ICrawlObserver observer)
 {
     private static readonly TimeSpan s_unavailable = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_slow = TimeSpan.FromMilliseconds(CrawlLimits.SlowVisitMilliseconds);
     private readonly TimeProvider _time = TimeProvider.System;
 
     /// <summary>Runs until it is told to stop or the frontier is removed, and then until the active visits have ended.</summary>
@@ -19,20 +21,20 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     public async Task RunAsync(CancellationToken drain, CancellationToken abort)
     {
         Invariant.Check(options.Parallelism is > 0 and <= QueueLimits.LeaseCountMax);
-        var visits = new List<Task>();
+        var visits = new List<Running>();
         try
         {
             do
             {
-                if (visits.Count == options.Parallelism)
+                if (visits.Count >= options.Parallelism)
                 {
-                    await Task.WhenAny(visits).ConfigureAwait(false);
+                    await Task.WhenAny(visits.Select(static visit => visit.Task).Append(Task.Delay(s_slow / 2, _time, drain))).ConfigureAwait(false);
                 }
 
                 await store.WhenReadyAsync(plan.Urls, drain).ConfigureAwait(false);
-                visits.RemoveAll(static visit => visit.IsCompletedSuccessfully);
+                visits.RemoveAll(static visit => visit.Task.IsCompletedSuccessfully);
                 drain.ThrowIfCancellationRequested();
-            } while (!visits.Exists(static visit => visit.IsFaulted) && await LeaseAsync(visits, abort).ConfigureAwait(false));
+            } while (!visits.Exists(static visit => visit.Task.IsFaulted) && await LeaseAsync(visits, abort).ConfigureAwait(false));
         }
         catch (OperationCanceledException) when (drain.IsCancellationRequested || abort.IsCancellationRequested)
         {
@@ -40,22 +42,32 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
         finally
         {
-            await Task.WhenAll(visits).ConfigureAwait(false);
+            await Task.WhenAll(visits.Select(static visit => visit.Task)).ConfigureAwait(false);
         }
     }
 
     /// <summary>Starts as many visits as there is room for. Returns false if the frontier is removed.</summary>
-    private async ValueTask<bool> LeaseAsync(List<Task> visits, CancellationToken abort)
+    private async ValueTask<bool> LeaseAsync(List<Running> visits, CancellationToken abort)
     {
-        Invariant.Check(visits.Count < options.Parallelism);
+        var isBusy = visits.Count >= options.Parallelism;
+        var counted = isBusy ? visits.Count(visit => _time.GetElapsedTime(visit.Started) < s_slow) : visits.Count;
+        var room = Math.Min(options.Parallelism - counted, (CrawlLimits.WorkerVisitsMax * options.Parallelism) - visits.Count);
+        Invariant.Check(room > 0 || isBusy);
         try
         {
+            if (room <= 0 || (isBusy && await store.AskAsync(QueueQuery.Lanes(plan.Urls, 0), isLinear: false).ConfigureAwait(false) is { Lanes.HasIdle: false }))
+            {
+                return true;
+            }
+
             var asked = _time.GetTimestamp();
-            var lease = QueueCommand.Lease(plan.Urls, options.Parallelism - visits.Count, options.VisibilityMilliseconds);
+            var lease = QueueCommand.Lease(plan.Urls, room, options.VisibilityMilliseconds) with { IsIdleOnly = isBusy };
             var reply = await store.ExecuteAsync(lease, abort).ConfigureAwait(false);
+            var cookies = reply.Messages.Count > 0 ? visitor.Cookies.CatchUpAsync() : Task.CompletedTask;
             foreach (var message in reply.Messages)
             {
-                visits.Add(Task.Run(() => HandleAsync(message, reply.Clock, asked, abort), CancellationToken.None));
+                var task = Task.Run(() => HandleAsync(message, reply.Clock, asked, cookies, abort), CancellationToken.None);
+                visits.Add(new(task, _time.GetTimestamp()));
             }
 
             return reply.Status != QueueStatus.QueueUnknown;
@@ -68,16 +80,18 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
     }
 
-    private async Task HandleAsync(LeasedMessage message, ulong now, long asked, CancellationToken abort)
+    private async Task HandleAsync(LeasedMessage message, ulong now, long asked, Task cookies, CancellationToken abort)
     {
         using var span = WetwareTelemetry.Activities.StartActivity("crawl.visit", ActivityKind.Consumer);
         try
         {
+            await cookies.WaitAsync(abort).ConfigureAwait(false);
+
             // After an election or a frozen process, the lease may be over, and another node may have the host's turn.
             if (_time.GetElapsedTime(asked).TotalMilliseconds > options.VisibilityMilliseconds / 2)
             {
                 var extend = QueueOperation.Extend(plan.Urls, message.Token, options.VisibilityMilliseconds);
-                if (!await CommitAsync(QueueCommand.Transact(extend), abort).ConfigureAwait(false))
+                if (await CommitAsync(QueueCommand.Transact(extend), abort).ConfigureAwait(false) is null)
                 {
                     return;
                 }
@@ -85,7 +99,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
 
             if (
                 await DecideAsync(message, now, span, abort).ConfigureAwait(false) is { } decision
-                && await CommitAsync(decision.Command, abort).ConfigureAwait(false)
+                && await CommitAsync(decision.Command, abort).ConfigureAwait(false) is not null
             )
             {
                 Report(decision);
@@ -123,34 +137,55 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         var keeper = new LeaseKeeper(store, plan.Urls, message.Token, options.VisibilityMilliseconds, _time);
         await using var kept = keeper.ConfigureAwait(false);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(abort, keeper.Lost);
-        var decision = await visitor.VisitAsync(new Turn(message, task), now, stop.Token).ConfigureAwait(false);
+        var decision = await visitor.VisitAsync(plan.TurnOf(message, task), now, stop.Token).ConfigureAwait(false);
         foreach (var command in decision.Before)
         {
-            if (!await CommitAsync(command, stop.Token).ConfigureAwait(false))
+            if (await CommitAsync(command, stop.Token).ConfigureAwait(false) is null)
             {
                 return null;
             }
         }
 
-        return decision;
+        return decision.EarlyParts.Count == 0 ? decision : await ArchiveAsync(decision, stop.Token).ConfigureAwait(false);
     }
 
-    private async ValueTask<bool> CommitAsync(QueueCommand command, CancellationToken cancellationToken)
+    /// <summary>Stores the early parts of a response. Readers get them only if the last command succeeds.</summary>
+    private async ValueTask<CrawlDecision?> ArchiveAsync(CrawlDecision decision, CancellationToken cancellationToken)
+    {
+        var offsets = new List<ulong>();
+        foreach (var parts in decision.EarlyParts.Chunk(Limits.ArchiveBytesMax / ArchiveCodec.PartBytes))
+        {
+            var command = QueueCommand.Transact(Array.ConvertAll(parts, part => QueueOperation.Enqueue(plan.Archive, part)));
+            if (await CommitAsync(command, cancellationToken).ConfigureAwait(false) is not { } reply)
+            {
+                return null;
+            }
+
+            offsets.AddRange(reply.Outcomes.Select(static outcome => outcome.Offset));
+        }
+
+        Invariant.Check(offsets.Count == decision.EarlyParts.Count);
+        var refer = QueueOperation.Enqueue(plan.Archive, ArchiveCodec.Refer(offsets));
+        return decision with { Command = QueueCommand.Transact([.. decision.Command.Operations, refer]) };
+    }
+
+    /// <summary>Returns null if the command was refused.</summary>
+    private async ValueTask<QueueReply?> CommitAsync(QueueCommand command, CancellationToken cancellationToken)
     {
         var reply = await store.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
         switch (reply.Status)
         {
             case QueueStatus.Ok:
                 visitor.Step.Learn(command, reply);
-                return true;
+                return reply;
             case QueueStatus.LeaseLost:
                 observer.LeaseLost();
-                return false;
+                return null;
             case QueueStatus.Full or QueueStatus.QueueKeysFull or QueueStatus.QueueMessagesFull or QueueStatus.QueueSpanFull:
                 observer.QueueFull();
-                return false;
+                return null;
             case QueueStatus.QueueUnknown:
-                return false;
+                return null;
             default:
                 throw new InvalidOperationException($"the queues answered {reply.Status} to operation {reply.Failed} of a crawl");
         }
@@ -161,6 +196,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         if (decision.Item is { } item)
         {
             Invariant.Check(!decision.IsRetry);
+            visitor.Learn(item);
             observer.Completed(item);
         }
         else if (decision.IsRetry)
@@ -168,4 +204,6 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             observer.Retried();
         }
     }
+
+    private readonly record struct Running(Task Task, long Started);
 }

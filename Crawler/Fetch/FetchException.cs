@@ -4,4 +4,7 @@ namespace Wetware.Crawler.Fetch;
 internal sealed class FetchException(FetchProblem problem) : IOException(problem.ToString())
 {
     public FetchProblem Problem => problem;
+
+    /// <summary>Whether the server has closed a used connection, and so may not have seen the request.</summary>
+    public bool IsStale { get; init; }
 }

@@ -10,6 +10,12 @@ public sealed record FetchRequest(CanonicalUrl Url)
     /// <summary>The validators of an earlier result. If they are about this URL, the request is conditional.</summary>
     public string Validators { get; init; } = "";
 
-    /// <summary>The cookies of a redirect that another fetcher may have received; empty for those of this fetcher.</summary>
+    /// <summary>The Cookie header; empty for none.</summary>
     public string Cookies { get; init; } = "";
+
+    /// <summary>Whether the host has a delay. Then the request is not sent again if its connection turns out to be closed.</summary>
+    internal bool IsPaced { get; init; }
+
+    /// <summary>Is taken before a large body is decoded; null for no limit.</summary>
+    internal BodyPermit? Permit { get; init; }
 }

@@ -24,7 +24,7 @@ public sealed record FetchResponse
     public bool IsCut { get; init; }
 
     /// <summary>Whether the response set cookies. A URL that was requested before may then answer differently.</summary>
-    public bool ChangedCookies { get; init; }
+    internal bool ChangedCookies { get; init; }
 
     /// <summary>The Retry-After header in milliseconds; 0 if there is none.</summary>
     public ulong RetryAfterMilliseconds { get; init; }
@@ -34,9 +34,6 @@ public sealed record FetchResponse
 
     /// <summary>Whether the response is a redirect.</summary>
     public bool IsRedirect => Problem == FetchProblem.None && Status is 301 or 302 or 303 or 307 or 308;
-
-    /// <summary>For a redirect, the Cookie header of the request for its target.</summary>
-    public string Cookies { get; init; } = "";
 
     /// <summary>The request and the response, if the crawl keeps an archive and has read the body.</summary>
     internal Exchange? Exchange { get; init; }

@@ -41,7 +41,7 @@ internal readonly struct FetchWatch : IDisposable
     }
 
     /// <summary>The request is sent again.</summary>
-    public void Resends() => _span?.SetTag("http.request.resend_count", 1);
+    public void Resends(int count) => _span?.SetTag("http.request.resend_count", count);
 
     /// <summary>Records the response, or why there is none.</summary>
     /// <returns>The same.</returns>

@@ -5,8 +5,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Fetches over HTTP with a limit for each wait and each size, and only from allowed addresses. It keeps connections and cookies until it
-/// is disposed.
+/// Fetches over HTTP with a limit for each wait and each size, and only from allowed addresses. It keeps connections until it is
+/// disposed.
 /// </summary>
 public sealed class HttpFetcher : IFetcher, IDisposable
 {
@@ -15,7 +15,6 @@ public sealed class HttpFetcher : IFetcher, IDisposable
 
     private readonly FetchSettings _settings;
     private readonly AddressGuard _guard;
-    private readonly CookieJar? _cookies;
     private readonly ResponseReader _reader;
     private readonly HttpMessageInvoker _client;
 
@@ -29,7 +28,6 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         options.Validate();
         _settings = options.Settings;
         _guard = new AddressGuard(_settings.AllowedNetworks);
-        _cookies = _settings.Cookies ? new CookieJar(time) : null;
         _reader = new ResponseReader(_settings, time);
 
         // With a proxy, every connection goes to the proxy that the settings name.
@@ -51,19 +49,18 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         deadline.CancelAfter(_settings.Timeout);
         for (var tries = 1; ; tries++)
         {
-            Invariant.Check(tries <= 2);
+            Invariant.Check(tries <= Limits.SendsMax);
             try
             {
                 using var asked = Message(request);
                 using var message = await _client.SendAsync(asked, deadline.Token).ConfigureAwait(false);
                 var response = await _reader.ReadAsync(request, message, deadline.Token).ConfigureAwait(false);
-                return watch.End(WithCookies(request.Url, response));
+                return watch.End(response);
             }
-            catch (HttpRequestException failure) when (tries == 1 && failure.HttpRequestError == HttpRequestError.ResponseEnded)
+            catch (HttpRequestException failure)
+                when (!request.IsPaced && tries < Limits.SendsMax && failure.GetBaseException() is FetchException { IsStale: true })
             {
-                // The server closed the connection before it sent anything. Simple servers do that under load, to about one connection in
-                // twenty, without reading the request.
-                watch.Resends();
+                watch.Resends(tries);
             }
             catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
             {
@@ -72,17 +69,6 @@ public sealed class HttpFetcher : IFetcher, IDisposable
                 return watch.End(new FetchResponse { Problem = isLate ? FetchProblem.Timeout : FetchProblems.Classify(failure, HasProxy) });
             }
         }
-    }
-
-    private FetchResponse WithCookies(CanonicalUrl url, FetchResponse response)
-    {
-        response = _cookies?.Take(url, response.Headers) == true ? response with { ChangedCookies = true } : response;
-        return _cookies is not null && response.IsRedirect && CanonicalUrl.TryResolve(url, response.Location, out var next)
-            ? response with
-            {
-                Cookies = _cookies.HeaderFor(next),
-            }
-            : response;
     }
 
     private HttpRequestMessage Message(FetchRequest request)
@@ -107,7 +93,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         Add("User-Agent", _settings.UserAgent);
         Add("Accept", "text/html,application/xhtml+xml;q=0.9,*/*;q=0.5");
         Add("Accept-Encoding", "gzip, deflate, br, zstd");
-        Add("Cookie", request.Cookies.Length > 0 ? request.Cookies : _cookies?.HeaderFor(url));
+        Add("Cookie", request.Cookies);
         Add("If-None-Match", earlier?.ETag);
         Add("If-Modified-Since", earlier?.LastModified);
         return message;

@@ -16,6 +16,7 @@ internal static class HttpStack
             UseProxy = options.Settings.Proxy.Length > 0,
             Proxy = FetchRules.ProxyOf(options.Settings) is { } proxy ? Through(proxy) : null,
             ConnectCallback = (context, cancellationToken) => dialer.ConnectAsync(context.DnsEndPoint, cancellationToken),
+            PlaintextStreamFilter = static (context, _) => ValueTask.FromResult(Filter(context)),
             ConnectTimeout = options.ConnectTimeout,
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(15),
@@ -27,6 +28,11 @@ internal static class HttpStack
             // Other sites receive no trace headers. This also turns off the base library's own spans of requests.
             ActivityHeadersPropagator = null,
         };
+
+    private static Stream Filter(SocketsHttpPlaintextStreamFilterContext context) =>
+        context.NegotiatedHttpVersion.Major == 1 && context.InitialRequestMessage.Method == HttpMethod.Get
+            ? new Http1Stream(context.PlaintextStream)
+            : context.PlaintextStream;
 
     private static WebProxy Through(Uri proxy) =>
         new($"{proxy.Scheme}://{proxy.Authority}")

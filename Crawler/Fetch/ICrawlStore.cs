@@ -10,4 +10,11 @@ internal interface ICrawlStore : IQueueCommands
 
     /// <summary>Waits until a queue probably has a message to lease. Waiting writes nothing to the log.</summary>
     Task WhenReadyAsync(QueueId queue, CancellationToken cancellationToken);
+
+    /// <summary>Reads a key, linearizably; null if it does not exist.</summary>
+    async Task<KeyValue?> GetAsync(byte[] key, CancellationToken cancellationToken)
+    {
+        var answer = await AskAsync(QueueQuery.Get(key), isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false);
+        return answer.Keys is [var found] ? found : null;
+    }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Http.Headers;
 using Wetware.Core;
 using Wetware.Crawler.Urls;
@@ -12,7 +13,7 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
     {
         var head = ReadHead(message);
         var (isSuccess, archives) = (message.IsSuccessStatusCode, settings.Archive && !request.IsRobots);
-        if (head.Problem != FetchProblem.None || (!isSuccess && !archives))
+        if (head.Problem != FetchProblem.None || head.Status < 200 || (!isSuccess && !archives))
         {
             return head;
         }
@@ -27,7 +28,7 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
         var stream = await message.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         var sent = await Body.ReadAsync(stream, message.Content.Headers.ContentLength, most, cancellationToken).ConfigureAwait(false);
         head = archives ? head with { Exchange = ExchangeOf(request.Url, message, head, sent) } : head;
-        return isSuccess ? await DecodeAsync(request, head, type, sent, cancellationToken).ConfigureAwait(false) : head;
+        return isSuccess ? await DecodeAsync(request, head, type, sent).ConfigureAwait(false) : head;
     }
 
     /// <summary>The password of a proxy stays out of the archive.</summary>
@@ -43,22 +44,24 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
     /// <summary>The parser of robots.txt needs one more byte to see that the last line is incomplete.</summary>
     private int BytesMaxOf(FetchRequest request) => request.IsRobots ? Limits.RobotsBytesMax + 1 : settings.BodyBytesMax;
 
-    private async ValueTask<FetchResponse> DecodeAsync(
-        FetchRequest request,
-        FetchResponse head,
-        string type,
-        Body sent,
-        CancellationToken cancellationToken
-    )
+    private static async ValueTask<Body?> UnpackAsync(FetchResponse head, Body sent, bool isSitemap, int most)
+    {
+        var decoded = await sent.DecodeAsync(head.Headers.Joined("Content-Encoding"), most).ConfigureAwait(false);
+        return isSitemap && decoded is { IsGzip: true } file ? await file.DecodeAsync("gzip", most).ConfigureAwait(false) : decoded;
+    }
+
+    private async ValueTask<FetchResponse> DecodeAsync(FetchRequest request, FetchResponse head, string type, Body sent)
     {
         var (most, isSitemap) = (BytesMaxOf(request), !request.IsRobots && MayBeSitemapFile(request.Url, type));
-        var decoded = await sent.DecodeAsync(head.Headers.Joined("Content-Encoding"), most, cancellationToken).ConfigureAwait(false);
-        if (isSitemap && decoded is { IsGzip: true } file)
+        var decoded = await UnpackAsync(head, sent, isSitemap, Math.Min(most, Limits.SmallBodyBytesMax)).ConfigureAwait(false);
+        if (most > Limits.SmallBodyBytesMax && (decoded?.IsCut == true || sent.Bytes.Count > Limits.SmallBodyBytesMax))
         {
-            decoded = await file.DecodeAsync("gzip", most, cancellationToken).ConfigureAwait(false);
+            await (request.Permit?.TakeAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+            decoded = await UnpackAsync(head, sent, isSitemap, most).ConfigureAwait(false);
         }
 
-        if (decoded is not { } body)
+        // A robots.txt that breaks off may have lost the rule that matters.
+        if (decoded is not { } body || (request.IsRobots && body.IsCut && !sent.IsCut && body.Bytes.Count < most))
         {
             return head with { Problem = FetchProblem.CodingBroken };
         }
@@ -110,13 +113,18 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
                 Headers = headers,
                 Location = headers["Location"] is { } location ? Percent.EncodeOctets(location) : null,
                 ContentType = headers.Joined("Content-Type"),
-                RetryAfterMilliseconds = RetryAfter(message.Headers),
+                RetryAfterMilliseconds = RetryAfter(headers["Retry-After"], message.Headers),
             };
     }
 
     /// <summary>A date counts from the server's own Date, because its clock may be wrong.</summary>
-    private ulong RetryAfter(HttpResponseHeaders headers)
+    private ulong RetryAfter(string? text, HttpResponseHeaders headers)
     {
+        if (double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds))
+        {
+            return ulong.CreateSaturating(seconds * 1000);
+        }
+
         var wait = headers.RetryAfter is { Date: { } date } ? date - (headers.Date ?? time.GetUtcNow()) : headers.RetryAfter?.Delta;
         return wait > TimeSpan.Zero ? (ulong)wait.Value.TotalMilliseconds : 0;
     }

@@ -17,7 +17,11 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     /// <summary>A host that cannot be reached at all gets fewer attempts, so that a mistyped start URL fails in seconds.</summary>
     private const uint UnreachedAttemptsMax = 4;
     private const int SiteBytes = 200;
-    private static readonly SiteRules s_ignored = new(RobotsRules.AllowAll, FetchProblem.None, ulong.MaxValue);
+    private const string Claim = "/claim";
+    private const string More = "/more";
+
+    /// <summary>How long a host rests while a redirect of its file waits for a turn. Then its next URL asks for the file too.</summary>
+    private const uint AwayMilliseconds = 1000;
     private readonly ConcurrentDictionary<string, SiteRules> _sites = new(StringComparer.Ordinal);
     private int _bytes;
 
@@ -28,73 +32,99 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public async ValueTask<(SiteRules? Site, CrawlDecision? Instead)> FindAsync(Turn turn, ulong now, CancellationToken cancellationToken)
     {
-        var origin = turn.Task.Target.Origin;
-        var site = plan.Request.IgnoreRobots ? s_ignored : _sites.GetValueOrDefault(origin);
-        if (site?.FreshUntil > now)
+        var (page, isAway) = (turn.Task.Target, turn.Task.RobotsHops.Count > 0);
+        if (!isAway && _sites.GetValueOrDefault(page.Origin) is { } site && site.FreshUntil > now)
         {
             return (site, null);
         }
 
-        var name = $"{plan.Keys}robots/{turn.Task.Target.Scheme}/{turn.Lane:x}";
-        var (key, claim) = (Encoding.UTF8.GetBytes(name), Encoding.UTF8.GetBytes(name + "/claim"));
-        var answer = await store.AskAsync(QueueQuery.Get(key), isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false);
-        var (old, revision) = answer.Keys is [var stored] ? (RobotsFile.Decode(stored.Value.Span), stored.Revision) : (null, 0);
+        var (old, revision) = await LoadAsync(page, cancellationToken).ConfigureAwait(false);
         if (old?.FreshUntil > now)
         {
-            return (Remember(origin, old), null);
+            return isAway ? (null, Move(turn, [], [])) : (Remember(page.Origin, old), null);
+        }
+
+        if (await store.GetAsync(Frontier.RestKeyOf(turn.Task.Next), cancellationToken).ConfigureAwait(false) is { } rest)
+        {
+            Invariant.Check(rest.Expires > now);
+            return (null, step.Yield(turn, new LanePace(turn.Lane, 0, 0, (uint)(rest.Expires - now))));
+        }
+
+        if (plan.Request.IgnoreRobots)
+        {
+            return (Remember(page.Origin, new(default, FetchProblem.None, ulong.MaxValue)), null);
         }
 
         Invariant.Check(turn.Lease.Deadline > now);
         var take = QueueCommand.Transact(
-            QueueOperation.Expect(key, revision),
-            QueueOperation.Expect(claim, 0),
-            QueueOperation.Put(claim, default, turn.Lease.Deadline - now)
+            QueueOperation.Expect(KeyOf(page, ""), revision),
+            QueueOperation.Expect(KeyOf(page, Claim), 0),
+            QueueOperation.Put(KeyOf(page, Claim), default, turn.Lease.Deadline - now)
         );
         if ((await store.ExecuteAsync(take, cancellationToken).ConfigureAwait(false)).Status == QueueStatus.KeyChanged)
         {
             return (null, step.Yield(turn, new LanePace(turn.Lane, 0, 0, ClaimedMilliseconds)));
         }
 
-        var visit = await FetchAsync(turn.Task.Target, cancellationToken).ConfigureAwait(false);
-        return (null, Conclude(turn, visit, old, now, key, QueueOperation.Delete(claim)));
+        var (visit, hops) = await FetchAsync(turn, cancellationToken).ConfigureAwait(false);
+        var release = QueueOperation.Delete(KeyOf(page, Claim));
+        return (null, visit is null ? Move(turn, hops, [Rest(plan.LaneOf(page), AwayMilliseconds), release]) : Conclude(turn, visit, old, now, [release, .. CrawlStep.Rest(visit)]));
     }
 
-    private CrawlDecision Conclude(Turn turn, Visit visit, RobotsFile? old, ulong now, byte[] key, QueueOperation release)
+    private byte[] KeyOf(CanonicalUrl page, string end) => Encoding.UTF8.GetBytes($"{plan.Keys}robots/{page.Scheme}/{Frontier.LaneOf(page):x}{end}");
+
+    private QueueOperation Rest(ulong lane, uint milliseconds) => QueueOperation.Pace(plan.Urls, new LanePace(lane, 0, 0, milliseconds));
+
+    /// <summary>Lets a URL wait for the host of the last hop, or for its own if there is none.</summary>
+    private CrawlDecision Move(Turn turn, List<CanonicalUrl> hops, QueueOperation[] more) =>
+        new(QueueCommand.Transact([.. plan.Continue(turn, turn.Task with { RobotsHops = hops }), .. more]));
+
+    private async Task<(RobotsFile? File, ulong Revision)> LoadAsync(CanonicalUrl page, CancellationToken cancellationToken)
+    {
+        if (await store.GetAsync(KeyOf(page, ""), cancellationToken).ConfigureAwait(false) is not { } first)
+        {
+            return default;
+        }
+
+        var isFull = first.Value.Length == QueueLimits.ValueBytesMax;
+        var more = isFull ? await store.GetAsync(KeyOf(page, More), cancellationToken).ConfigureAwait(false) : null;
+        return (RobotsFile.Decode([.. first.Value.Span, .. more?.Revision == first.Revision ? more.Value.Value.Span : []]), first.Revision);
+    }
+
+    private CrawlDecision Conclude(Turn turn, Visit visit, RobotsFile? old, ulong now, QueueOperation[] more)
     {
         var verdict = new FetchResponse { Problem = visit.Problem, Status = visit.Status }.AsRobots(plan.Request.Fetch);
         var (isReached, problem) = (!verdict.IsUnreachable, verdict.Refusal);
+        var (home, page) = (plan.TurnOf(turn.Lease, turn.Task with { RobotsHops = [] }), turn.Task.Target);
         var isHopeless = problem is FetchProblem.ConnectFailed or FetchProblem.NameUnknown && turn.Lease.Attempts >= UnreachedAttemptsMax;
         if (!isReached && old is null && !isHopeless && plan.Retry.ShouldRetry(visit, turn.Lease.Attempts, turn.Task.Url, out var pause))
         {
-            // The whole host rests, and the same URL asks again. So its attempts count those for the file.
-            var slow = step.PaceAfter(turn, visit, RobotsRules.AllowAll);
-            return step.Retry(turn, slow with { LeasesMax = 1, RestMilliseconds = Math.Max(pause, slow.RestMilliseconds) }, 0, release);
+            // The whole host rests, and the same URL asks again. So its attempts count those for the file. Another host keeps its pace.
+            var slow = step.PaceAfter(turn, visit, RobotsRules.AllowAll) with { LeasesMax = home.Lane == turn.Lane ? 1u : 0 };
+            return step.Retry(turn, slow with { RestMilliseconds = Math.Max(pause, slow.RestMilliseconds) }, 0, [Rest(home.Lane, pause), .. more]);
         }
 
         // An older file stays valid while the new one is unreachable (RFC 9309, section 2.4).
         var file = isReached ? new RobotsFile(visit.IsPage ? visit.Body : default, FetchProblem.None, 0) : old ?? new(default, problem, 0);
-        var pace = step.PaceAfter(turn, visit, Parse(file));
-        var wait = (ulong)visit.ElapsedMilliseconds + pace.RestMilliseconds + pace.DelayMilliseconds;
+        var pace = step.PaceAfter(home, visit, Parse(file));
+        var wait = Math.Max(pace.RestMilliseconds, pace.DelayMilliseconds);
         var life = file.Problem == FetchProblem.None ? Limits.RobotsCacheMilliseconds : Limits.RobotsRetryMilliseconds;
-        var put = QueueOperation.Put(key, (file with { FreshUntil = now + wait + life }).Encode());
+        var values = (file with { FreshUntil = now + visit.ElapsedMilliseconds + wait + life }).Encode().Chunk(QueueLimits.ValueBytesMax);
+        more = [.. more, .. values.Select((value, i) => QueueOperation.Put(KeyOf(page, i == 0 ? "" : More), value))];
+        if (file.Problem == FetchProblem.None && turn.Task.RobotsHops.Count == 0)
+        {
+            return step.Yield(turn, pace, more);
+        }
+
+        more = [.. more, QueueOperation.Pace(plan.Urls, pace with { RestMilliseconds = wait }), Rest(turn.Lane, wait)];
         if (file.Problem == FetchProblem.None)
         {
-            return step.Yield(turn, pace, put, release);
+            return Move(turn, [], more);
         }
 
         // The URL fails now. Among many hosts, its next turn can come so late that it would be used for the file again.
-        var failed = step.Skip(
-            turn,
-            new Visit
-            {
-                FinalUrl = turn.Task.Target,
-                Problem = problem,
-                FetchedAt = now,
-            },
-            RobotsRules.AllowAll
-        );
-        var rest = QueueOperation.Pace(plan.Urls, pace with { RestMilliseconds = Math.Max(pace.RestMilliseconds, pace.DelayMilliseconds) });
-        return failed with { Command = QueueCommand.Transact([.. failed.Command.Operations, rest, put, release]) };
+        var failed = step.Skip(home, new Visit { FinalUrl = page, Problem = problem, FetchedAt = now }, RobotsRules.AllowAll);
+        return failed with { Command = QueueCommand.Transact([.. failed.Command.Operations, .. more]) };
     }
 
     private RobotsRules Parse(RobotsFile file) =>
@@ -112,31 +142,31 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     }
 
     /// <summary>After too many redirects, or an invalid one, the site has no file (RFC 9309, section 2.3.1.2).</summary>
-    private async Task<Visit> FetchAsync(CanonicalUrl page, CancellationToken cancellationToken)
+    /// <returns>The last response, or null if the last hop needs a turn of its own.</returns>
+    private async Task<(Visit? Visit, List<CanonicalUrl> Hops)> FetchAsync(Turn turn, CancellationToken cancellationToken)
     {
-        if (!CanonicalUrl.TryResolve(page, "/robots.txt", out var url))
+        if (!CanonicalUrl.TryResolve(turn.Task.Target, "/robots.txt", out var own))
         {
-            return new Visit { FinalUrl = page };
+            return (new Visit { FinalUrl = turn.Task.Target }, []);
         }
 
-        var started = time.GetTimestamp();
-        for (var redirects = 0; ; redirects++)
+        var (hops, started) = (turn.Task.RobotsHops.ToList(), time.GetTimestamp());
+        var isPaced = hops.Count > 0 || plan.Request.Delay > TimeSpan.Zero;
+        while (true)
         {
-            var response = await fetcher.FetchAsync(new(url) { IsRobots = true }, cancellationToken).ConfigureAwait(false);
-            if (
-                !response.IsRedirect
-                || redirects == Limits.RobotsRedirectsMax
-                || !CanonicalUrl.TryResolve(url, response.Location, out var next)
-            )
+            var url = hops.LastOrDefault(own);
+            var response = await fetcher.FetchAsync(new(url) { IsRobots = true, IsPaced = isPaced }, cancellationToken).ConfigureAwait(false);
+            if (!response.IsRedirect || hops.Count >= Limits.RobotsRedirectsMax || !CanonicalUrl.TryResolve(url, response.Location, out var next))
             {
-                return Visit.Of(url, response, redirects) with
-                {
-                    ElapsedMilliseconds = (uint)time.GetElapsedTime(started).TotalMilliseconds,
-                };
+                var elapsed = (uint)time.GetElapsedTime(started).TotalMilliseconds;
+                return (Visit.Of(url, response, hops.Count) with { ElapsedMilliseconds = elapsed }, hops);
             }
 
-            url = next;
-            await Task.Delay(plan.Request.Delay, time, cancellationToken).ConfigureAwait(false);
+            hops.Add(next);
+            if (isPaced || Frontier.LaneOf(next) != Frontier.LaneOf(own))
+            {
+                return (null, hops);
+            }
         }
     }
 }

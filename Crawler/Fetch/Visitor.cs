@@ -1,27 +1,48 @@
+using System.Text;
 using Wetware.Core;
+using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// Uses the turn of a URL: checks robots.txt and traps, fetches, and follows the redirects that need not wait. Safe for concurrent use.
 /// </summary>
-internal sealed class Visitor
+internal sealed class Visitor : IDisposable
 {
     private readonly CrawlPlan _plan;
-    private readonly IFetcher _fetcher;
+    private readonly ICrawlStore _store;
     private readonly int _redirectsMax;
     private readonly IItemProcessor? _processor;
     private readonly TimeProvider _time = TimeProvider.System;
     private readonly SharedRobots _robots;
+    private readonly SemaphoreSlim _largeBodies = new(1);
+
+    /// <summary>Pages that this node has reached by redirects. The frontier does not know them.</summary>
+    private readonly KnownUrls _targets = new();
 
     public Visitor(CrawlPlan plan, ICrawlStore store, IFetcher fetcher, FetcherOptions options, IItemProcessor? processor = null)
     {
-        (_plan, _fetcher, _redirectsMax, _processor) = (plan, fetcher, options.RedirectsMax, processor);
+        (_plan, _store, _redirectsMax, _processor) = (plan, store, options.RedirectsMax, processor);
         Step = new CrawlStep(plan);
-        _robots = new SharedRobots(plan, Step, store, fetcher, _time);
+        Cookies = new SharedCookies(plan, store, fetcher, _time);
+        _robots = new SharedRobots(plan, Step, store, Cookies, _time);
     }
 
     public CrawlStep Step { get; }
+
+    public SharedCookies Cookies { get; }
+
+    public void Dispose() => _largeBodies.Dispose();
+
+    /// <summary>Called when a result is stored.</summary>
+    public void Learn(PageItem item)
+    {
+        if (item is { Outcome: PageOutcome.Page, Redirects: > 0 })
+        {
+            _targets.Add(item.FinalUrl);
+        }
+    }
 
     /// <summary>Visits a URL, and says how its lease ends.</summary>
     /// <param name="turn">The URL.</param>
@@ -52,7 +73,8 @@ internal sealed class Visitor
             return Step.Skip(turn, none, site.Rules, trap);
         }
 
-        var (visit, next) = await FollowAsync(task, site.Rules, cancellationToken).ConfigureAwait(false);
+        using var permit = new BodyPermit(_largeBodies, cancellationToken);
+        var (visit, next) = await FollowAsync(task, site.Rules, permit, cancellationToken).ConfigureAwait(false);
         visit = visit with { FetchedAt = at, ElapsedMilliseconds = (uint)_time.GetElapsedTime(started).TotalMilliseconds };
         if (next is not null)
         {
@@ -68,14 +90,15 @@ internal sealed class Visitor
     }
 
     /// <summary>Returns the last response, and the rest of the task if a redirect needs another turn.</summary>
-    private async ValueTask<(Visit Visit, UrlTask? Next)> FollowAsync(UrlTask task, RobotsRules rules, CancellationToken cancellationToken)
+    private async ValueTask<(Visit Visit, UrlTask? Next)> FollowAsync(UrlTask task, RobotsRules rules, BodyPermit permit, CancellationToken cancellationToken)
     {
         Exchange[] exchanges = [];
+        var isPaced = _plan.DelayAfter(rules, 0) > 0;
         while (true)
         {
             var url = task.Target;
-            var response = await _fetcher
-                .FetchAsync(new(url) { Validators = task.Validators, Cookies = task.Cookies }, cancellationToken)
+            var response = await Cookies
+                .FetchAsync(new(url) { Validators = task.Validators, IsPaced = isPaced, Permit = permit }, cancellationToken)
                 .ConfigureAwait(false);
             exchanges = response.Exchange is { } exchange ? [.. exchanges, exchange] : exchanges;
             var visit = Visit.Of(url, response, task.Hops.Count) with { Exchanges = exchanges };
@@ -89,18 +112,33 @@ internal sealed class Visitor
                 : (next.Equals(task.Url) || task.Hops.Contains(next)) && !response.ChangedCookies ? FetchProblem.RedirectLoop
                 : task.Hops.Count >= _redirectsMax ? FetchProblem.RedirectsTooMany
                 : !_plan.Scope.Contains(next, task.Depth) ? FetchProblem.OutOfScope
+                : !response.ChangedCookies && await IsKnownAsync(task, next, cancellationToken).ConfigureAwait(false) ? FetchProblem.RedirectKnown
                 : FetchProblem.None;
             if (problem != FetchProblem.None)
             {
-                return (visit with { Problem = problem }, null);
+                var isNamed = problem is FetchProblem.OutOfScope or FetchProblem.RedirectKnown;
+                return (visit with { Problem = problem, FinalUrl = isNamed ? next! : url }, null);
             }
 
             Invariant.Check(next is not null);
-            task = task with { Hops = [.. task.Hops, next], Cookies = response.Cookies };
-            if (next.Origin != url.Origin || _plan.DelayAfter(rules, 0) > 0 || !rules.Allows(next.PathAndQuery))
+            task = task with { Hops = [.. task.Hops, next] };
+            if (next.Origin != url.Origin || isPaced || !rules.Allows(next.PathAndQuery))
             {
                 return (visit, task);
             }
         }
+    }
+
+    /// <summary>Whether another result has or will have the target of a redirect.</summary>
+    private async Task<bool> IsKnownAsync(UrlTask task, CanonicalUrl target, CancellationToken cancellationToken)
+    {
+        var key = Frontier.KeyOf(_plan.Request, target);
+        var query = QueueQuery.Lanes(_plan.Urls, 0, Encoding.UTF8.GetBytes(key));
+        // With normalization, a URL can redirect to another spelling of itself.
+        return _targets.Contains(target.Text)
+            || (
+                key != Frontier.KeyOf(_plan.Request, task.Url)
+                && await _store.AskAsync(query, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false) is { Lanes.IsKnown: true }
+            );
     }
 }

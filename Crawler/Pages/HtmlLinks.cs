@@ -44,7 +44,7 @@ internal static class HtmlLinks
         var tag = scanner.Tag;
         switch (name)
         {
-            case "a" or "area" when !HtmlText.Words(tag["rel"]?.ToLowerInvariant()).Contains("nofollow"):
+            case "a" or "area" when !HtmlText.Relations(tag["rel"]).Contains("nofollow"):
                 page.Add(LinkKinds.Pages, tag["href"] ?? tag["xlink:href"]);
                 break;
             case "frame" or "iframe":

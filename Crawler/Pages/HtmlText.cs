@@ -17,7 +17,12 @@ internal static class HtmlText
     public static ReadOnlySpan<char> Before(ReadOnlySpan<char> text, string ends) =>
         text.IndexOfAny(ends) is >= 0 and var at ? text[..at] : text;
 
-    public static string[] Words(string? text) => text?.Split([.. White], StringSplitOptions.RemoveEmptyEntries) ?? [];
+    /// <summary>The first words of a text, so that a huge one does not become millions of strings.</summary>
+    public static string[] Words(string? text, string separators = White) =>
+        text is null ? [] : TextCut.At(text, Limits.WordCharactersMax).Split([.. separators], StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>The words of a rel attribute. Search engines also accept commas between them.</summary>
+    public static string[] Relations(string? text) => Array.ConvertAll(Words(text, White + ","), word => word.ToLowerInvariant());
 
     public static string Decode(ReadOnlySpan<char> text, bool isAttribute)
     {

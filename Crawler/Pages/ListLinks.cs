@@ -20,6 +20,7 @@ internal static class ListLinks
             return false;
         }
 
+        page.ListsSitemaps = scanner.Tag.Name[prefix.Length..] is "sitemapindex";
         var root = page.Base = page.Resolve(scanner.Tag["xml:base"]) ?? page.Base;
         while (scanner.MoveNext())
         {
@@ -36,22 +37,22 @@ internal static class ListLinks
         return true;
     }
 
-    /// <summary>Reads a text if it is a sitemap: each line is an absolute URL.</summary>
+    /// <summary>Reads a text if it is a sitemap: most lines besides comments are absolute URLs.</summary>
     public static void ReadText(ReadOnlySpan<char> text, PageDraft page)
     {
+        var majority = 0;
         foreach (var line in text.EnumerateLines())
         {
-            if (!line.IsWhiteSpace() && !line.TrimStart().StartsWith("http://") && !line.TrimStart().StartsWith("https://"))
-            {
-                return;
-            }
+            majority += IsUrl(line) ? 1 : line.TrimStart() is [] or ['#', ..] ? 0 : -1;
         }
 
-        foreach (var line in text.EnumerateLines())
+        foreach (var line in (majority > 0 ? text : []).EnumerateLines())
         {
-            page.Add(LinkKinds.Pages, line.IsWhiteSpace() ? null : line.ToString());
+            page.Add(LinkKinds.Pages, IsUrl(line) ? line.ToString() : null);
         }
     }
+
+    private static bool IsUrl(ReadOnlySpan<char> line) => line.TrimStart().StartsWith("http://") || line.TrimStart().StartsWith("https://");
 
     private static void ReadElement(ReadOnlySpan<char> name, in HtmlScanner scanner, PageDraft page)
     {

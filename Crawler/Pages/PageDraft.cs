@@ -31,6 +31,8 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
 
     public string? Language { get; set; }
 
+    public bool ListsSitemaps { get; set; }
+
     public bool Follows(LinkKinds kind) => (settings.Follow & kind) != 0;
 
     public bool IsOurName(ReadOnlySpan<char> name) =>
@@ -62,7 +64,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     /// <summary>Takes a link element or an entry of a Link header.</summary>
     public void AddRelated(string? relations, string? reference)
     {
-        var words = HtmlText.Words(relations?.ToLowerInvariant());
+        var words = HtmlText.Relations(relations);
         var kinds = words.Aggregate(LinkKinds.None, (all, word) => all | KindOf(word));
         if (words.Contains("canonical"))
         {
@@ -81,9 +83,9 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     public void Obey(string? directives)
     {
         var isForUs = true;
-        foreach (var item in (directives ?? "").ToLowerInvariant().Split(',', ';'))
+        foreach (var item in HtmlText.Words(directives, ",;"))
         {
-            var parts = item.Split(':', StringSplitOptions.TrimEntries);
+            var parts = item.ToLowerInvariant().Split(':', StringSplitOptions.TrimEntries);
             var namesCrawler =
                 parts is [not ("unavailable_after" or ['m', 'a', 'x', '-', ..]) and var name, _, ..] && HeaderText.IsToken(name);
             isForUs = namesCrawler ? parts[0] == "*" || IsOurName(parts[0]) : isForUs;
@@ -102,6 +104,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         var title = TextCut.At(string.Join(' ', HtmlText.Words(Title)), Limits.TitleCharactersMax);
         return new PageLinks(_noFollow ? [] : _links, title, _noIndex, _noFollow)
         {
+            ListsSitemaps = ListsSitemaps,
             NoArchive = _noArchive,
             LinksCut = _noFollow ? 0 : _cut,
             Canonical = _canonical ?? "",

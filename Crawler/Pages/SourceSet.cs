@@ -17,7 +17,7 @@ internal static partial class SourceSet
     public static List<string> References(ReadOnlySpan<char> text)
     {
         var references = new List<string>();
-        while (!(text = text.TrimStart(HtmlText.White + ",")).IsEmpty)
+        while (references.Count <= Limits.LinksMax && !(text = text.TrimStart(HtmlText.White + ",")).IsEmpty)
         {
             var url = HtmlText.Before(text, HtmlText.White);
             Invariant.Check(!url.IsEmpty);

@@ -22,6 +22,9 @@ internal static class Heap
     /// <summary>Records that something large was in use and is garbage now. It is collected soon.</summary>
     public static void Released(long bytes) => Interlocked.Add(ref s_released, bytes);
 
+    /// <summary>Records that an unknown part of the heap has become garbage. It is collected soon.</summary>
+    public static void ExpectLess() => Released(GC.GetTotalMemory(forceFullCollection: false));
+
     /// <summary>Collects and compacts the heap once on another thread. Does nothing if that is in progress.</summary>
     public static void Compact()
     {

@@ -10,10 +10,13 @@ internal sealed class ArchiveCodec
     /// <summary>Bytes of records in a message, so that the messages that wait for a slow reader take little memory.</summary>
     public const int PartBytes = 248 << 10;
 
+    /// <summary>Bytes of the records of a response: twice the largest body. A longer one is skipped.</summary>
+    private const int RecordBytesMax = 256 << 20;
+
     private readonly List<byte> _records = [];
 
-    /// <summary>The messages of a response. One transaction must enqueue them all, so that they follow each other.</summary>
-    public static List<byte[]> Encode(ArchivedResponse response)
+    /// <summary>The messages of a response. Unless they are early, one transaction must enqueue them all.</summary>
+    public static List<byte[]> Encode(ArchivedResponse response, bool isEarly)
     {
         var parts = new List<byte[]>();
         for (var start = 0; start < response.Records.Length; start += PartBytes)
@@ -28,6 +31,7 @@ internal sealed class ArchiveCodec
             wire.SetDigest(response.Digest);
             wire.ResponseLength = response.ResponseLength;
             wire.Start = start;
+            wire.IsEarly = isEarly;
             wire.IsLast = end == response.Records.Length;
             wire.SetRecords(response.Records.Span[start..end]);
             parts.Add(message.ToArray());
@@ -35,6 +39,29 @@ internal sealed class ArchiveCodec
         }
 
         return parts;
+    }
+
+    /// <summary>The message that stands for early parts.</summary>
+    public static byte[] Refer(IReadOnlyList<ulong> offsets)
+    {
+        using var message = new MessageBuilder();
+        var list = message.InitRoot<Generated.ArchivePart.Builder>().InitEarlyParts(offsets.Count);
+        for (var i = 0; i < offsets.Count; i++)
+        {
+            list[i] = offsets[i];
+        }
+
+        return message.ToArray();
+    }
+
+    /// <summary>The offsets of the parts that a reader gets instead of a stored message; null if it gets the message itself.</summary>
+    /// <exception cref="DecodeException">The message is malformed.</exception>
+    public static ulong[]? PartsInPlaceOf(ReadOnlyMemory<byte> stored)
+    {
+        using var message = new MessageReader();
+        message.Open(stored);
+        var wire = message.GetRoot<Generated.ArchivePart.Reader>();
+        return wire.IsEarly || wire.HasEarlyParts ? [.. wire.EarlyParts] : null;
     }
 
     /// <summary>
@@ -57,7 +84,7 @@ internal sealed class ArchiveCodec
 
     private ArchivedResponse? Take(Generated.ArchivePart.Reader wire)
     {
-        if (wire.Start != _records.Count || wire.Start > QueueLimits.CommandBytesMax)
+        if (wire.Start != _records.Count || wire.Start > RecordBytesMax)
         {
             _records.Clear();
             return null;

@@ -70,6 +70,9 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>Whether to refuse pages whose text is nearly that of a recent page of their host, and to ignore their links.</summary>
     public bool SkipSimilar { get; init; }
 
+    /// <summary>Whether the hosts of a registrable domain share one pace and one budget, and get one request at a time.</summary>
+    public bool ByDomain { get; init; }
+
     /// <summary>Programs that follow <see cref="Rom"/>. Each gets the item of the one before it, and changes or drops it.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> ItemFilters { get; init; } = [];
 

@@ -12,4 +12,7 @@ public sealed record CrawlSeed(string Url)
 
     /// <summary>What an earlier result says about the version of the page, for a conditional request; empty for nothing.</summary>
     public string Validators { get; init; } = "";
+
+    /// <summary>The page on which an earlier crawl found it; empty for none. With one, patterns and depth apply as to a link.</summary>
+    public string Referrer { get; init; } = "";
 }

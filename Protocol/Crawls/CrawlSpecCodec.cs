@@ -47,6 +47,7 @@ internal static class CrawlSpecCodec
         wire.DelayFactor = request.DelayFactor;
         wire.Subdomains = request.Subdomains;
         wire.AllowTraps = request.AllowTraps;
+        wire.ByDomain = request.ByDomain;
         wire.SkipSimilar = request.SkipSimilar;
         TextList.Write(wire.InitProgramLimits(request.ProgramLimits.Count), request.ProgramLimits);
         wire.SetItemSchema(request.ItemSchema);
@@ -79,6 +80,7 @@ internal static class CrawlSpecCodec
             DelayFactor = wire.DelayFactor,
             Subdomains = wire.Subdomains,
             AllowTraps = wire.AllowTraps,
+            ByDomain = wire.ByDomain,
             SkipSimilar = wire.SkipSimilar,
             ProgramLimits = TextList.Read(wire.ProgramLimits),
             ItemSchema = wire.ItemSchema.ToString(),

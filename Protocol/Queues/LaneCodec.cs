@@ -33,7 +33,7 @@ internal static class LaneCodec
             lanes[i] = new(lane.Label.ToArray(), lane.Accepted, lane.Open, lane.Leased, lane.Delay, lane.RestsUntil, Read(lane.Counts));
         }
 
-        return new LaneReport(wire.Count, wire.Accepted, Read(wire.Counts), lanes);
+        return new LaneReport(wire.Count, wire.Accepted, Read(wire.Counts), lanes, wire.IsKnown, wire.HasIdle);
     }
 
     private static ulong[] Read(ScalarListReader<ulong> wire)

@@ -5,4 +5,6 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Accepted">The keys that they have accepted.</param>
 /// <param name="Counts">The sums of their counters.</param>
 /// <param name="Largest">Those with the most messages, then those with the most keys.</param>
-internal sealed record LaneReport(uint Count, ulong Accepted, ulong[] Counts, LaneInfo[] Largest);
+/// <param name="IsKnown">Whether the queue has accepted the key of the query.</param>
+/// <param name="HasIdle">Whether a lane without a lease is due.</param>
+internal sealed record LaneReport(uint Count, ulong Accepted, ulong[] Counts, LaneInfo[] Largest, bool IsKnown, bool HasIdle);

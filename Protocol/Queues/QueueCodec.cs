@@ -91,6 +91,7 @@ public static class QueueCodec
                 break;
             case QueryKind.Lanes:
                 var lanes = wire.InitLanes();
+                lanes.SetKey(query.Key.Span);
                 (lanes.Queue, lanes.Count) = (query.Queue.Value, (uint)query.Count);
                 break;
             case QueryKind.Get:
@@ -190,6 +191,7 @@ public static class QueueCodec
         wire.Queue = command.Queue.Value;
         wire.Count = (uint)command.Count;
         wire.Visibility = command.VisibilityMilliseconds;
+        wire.IdleOnly = command.IsIdleOnly;
         wire.Bytes = (uint)command.BytesMax;
     }
 

@@ -29,6 +29,9 @@ public sealed record QueueCommand
     /// <summary>The largest number of payload bytes for Lease; 0 for the limit of the machine.</summary>
     public int BytesMax { get; private init; }
 
+    /// <summary>Whether a lease takes messages only from lanes that have none.</summary>
+    internal bool IsIdleOnly { get; init; }
+
     /// <summary>The first offset that Purge keeps.</summary>
     public ulong Below { get; private init; }
 

@@ -8,11 +8,11 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Crawls;
 
-/// <summary>One node crawls generated sites, in turns with Scrapy. Each must request each page once. Their starts are not timed.</summary>
+/// <summary>One node crawls generated sites, in turns with rivals. Each must request each page once. Their starts are not timed.</summary>
 internal static class CrawlBench
 {
-    /// <summary>Scrapy gets a smaller site, because it takes much longer.</summary>
-    private const int RivalPagesMax = 2000;
+    /// <summary>Rivals get a smaller site, because they take much longer.</summary>
+    private const int RivalPagesMax = 700;
 
     private const string Spider = """
         import os, sys, time, scrapy
@@ -31,13 +31,29 @@ internal static class CrawlBench
         process.start()
         """;
 
+    private const string Crawlee = """
+        const { CheerioCrawler, Configuration, log } = require(require('path').resolve(process.argv[1], 'node_modules/@crawlee/cheerio'));
+        const now = () => [Date.now() / 1e3, (process.cpuUsage().user + process.cpuUsage().system) / 1e6];
+        let began, ended;
+        log.setLevel(log.LEVELS.ERROR);
+        new CheerioCrawler({ minConcurrency: 16, maxConcurrency: 16, respectRobotsTxtFile: true, async requestHandler(page) {
+            began ??= now();
+            await page.pushData({ url: page.request.url, title: page.$('title').text() });
+            await page.enqueueLinks();
+            ended = now();
+        } }, new Configuration({ persistStorage: false })).run([process.argv[2]])
+            .then(() => console.log(`${ended[0] - began[0]} ${ended[1] - began[1]}`));
+        """;
+
     public static Command Command()
     {
         var (pages, hosts) = (new CountOption("--pages", 20_000, "Pages of each host.", 1), new CountOption("--hosts", 1, "Hosts.", 1));
         var (runs, delay) = (new CountOption("--runs", 5, "Crawls.", 1), new CountOption("--delay", 0, "Crawl-delay in milliseconds."));
         var ww = new Option<string>("--ww") { Description = "The program of the node.", DefaultValueFactory = _ => WwProgram.Built };
         var python = new Option<string?>("--scrapy") { Description = "A Python that has Scrapy.", HelpName = "python" };
-        var command = new Command("crawl", "Pages per second of one node, and of Scrapy.") { pages, hosts, delay, runs, ww, python };
+        var npm = new Option<string?>("--crawlee") { Description = "Where npm has installed @crawlee/cheerio.", HelpName = "folder" };
+        var all = new Option<bool>("--all") { Description = "Also archive, follow all kinds of links, normalize, and match patterns." };
+        var command = new Command("crawl", "Pages per second of one node, and of Scrapy and Crawlee.") { pages, hosts, delay, runs, all, ww, python, npm };
         command.SetAction(
             async (parsed, stop) =>
             {
@@ -47,20 +63,16 @@ internal static class CrawlBench
                 var (count, pause) = (parsed.GetValue(pages), TimeSpan.FromMilliseconds(parsed.GetValue(delay)));
                 for (var run = 0; run < parsed.GetValue(runs); run++)
                 {
-                    await CrawlAsync(
-                        node,
-                        [.. Enumerable.Range(0, parsed.GetValue(hosts)).Select(_ => new GeneratedHost(count, pause))],
-                        stop
-                    );
+                    var sites = Enumerable.Range(0, parsed.GetValue(hosts)).Select(_ => new GeneratedHost(count, pause));
+                    await CrawlAsync(node, [.. sites], parsed.GetValue(all), stop);
                     if (parsed.GetValue(python) is { } program)
                     {
-                        using var host = new GeneratedHost(Math.Min(count, RivalPagesMax), TimeSpan.Zero);
-                        using var rival = new Child(program, ["-c", Spider, host.Root + "0"]);
-                        var times = Array.ConvertAll((await rival.LineAsync(stop)).Split(' '), text =>
-                            double.Parse(text, CultureInfo.InvariantCulture)
-                        );
-                        await rival.EndedAsync(stop);
-                        Report("scrapy", [host], times[0], times[1], "");
+                        await RivalAsync("scrapy", program, ["-c", Spider], count, stop);
+                    }
+
+                    if (parsed.GetValue(npm) is { } modules)
+                    {
+                        await RivalAsync("crawlee", "node", ["-e", Crawlee, modules], count, stop);
                     }
                 }
             }
@@ -68,12 +80,28 @@ internal static class CrawlBench
         return command;
     }
 
-    private static async Task CrawlAsync(WwNode node, GeneratedHost[] hosts, CancellationToken stop)
+    private static async Task RivalAsync(string name, string program, string[] arguments, int pages, CancellationToken stop)
+    {
+        using var host = new GeneratedHost(Math.Min(pages, RivalPagesMax), TimeSpan.Zero);
+        using var rival = new Child(program, [.. arguments, host.Root + "0"]);
+        var times = Array.ConvertAll((await rival.LineAsync(stop)).Split(' '), text => double.Parse(text, CultureInfo.InvariantCulture));
+        await rival.EndedAsync(stop);
+        Report(name, [host], times[0], times[1], "");
+    }
+
+    private static async Task CrawlAsync(WwNode node, GeneratedHost[] hosts, bool hasAll, CancellationToken stop)
     {
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, stop);
+        var all = new FetchSettings
+        {
+            Archive = true,
+            Follow = LinkKinds.Pages | LinkKinds.Alternates | LinkKinds.Assets | LinkKinds.Forms,
+            Normalize = UrlNormalization.Escapes | UrlNormalization.Query | UrlNormalization.Tracking | UrlNormalization.Slash,
+        };
         var request = new CrawlRequest([.. hosts.Select(static host => host.Root + "0")])
         {
-            Fetch = new() { AllowedNetworks = ["loopback"] },
+            Fetch = (hasAll ? all : FetchSettings.Default) with { AllowedNetworks = ["loopback"] },
+            Exclude = hasAll ? ["*.pdf", "re:/print/[0-9]+"] : [],
         };
         var (clock, before, memory) = (Stopwatch.StartNew(), node.Process.Usage.Processor, 0L);
         var id = await client.Session.Crawls.StartAsync(request, stop);
@@ -99,7 +127,7 @@ internal static class CrawlBench
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{name, -6} {pages / seconds, 6:0} pages/s  {1000 * processor / pages:0.000} ms of processor time each  {memory}"
+                $"{name, -7} {pages / seconds, 6:0} pages/s  {1000 * processor / pages:0.000} ms of processor time each  {memory}"
             )
         );
     }

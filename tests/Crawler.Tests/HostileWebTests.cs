@@ -114,25 +114,67 @@ public class HostileWebTests
     }
 
     [Fact]
-    public async Task The_cookies_of_a_redirect_reach_its_target_through_another_node()
+    public async Task All_nodes_send_the_cookies_that_one_has_got()
     {
-        var redirect = await FetchAsync(Response("Set-Cookie: ok=1\nLocation: /", status: 302));
-        using var server = new RawServer(_ => Response(Html));
-        Assert.True(
-            CrawlCodec.TryDecodeTask(
-                CrawlCodec.Encode(new UrlTask(server.Url(), 0, "") { Hops = [server.Url()], Cookies = redirect.Cookies }),
-                out var task
-            )
+        using var server = new RawServer(request =>
+            request.StartsWith("GET / ", StringComparison.Ordinal)
+                ? Response(Html + "\nSet-Cookie: s=1", string.Concat(Enumerable.Range(0, 30).Select(i => $"<a href={i}>")))
+                : Response(Html, status: request.Contains("Cookie: s=1", StringComparison.Ordinal) ? 200 : 403)
         );
-        using var other = new HttpFetcher(new FetcherOptions { Settings = Local });
-        await other.FetchAsync(new(task.Target) { Cookies = task.Cookies }, default);
-        Assert.Contains("Cookie: ok=1", server.Requests.Single(), StringComparison.Ordinal);
+        await using var crawl = new Crawl(server.Url());
+        Array.ForEach([1, 1, 1], parallelism => crawl.AddWorker(parallelism));
+        Assert.Equal(31, (await crawl.FinishAsync()).Values.Count(item => item.Status == 200));
+    }
+
+    [Theory]
+    [InlineData("gzip")]
+    [InlineData("deflate")]
+    [InlineData("br")]
+    public async Task A_coding_that_breaks_off_is_cut_and_no_robots_file(string coding)
+    {
+        var whole = Pack(string.Join(' ', Enumerable.Range(0, 5000)), coding);
+        Assert.False((await FetchAsync(Response("Content-Encoding: " + coding, whole))).IsCut);
+        using var server = new RawServer(_ => Response("Content-Encoding: " + coding, whole[..^900]));
+        Assert.True((await FetchAsync(server.Url(), Local)).IsCut);
+        Assert.Equal("robots.txt is unreachable", (await CrawlAsync(server.Url(), Local))["/"].Error);
     }
 
     [Fact]
-    public void Cookies_keep_to_their_host_path_scheme_time_and_room()
+    public async Task Malformed_header_lines_are_skipped()
     {
-        var jar = new CookieJar(TimeProvider.System);
+        var head = "Bad Name: x\n folded\nno colon\nA: b\n c\nRetry-After: 99999999999";
+        var response = await FetchAsync("HTTP/1.1 103 X\r\nbad\r\n\r\n" + Response(head, "a b\n\n"));
+        Assert.Equal((200, 5, 99999999999000), (response.Status, response.Body.Length, (long)response.RetryAfterMilliseconds));
+    }
+
+    [Fact]
+    public async Task A_host_with_a_delay_gets_one_request_for_each_attempt()
+    {
+        using var server = new RawServer(request => request.Split(' ')[1] == "/" ? null : Response(Html, "User-agent: *\nCrawl-delay: 0.01"));
+        Assert.Equal((4u, 5), ((await CrawlAsync(server.Url(), Local))["/"].Attempts, server.Requests.Count));
+    }
+
+    [Fact]
+    public async Task A_large_robots_file_keeps_its_end_and_cannot_take_long()
+    {
+        var rules = Enumerable.Range(0, 4000).Select(_ => $"Disallow: /*{Convert.ToBase64String(RandomNumberGenerator.GetBytes(75))}\n");
+        var (file, longest) = ($"User-agent: *\n{string.Concat(rules)}Disallow: /secret", "/" + new string('a', 4000));
+        using var server = new RawServer(request => Response(Html, request.Split(' ')[1] == "/" ? $"<a href=secret><a href={longest}>" : file));
+        Assert.Equal(2, (await CrawlAsync(server.Url(), Local)).Values.Count(item => item.Error == "robots.txt forbids it"));
+    }
+
+    [Fact]
+    public async Task A_proxy_carries_a_whole_crawl()
+    {
+        using var proxy = new RawServer(_ => Response(Html, "<a href=/a>"));
+        await CrawlAsync(Samples.Url("http://site.localhost:1/"), new() { Proxy = proxy.Url().Text });
+        Assert.Equal(3, proxy.Requests.Count(request => request.StartsWith("GET http://site.localhost:1/", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Cookies_keep_to_their_path_scheme_time_and_room()
+    {
+        var jar = new CookieJar([], DateTimeOffset.UtcNow);
         Set(
             "a=0; Path=/",
             "a=1; Path=/; Domain=example",
@@ -142,9 +184,9 @@ public class HostileWebTests
             "d=; Max-Age=0",
             "e=5; expires=Thu, 01-Jan-1970 00:00:01 GMT"
         );
+        jar = new CookieJar(jar.Encode(), DateTimeOffset.UtcNow);
         Assert.Equal("b=2; a=1", jar.HeaderFor(Samples.Url("http://a.example/x/z")));
         Assert.Equal("a=1", jar.HeaderFor(Samples.Url("https://a.example/xy")));
-        Assert.Equal("", jar.HeaderFor(Samples.Url("http://b.example/x/z")));
         Set([.. Enumerable.Range(0, 200).Select(n => $"c{n}={new string('x', 500)}")]);
         Assert.InRange(jar.HeaderFor(Samples.Url("http://a.example/x")).Length, 4096, 8192);
 
@@ -167,7 +209,10 @@ public class HostileWebTests
                 _ => Response(Html),
             }
         );
-        Assert.Contains("/lonely", await CrawlAsync(server.Url("/robots.txt"), new() { Sitemaps = true }));
+        var options = new FetcherOptions { Settings = new() { Sitemaps = true } };
+        await using var crawl = new Crawl(server.Url("/robots.txt"), options, depthMax: 1, rules: new([]) { Include = ["/lone"] });
+        crawl.AddWorker();
+        Assert.Contains("/lonely", await crawl.FinishAsync());
     }
 
     [Fact]

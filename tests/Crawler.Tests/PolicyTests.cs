@@ -63,7 +63,7 @@ public class PolicyTests
     public void A_temporary_failure_returns_the_url_and_an_overloaded_host_rests(int status, ulong asked, uint rest)
     {
         var operations = Decide(Plain, Failed(status) with { RetryAfterMilliseconds = asked }).Command.Operations;
-        Assert.Equal((2, rest, OperationKind.Nack), (operations.Count, operations[0].NewPace!.RestMilliseconds, operations[1].Kind));
+        Assert.Equal((rest > 0 ? 3 : 2, rest, OperationKind.Nack), (operations.Count, operations[0].NewPace!.RestMilliseconds, operations[1].Kind));
     }
 
     [Theory]
@@ -140,7 +140,7 @@ public class PolicyTests
                 Plain with
                 {
                     Exclude = ["re:("],
-                },
+                }, Plain with { Exclude = ["re:\u4e00"] }, Plain with { Exclude = [@"re:\u4e00"] }, Plain with { Exclude = [.. Enumerable.Repeat("re:a", 17)] },
                 Plain with
                 {
                     Exclude = ["re:(?=a)b"],
@@ -165,11 +165,18 @@ public class PolicyTests
         Assert.Equal(links, Decide(Plain with { Languages = ["en"] }, Page($"<html lang='{language}'><a href=b>")).Item!.Links);
 
     [Theory]
-    [InlineData("/", "/x/a/b/a/b/a/b/a/b/", true)]
-    [InlineData("/", "/p?a=1&a=1&a=1&a=1", true)]
+    [InlineData("/x/a/b/a/b/a/b/", "/x/a/b/a/b/a/b/a/b/", true)]
+    [InlineData("/p?a=1&a=1&a=1", "/p?a=1&a=1&a=1&a=1", true)]
     [InlineData("/cal/2028/12", "/cal/2029/1", true)]
-    [InlineData("/c?date=1990-01-01", "/c?date=1989-12-31", true)]
+    [InlineData("/c?date=1900-01-01", "/c?date=1899-12-31", true)]
     [InlineData("/c?month=12&year=2028", "/c?month=1&year=2029", true)]
+    [InlineData("/a?date=20281231", "/a?date=20290101", true)]
+    [InlineData("/events/2028/", "/events/2029/", true)]
+    [InlineData("/c?Year=2028", "/c?Year=2030", true)]
+    [InlineData("/e?d=31-12-2028", "/e?d=01-01-2029", true)]
+    [InlineData("/archive/1990/01", "/archive/1989/12", false)]
+    [InlineData("/tile?x=1&y=1500", "/tile?x=1&y=1499", false)]
+    [InlineData("/", "/f/all/all/all/all", false)]
     [InlineData("/", "/log/log/log/index.html", false)]
     [InlineData("/", "/files/0/0/0/0/0/1.png", false)]
     [InlineData("/cal/2026/12", "/cal/2027/1", false)]
@@ -180,8 +187,10 @@ public class PolicyTests
 
     [Theory]
     [InlineData("/a;jsessionid=0123456789ABCDE#?p=1", true)]
-    [InlineData("/a?sid=0123456789abcde#&p=1", true)]
+    [InlineData("/a?sid=0123456789abcdef0123456789abcde#&p=1", true)]
     [InlineData("/a?sid=0123456789abcdef&p=#", false)]
+    [InlineData("/story?sid=100000000000000000000000000#", false)]
+    [InlineData("/talk?session_id=keynote-202#", false)]
     [InlineData("/talks?session_id=#", false)]
     public void Session_ids_make_no_new_url(string url, bool isSame) =>
         Assert.Equal(isSame, Frontier.KeyOf(Plain, Url(url.Replace('#', '1'))) == Frontier.KeyOf(Plain, Url(url.Replace('#', '2'))));
@@ -194,14 +203,44 @@ public class PolicyTests
         Assert.Null(pages.FindOrAdd(Url("/3"), Text(3000)));
         Assert.Equal(Url("/3").Text, pages.FindOrAdd(Url("/copy"), Text(3001)));
 
+        byte[] script = [.. "<SCRIPT>"u8, .. Text(50_000), .. "</script>"u8];
+        Assert.All(Enumerable.Range(0, 20), i => Assert.Null(pages.FindOrAdd(Url($"/s{i}"), [.. script, .. Text(i * 100)[..400]])));
+
         static byte[] Text(int from) => Encoding.ASCII.GetBytes(string.Join("<br>", Enumerable.Range(from, 2000)));
     }
+
+    [Theory]
+    [InlineData("a.example", "a.example.", true, true)]
+    [InlineData("a.b.example.co.uk", "example.co.uk:81", false, true)]
+    [InlineData("a.co.uk", "b.co.uk", false, false)]
+    [InlineData("a.b.ck", "c.b.ck", false, false)]
+    [InlineData("a.www.ck", "www.ck", false, true)]
+    [InlineData("1.2.3.4", "2.2.3.4", false, false)]
+    public void Hosts_share_a_lane_by_name_or_by_domain(string one, string other, bool usually, bool byDomain)
+    {
+        var plan = new CrawlPlan(new(1), new(2), "", Plain, Scope(Plain), RetryPolicy.Default);
+        Assert.Equal((usually, byDomain), (Share(plan), Share(plan with { Request = Plain with { ByDomain = true } })));
+
+        bool Share(CrawlPlan rules) => rules.LaneOf(Url("http://" + one)) == rules.LaneOf(Url("http://" + other));
+    }
+
+    [Theory]
+    [InlineData("<a rel=ugc,nofollow href=a>", 1)]
+    [InlineData("<meta name=robots content=nofollow>", 0)]
+    public void Nofollow_stops_a_link_or_all_also_those_of_programs(string html, uint links) =>
+        Assert.Equal(links, Decide(Plain, Page(html) with { Extract = ItemExtract.None with { Links = [new(Url("/b"), null)] } }).Item!.Links);
+
+    [Theory]
+    [InlineData("big5", "8740 8862 A440 8122 FF 87", "\u43F0\u00CA\u0304\u4E00\uFFFD\"\uFFFD\uFFFD")]
+    [InlineData("euc-jp", "8FB0A1 A4A2 8EB1 8FB03C", "\u4E02\u3042\uFF71\uFFFD<")]
+    public void Supplements_of_encodings_are_decoded(string label, string hex, string text) =>
+        Assert.Equal(text, Encodings.WebEncoding.Find(label)!.Decode([.. hex.Split(' ').SelectMany(Convert.FromHexString)]));
 
     private static CrawlScope Scope(CrawlRequest request) => new(request, ["site.example"]);
 
     private static CrawlDecision Decide(CrawlRequest request, Visit visit) =>
         new CrawlStep(new CrawlPlan(new(1), new(2), "", request, Scope(request), RetryPolicy.Default)).Decide(
-            new Turn(new(new LeaseToken(5, 1), Attempts: 1, Deadline: 0, default), new UrlTask(Url("/page"), 2, "r")),
+            new Turn(new(new LeaseToken(5, 1), Attempts: 1, Deadline: 0, default), new UrlTask(Url("/page"), 2, "r"), Lane: 1),
             visit,
             RobotsRules.AllowAll
         );

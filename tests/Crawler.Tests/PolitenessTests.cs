@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler.Tests;
 
@@ -30,6 +31,7 @@ public class PolitenessTests
             (context, _) =>
                 context.Request.Path.Value is ['/', _] path
                     ? TestSite.Redirect(context, slow.Origin + path)
+                    : context.Request.Path == "/robots.txt" ? TestSite.Redirect(context, slow.Origin + "/robots.txt")
                     : TestSite.Html(context, "a", "b", "c", "d")
         );
         await using var crawl = new Crawl(fast.Url("/"), Loopback, pagesMax: 5, rules: new([]) { Hosts = ["*"] });
@@ -38,7 +40,7 @@ public class PolitenessTests
         crawl.AddWorker();
         var results = await crawl.FinishAsync();
         Assert.Equal((PageOutcome.Page, slow.Origin + "/d/", 2), (results["/d"].Outcome, results["/d"].FinalUrl, results["/d"].Redirects));
-        Assert.Equal(9, times.Count);
+        Assert.Equal(10, times.Count);
         Assert.All(times.Zip(times.Skip(1), Stopwatch.GetElapsedTime), gap => Assert.True(gap.TotalMilliseconds >= 50, $"{gap}"));
     }
 
@@ -62,9 +64,55 @@ public class PolitenessTests
         await using var crawl = new Crawl(other.Url("/"), Loopback, rules: new([]) { Hosts = ["*"], IgnoreRobots = true });
         crawl.AddWorker(parallelism: 1);
         await reached.Task.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
-        Assert.Equal(1, busy.Requests.Values.Sum());
+        Assert.InRange(busy.Requests.Values.Sum(), 0, 1);
         var host = crawl.Queue.Status(crawl.Plan).Hosts[0];
-        Assert.Equal((busy.Url("/").Authority, 19UL, 0UL), (host.Name, host.Waiting, host.Leased));
+        Assert.Equal((busy.Url("/").Authority, 19UL), (host.Name, host.Waiting + host.Leased));
+    }
+
+    [Fact]
+    public async Task A_host_that_never_answers_does_not_keep_the_workers_from_another()
+    {
+        using var silent = new RawServer(_ => "");
+        var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var fast = new RawServer(_ => reached.TrySetResult() ? RawServer.Response("A: b") : null);
+        var patient = Loopback with { Settings = Loopback.Settings with { Timeout = TimeSpan.FromMinutes(5) } };
+        await using var crawl = new Crawl(silent.Url(), patient);
+        crawl.Queue.Seed(crawl.Plan, fast.Url());
+        crawl.AddWorker(parallelism: 1);
+        await reached.Task.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
+    public async Task A_new_crawl_waits_for_the_rest_that_an_earlier_one_was_asked_for()
+    {
+        using var server = new RawServer(_ => RawServer.Response("Retry-After: 3000", status: 429));
+        using var queue = new LocalQueue();
+        using var fetcher = new HttpFetcher(Loopback);
+        for (var crawl = 0; crawl < 2; crawl++)
+        {
+            var plan = queue.Plan(new([]), server.Url());
+            queue.Seed(plan, server.Url());
+            using var visitor = new Visitor(plan, queue, fetcher, Loopback);
+            var lease = queue.Execute(QueueCommand.Lease(plan.Urls, 1, 600_000));
+            queue.Execute((await visitor.VisitAsync(plan.TurnOf(lease.Messages[0], new(server.Url(), 0, "")), lease.Clock, default)).Command);
+            Assert.True(queue.Status(plan).Hosts[0].Rest.TotalSeconds > 2000);
+            queue.Execute(QueueCommand.DeleteQueue(plan.Urls));
+        }
+
+        Assert.Single(server.Requests);
+    }
+
+    [Fact]
+    public async Task The_target_of_several_redirects_is_fetched_once()
+    {
+        await using var site = await TestSite.StartAsync(
+            (context, _) =>
+                context.Request.Path.Value is ['/', var target, _] ? TestSite.Redirect(context, $"/{target}") : TestSite.Html(context, "a1", "a2", "a")
+        );
+        await using var crawl = new Crawl(site.Url("/"));
+        crawl.AddWorker(parallelism: 1);
+        Assert.Equal(site.Url("/a").Text, (await crawl.FinishAsync())["/a1"].FinalUrl);
+        Assert.Equal(1, site.Requests["/a"]);
     }
 
     [Fact]

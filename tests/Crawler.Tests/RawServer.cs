@@ -9,10 +9,10 @@ namespace Wetware.Crawler.Tests;
 internal sealed class RawServer : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly Func<string, string> _answer;
+    private readonly Func<string, string?> _answer;
 
-    /// <param name="answer">Returns the bytes for a request's head. The connection then stays open until the client closes it.</param>
-    public RawServer(Func<string, string> answer)
+    /// <param name="answer">Returns the bytes for a request's head, or null to close the connection.</param>
+    public RawServer(Func<string, string?> answer)
     {
         _answer = answer;
         _listener.Start();
@@ -50,7 +50,12 @@ internal sealed class RawServer : IDisposable
                 var request = string.Join('\n', head);
                 head.Clear();
                 Requests.Enqueue(request);
-                await reader.BaseStream.WriteAsync(Encoding.Latin1.GetBytes(_answer(request)));
+                if (_answer(request) is not { } bytes)
+{
+return;
+}
+
+await reader.BaseStream.WriteAsync(Encoding.Latin1.GetBytes(bytes));
             }
         }
     }

@@ -33,7 +33,10 @@ public class SiteTests
         var expected = (await File.ReadAllLinesAsync(Path.Combine(folder, "expected.tsv"), TestContext.Current.CancellationToken))
             .Skip(1)
             .ToList();
-        var found = results.Select(item => $"{item.Key}\t{item.Value.Outcome.ToString().ToLowerInvariant()}\t{item.Value.Status}");
+        var found =
+            from item in results
+            let last = item.Value.Error == "redirected to a known URL" ? results[new Uri(item.Value.FinalUrl).PathAndQuery] : item.Value
+            select $"{item.Key}\t{last.Outcome.ToString().ToLowerInvariant()}\t{last.Status}";
         Assert.Equal(expected.Order(StringComparer.Ordinal), found.Order(StringComparer.Ordinal));
         Assert.Equal(1 + 2 + 3, crawl.Observer.RetriedCount);
         Assert.DoesNotContain(site.Requests.Keys, path => path.StartsWith("/private/d", StringComparison.Ordinal));

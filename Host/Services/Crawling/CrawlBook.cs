@@ -54,13 +54,14 @@ internal sealed class CrawlBook(CrawlStore store)
     /// <summary>The plan of a crawl, from this replica.</summary>
     /// <param name="id">The crawl.</param>
     /// <param name="authorities">The hosts of its start URLs.</param>
+    /// <param name="cancellationToken">Cancels the wait for the compilation of its patterns.</param>
     /// <exception cref="WetwareException">The crawl has ended.</exception>
-    public async Task<CrawlPlan> PlanAsync(ulong id, IEnumerable<string> authorities) =>
+    public async Task<CrawlPlan> PlanAsync(ulong id, IEnumerable<string> authorities, CancellationToken cancellationToken) =>
         await store.GetAsync(CrawlNames.Spec(id), isLinear: false).ConfigureAwait(false) is { } spec
         && CrawlSpecCodec.Decode(spec.Value) is { } request
         && await store.FindAsync(CrawlNames.Urls(id), isLinear: false).ConfigureAwait(false) is { } urls
         && await store.FindAsync(CrawlNames.Results(id), isLinear: false).ConfigureAwait(false) is { } results
-            ? new CrawlPlan(urls.Id, results.Id, CrawlNames.Keys(id), request, new CrawlScope(request, authorities), s_retry)
+            ? new CrawlPlan(urls.Id, results.Id, CrawlNames.Keys(id), request, await CrawlRequests.InTurnAsync(() => new CrawlScope(request, authorities), cancellationToken).ConfigureAwait(false), s_retry)
             {
                 Archive = (await store.FindAsync(CrawlNames.Archive(id), isLinear: false).ConfigureAwait(false))?.Id ?? default,
             }
@@ -89,17 +90,15 @@ internal sealed class CrawlBook(CrawlStore store)
     public async Task FinishAsync(CrawlStatus status, CancellationToken cancellationToken)
     {
         Invariant.Check(status.Waiting + status.Leased == 0);
-        var reason = "";
-        if (status.Pages == 0)
-        {
-            var (entries, _) = await ResultsAsync(status.Id, 0).ConfigureAwait(false);
-            reason =
-                entries is [var first, ..] && PageItemCodec.TryDecode(first.Payload, out var item)
-                    ? $"no page was fetched; {item.Url}: {item.Error}"
-                    : "it has no start URL";
-        }
-
-        await EndAsync(status.Id, status.Pages == 0 ? CrawlState.Failed : CrawlState.Done, reason, cancellationToken).ConfigureAwait(false);
+        var (entries, _) = await ResultsAsync(status.Id, 0).ConfigureAwait(false);
+        var items = entries.Select(static entry => PageItemCodec.TryDecode(entry.Payload, out var item) ? item : null).OfType<PageItem>();
+        // A robots.txt that was read for its sitemaps does not make a dead site a success.
+        var kinds = items.ToLookup(static item => item.Outcome == PageOutcome.Page && item.Url.EndsWith("/robots.txt", StringComparison.Ordinal));
+        var reason =
+            status.Results == 0 ? "it has no start URL"
+            : status.Pages == (ulong)kinds[true].Count() && kinds[false].FirstOrDefault() is { } first ? Explain(first)
+            : "";
+        await EndAsync(status.Id, reason.Length > 0 ? CrawlState.Failed : CrawlState.Done, reason, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Ends a crawl unless it has ended, and removes all but its status and results.</summary>
@@ -153,6 +152,17 @@ internal sealed class CrawlBook(CrawlStore store)
         var answer = await store.AskAsync(QueueQuery.Scan(queue.Id, from, Limits.ResultsPageMax), isLinear: false).ConfigureAwait(false);
         return (answer.Entries, answer.Next);
     }
+
+    /// <summary>Returns one message of the archive, which this replica must have had.</summary>
+    public async Task<ReadOnlyMemory<byte>> PartAsync(ulong id, ulong offset) =>
+        await store.FindAsync(CrawlNames.Archive(id), isLinear: false).ConfigureAwait(false) is { } queue
+        && await store.AskAsync(QueueQuery.Scan(queue.Id, offset, 1), isLinear: false).ConfigureAwait(false) is { Entries: [var part] }
+            ? part.Payload
+            : throw new WetwareException(FailureReason.NotFound, $"crawl {id} was removed");
+
+    private static string Explain(PageItem item) =>
+        $"no page was fetched; {item.Url}: {item.Error}"
+        + (item.Error == PageReport.Explain(FetchProblem.OutOfScope) ? $"; start at {item.FinalUrl}, or allow it with --host" : "");
 
     /// <summary>Adds the counts of a crawl's frontier; null if it has none.</summary>
     private async Task<CrawlStatus?> CountAsync(CrawlStatus status, int hosts, bool isLinear = false) =>

@@ -9,11 +9,17 @@ namespace Wetware.Host.Services.Crawling;
 /// <summary>Checks requests for crawls.</summary>
 internal static class CrawlRequests
 {
+    private static readonly TaskScheduler s_turns = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 1, 1).ExclusiveScheduler;
+
+    /// <summary>Compiles patterns or a schema of a client. All such work shares one thread, which does not receive messages.</summary>
+    public static Task<T> InTurnAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
+        Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, s_turns);
+
     /// <exception cref="WetwareException">The URL cannot be crawled.</exception>
     public static UrlTask TaskOf(CrawlSeed seed) =>
-        seed.Url.Length > Crawler.Limits.UrlCharactersMax || seed.Validators.Length > Limits.ValidatorCharactersMax
+        Math.Max(seed.Url.Length, seed.Referrer.Length) > Crawler.Limits.UrlCharactersMax || seed.Validators.Length > Limits.ValidatorCharactersMax
             ? throw new WetwareException(FailureReason.Invalid, "a start URL or its validators are too long")
-        : CanonicalUrl.TryParse(seed.Url, out var url) ? new UrlTask(url, seed.Depth, "") { Validators = seed.Validators }
+        : CanonicalUrl.TryParse(seed.Url, out var url) ? new UrlTask(url, seed.Depth, seed.Referrer) { Validators = seed.Validators }
         : throw new WetwareException(FailureReason.Invalid, $"'{seed.Url}' is not an http or https URL");
 
     /// <summary>Returns why the options of a request are invalid; null if they are valid.</summary>

@@ -28,11 +28,11 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
                 },
                 call.Params.IsLoading
             );
-            Refuse(CrawlRequests.Reject(request));
             RequireBatch(request.Seeds.Count, isLoading ? 0 : 1);
             var roms = ReadRoms(call.Params);
             RequireRights(request, roms.Count);
             Refuse(roms.Count == 0 && request.ItemSchema.Length > 0 ? "a schema for items needs a program that makes them" : null);
+            Refuse(await CrawlRequests.InTurnAsync(() => CrawlRequests.Reject(request), call.Cancellation).ConfigureAwait(false));
             foreach (var rom in roms)
             {
                 await bytecode.LoadProgramAsync(Cid.Of(rom), rom, rights.Account, call.Cancellation).ConfigureAwait(false);
@@ -48,7 +48,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             RequireBatch(list.Count, 1);
             foreach (var seed in list)
             {
-                seeds.Add(new CrawlSeed(seed.Url.ToString()) { Depth = seed.Depth, Validators = seed.Validators.ToString() });
+                seeds.Add(new CrawlSeed(seed.Url.ToString()) { Depth = seed.Depth, Referrer = seed.Referrer.ToString(), Validators = seed.Validators.ToString() });
             }
 
             return OwnAsync(call.Params.Id, id => starter.AddAsync(id, seeds, areLast: false, call.Cancellation), call.Cancellation);
@@ -99,7 +99,12 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
                 var page = await book.ResultsAsync(id, next, isArchive).WaitAsync(call.Cancellation).ConfigureAwait(false);
                 foreach (var entry in page.Entries)
                 {
-                    await handler.RecvAsync(entry.Offset, entry.Payload.Span).ConfigureAwait(false);
+                    var early = isArchive ? ArchiveCodec.PartsInPlaceOf(entry.Payload) : null;
+                    for (var i = 0; i < (early?.Length ?? 1); i++)
+                    {
+                        var bytes = early is null ? entry.Payload : await book.PartAsync(id, early[i]).ConfigureAwait(false);
+                        await handler.RecvAsync(entry.Offset, bytes.Span).ConfigureAwait(false);
+                    }
                 }
 
                 if (page.Entries.Count == 0)

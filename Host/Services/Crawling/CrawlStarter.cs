@@ -18,7 +18,10 @@ internal sealed class CrawlStarter(CrawlBook book)
     private readonly CrawlStore _store = book.Store;
 
     /// <summary>Hosts that this node has listed for crawls, so that a long list of URLs stores each host once.</summary>
-    private readonly ConcurrentDictionary<(ulong Crawl, ulong Lane), bool> _listed = new();
+    private readonly ConcurrentDictionary<(ulong Crawl, string Host), bool> _listed = new();
+
+    /// <summary>The plan of the last batch of start URLs, so that a long list compiles its patterns once.</summary>
+    private CrawlPlan? _last;
 
     /// <summary>Creates a crawl, or leaves nothing of it.</summary>
     /// <param name="request">A valid request.</param>
@@ -67,15 +70,16 @@ internal sealed class CrawlStarter(CrawlBook book)
     {
         Invariant.Check(seeds.Count <= CrawlSeed.BatchMax);
         var (status, revision) = await book.FindAsync(id, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false);
-        var plan = await book.PlanAsync(id, []).ConfigureAwait(false);
+        var plan = _last is { } last && last.Keys == CrawlNames.Keys(id) ? last : await book.PlanAsync(id, [], cancellationToken).ConfigureAwait(false);
+        _last = areLast ? null : plan;
         var sitemaps = plan.Request.Fetch.SitemapSources(seeds.Select(static seed => seed.Url)).Select(static url => new CrawlSeed(url));
-        var tasks = seeds.Concat(sitemaps).Select(CrawlRequests.TaskOf).ToArray();
+        var tasks = seeds.Concat(sitemaps).Select(CrawlRequests.TaskOf).Where(task => task.Referrer.Length == 0 || plan.Scope.Permits(task.Url, task.Depth)).ToArray();
         var urls = tasks.Select(plan.Seed).ToArray();
-        var names = tasks.Where((_, i) => !_listed.ContainsKey((id, urls[i].Group))).Select(static task => task.Url.Authority);
+        var names = tasks.Select(static task => task.Url.Authority).Where(name => !_listed.ContainsKey((id, name)));
         var hosts = Encoding.UTF8.GetBytes(string.Join(' ', names.Distinct(StringComparer.Ordinal)));
         var changed = status with
         {
-            Seeds = [.. status.Seeds.Concat(seeds.Select(static seed => seed.Url)).Take(Limits.SeedsShownMax)],
+            Seeds = [.. status.Seeds.Concat(seeds.Select(static seed => CrawlRequests.TaskOf(seed).Url.Text)).Take(Limits.SeedsShownMax)],
             State = areLast ? CrawlState.Running : CrawlState.Loading,
         };
         QueueOperation[] add =
@@ -91,7 +95,7 @@ internal sealed class CrawlStarter(CrawlBook book)
             throw new WetwareException(FailureReason.Conflict, $"crawl {id} takes no more start URLs");
         }
 
-        Array.ForEach(urls, url => _listed.TryAdd((id, url.Group), value: true));
+        Array.ForEach(tasks, task => _listed.TryAdd((id, task.Url.Authority), value: true));
         if (_listed.Count > QueueLimits.LanesMax)
         {
             _listed.Clear();

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Crawler.Fetch;
+using Wetware.Host.Loops;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Services.Crawling;
@@ -67,6 +68,7 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
         _drain.Dispose();
         _abort.Dispose();
         _leave.Dispose();
+        Heap.ExpectLess();
     }
 
     public void Completed(PageItem item)
@@ -91,14 +93,14 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
             hosts.UnionWith(Encoding.UTF8.GetString(key.Value.Span).Split(' ', StringSplitOptions.RemoveEmptyEntries));
         }
 
-        var plan = await book.PlanAsync(id, hosts).ConfigureAwait(false);
+        var plan = await book.PlanAsync(id, hosts, drain).ConfigureAwait(false);
         var processor = await roms.LoadAsync(id, plan.Request).ConfigureAwait(false);
         using var owned = processor as IDisposable;
         var options = new FetcherOptions { Settings = plan.Request.Fetch };
         using var fetcher = new HttpFetcher(options);
         var workers = new CrawlWorkerOptions((int)plan.Request.WorkersPerNode);
         Log.CrawlStarted(logger, id, workers.Parallelism);
-        var visitor = new Visitor(plan, book.Store, fetcher, options, processor);
+        using var visitor = new Visitor(plan, book.Store, fetcher, options, processor);
         await new CrawlWorker(plan, book.Store, visitor, workers, this).RunAsync(drain, _abort.Token).ConfigureAwait(false);
     }
 

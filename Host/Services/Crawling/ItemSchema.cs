@@ -63,6 +63,10 @@ internal sealed class ItemSchema
 
     private static string? Text(JsonNode? node) => node is JsonValue value && value.TryGetValue<string>(out var text) ? text : null;
 
+    /// <summary>The validator reads a reference as a URI. With spaces or escapes, it could find another part than this class.</summary>
+    private static bool IsPlain(string reference) =>
+        reference is ['#', .. var path] && path.All(static one => char.IsAsciiLetterOrDigit(one) || one is '/' or '$' or '_' or '-' or '.');
+
     /// <summary>Walks the schema with its references replaced, and collects its patterns.</summary>
     private void Expand(JsonNode? node, int depth)
     {
@@ -77,10 +81,10 @@ internal sealed class ItemSchema
             if (
                 (name is "$ref" or "$dynamicRef" or "$recursiveRef" || (name == "$id" && depth > 0))
                 && Text(child) is { } reference
-                && !(name == "$ref" && reference.StartsWith('#') && JsonPointer.Parse(reference).TryEvaluate(node!.Root, out target))
+                && !(name == "$ref" && IsPlain(reference) && JsonPointer.Parse(reference).TryEvaluate(node!.Root, out target))
             )
             {
-                throw new FormatException($"'{reference}' is not a part of it, such as '#/$defs/name'");
+                throw new FormatException($"'{reference}' is not a plain path to a part of it, such as '#/$defs/name'");
             }
 
             var patterns =

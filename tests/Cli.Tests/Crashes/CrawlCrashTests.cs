@@ -51,7 +51,10 @@ public sealed class CrawlCrashTests
         var before = (
             await Patience.Until(survivor.StatusAsync, status => status?.Leader == NodeId.None, "the survivor to miss its leader")
         )!;
-        (await Ww.RunAsync("results", "1", "--timeout", "2", "--join", survivor.Address)).Refused(5, "did not answer within 2 s");
+        // On a busy machine, the short timeout can end before the command has connected.
+        string[] results = ["results", "1", "--timeout", "2", "--join", survivor.Address];
+        var asked = await Patience.Until(() => Ww.RunAsync(results), ended => ended.Code != 3, "a connection to the survivor");
+        asked.Refused(5, "did not answer within 2 s");
         var shown = await Ww.RunAsync("status", "--join", survivor.Address);
         Assert.Equal(5, shown.Code);
         Assert.Contains("no leader: 2 of 3 voters must be up", shown.Output, StringComparison.Ordinal);

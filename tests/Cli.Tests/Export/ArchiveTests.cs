@@ -32,8 +32,8 @@ public sealed class ArchiveTests
         var first = Read(Path.Combine(output, "crawl-1-00000.warc.gz"));
         Assert.Equal("warcinfo", first[0]["WARC-Type"]);
         Assert.All(["response", "request", "metadata"], type => Assert.Equal("/ /gone /large /moved /news /target", Paths(first, type)));
-        var cut = Assert.Single(first, record => record.ContainsKey("WARC-Truncated"))[""].Split("\r\n\r\n", 2)[1];
-        Assert.True(cut.Length > 3 << 20 && _large.AsSpan().StartsWith(Encoding.Latin1.GetBytes(cut)));
+        var large = Assert.Single(first, record => record[""].Length > 1 << 20)[""].Split("\r\n\r\n", 2)[1];
+        Assert.True(_large.AsSpan().SequenceEqual(Encoding.Latin1.GetBytes(large)));
         var table = await RunAsync(
             "results",
             "1",

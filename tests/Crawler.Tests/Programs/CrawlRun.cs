@@ -47,7 +47,7 @@ internal class CrawlRun : IDisposable
 
         Assert.True(CrawlCodec.TryDecodeTask(lease.Payload, out var task));
         var page = Site.Page(task.Url.Text);
-        var decision = _step.Decide(new Turn(lease, task), _site.Visit(page, _visits[page]++), RobotsRules.AllowAll);
+        var decision = _step.Decide(_plan.TurnOf(lease, task), _site.Visit(page, _visits[page]++), RobotsRules.AllowAll);
         _sent[worker] = Commands(decision);
         _leases[worker] = null;
         Send(_sent[worker]!.Take(commands));

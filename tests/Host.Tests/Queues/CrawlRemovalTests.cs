@@ -1,5 +1,8 @@
+using System.Buffers;
 using Wetware.Core;
+using Wetware.Host.Services.Crawling;
 using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Queues;
 
@@ -38,5 +41,39 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
         Assert.Empty(await crawls.ListAsync(Limit));
     }
 
+    [Fact]
+    public async Task A_crawl_without_room_is_refused_in_one_line_and_leaves_nothing()
+    {
+        using var machine = new Queue.QueueMachine();
+        var commands = new Direct(machine);
+        var store = new CrawlStore(commands, (query, _) => Task.FromResult(commands.Ask(query)), null!);
+        for (var i = 0; i < QueueLimits.QueuesMax - 3; i++)
+        {
+            await store.CreateAsync($"q{i}", default, Limit);
+        }
+
+        var start = new CrawlStarter(new(store)).StartAsync(new(["http://127.0.0.1:1/"]), [], isLoading: false, Limit);
+        Assert.Matches(@"\Aa crawl needs .*; delete old crawls or queues\z", (await Assert.ThrowsAsync<WetwareException>(() => start)).Message);
+        Assert.Equal((QueueId.None, 1), (machine.Find(CrawlNames.Urls(1)), machine.KeyCount));
+    }
+
     private static async Task<FailureReason> ReasonAsync(Task call) => (await Assert.ThrowsAnyAsync<WetwareException>(() => call)).Reason;
+
+    private sealed class Direct(Queue.QueueMachine machine) : IQueueCommands
+    {
+        public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
+        {
+            var (bytes, reply) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+            QueueCodec.Encode(command, 0, 0, bytes);
+            machine.Apply(machine.Applied.Next, 1, bytes.WrittenSpan, reply);
+            return new(QueueCodec.DecodeReply(reply.WrittenMemory));
+        }
+
+        public byte[] Ask(ReadOnlyMemory<byte> query)
+        {
+            var answer = new ArrayBufferWriter<byte>();
+            machine.Query(query.Span, answer);
+            return answer.WrittenSpan.ToArray();
+        }
+    }
 }

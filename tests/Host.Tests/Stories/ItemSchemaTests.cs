@@ -22,6 +22,7 @@ public sealed class ItemSchemaTests
     [Theory]
     [InlineData("{'$ref':'#'}")]
     [InlineData("{'$ref':'http://127.0.0.1:1/other'}")]
+    [InlineData("{'$ref':'#/$defs/a ','$defs':{'a':true,'a ':true}}")]
     [InlineData("{'type':5}")]
     [InlineData("{")]
     public void A_schema_that_is_broken_endless_or_remote_is_refused(string text) => Assert.Throws<FormatException>(() => Read(text));

@@ -1,0 +1,126 @@
+using System.Buffers;
+using System.Text;
+using Wetware.Core;
+using Wetware.Crawler.Pages;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>
+/// Stands between the base library's client and a server of HTTP/1. It drops malformed header lines, as browsers do. It turns a close
+/// without a response into a failure, because the library would repeat the request at once, whatever the host's delay.
+/// </summary>
+internal sealed class Http1Stream(Stream inner) : Stream
+{
+    private ReadOnlyMemory<byte> _unread;
+    private volatile bool _awaitsHead;
+    private bool _isReused;
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        _awaitsHead = true;
+        return inner.WriteAsync(buffer, cancellationToken);
+    }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        if (_unread.IsEmpty)
+        {
+            // The library can begin to read before it writes the request.
+            var read = await inner.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            if (!_awaitsHead || buffer.IsEmpty)
+            {
+                return read;
+            }
+
+            _unread = await ReadHeadAsync(buffer[..read], cancellationToken).ConfigureAwait(false);
+            (_awaitsHead, _isReused) = (false, true);
+        }
+
+        var count = Math.Min(buffer.Length, _unread.Length);
+        _unread[..count].CopyTo(buffer);
+        _unread = count == _unread.Length ? default : _unread[count..];
+        return count;
+    }
+
+    public override void Flush() => inner.Flush();
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        inner.Dispose();
+        base.Dispose(disposing);
+    }
+
+    private static bool IsHeader(ReadOnlySpan<byte> line) =>
+        line.IndexOf((byte)':') is > 0 and var colon && HeaderText.IsToken(Encoding.Latin1.GetString(line[..colon].TrimEnd((byte)' ')));
+
+    /// <summary>Reads up to the end of the final head. Returns its valid lines, and the bytes that came with them.</summary>
+    private async ValueTask<ReadOnlyMemory<byte>> ReadHeadAsync(ReadOnlyMemory<byte> first, CancellationToken cancellationToken)
+    {
+        if (first.IsEmpty)
+        {
+            throw new FetchException(FetchProblem.ProtocolBroken) { IsStale = _isReused };
+        }
+
+        var (got, kept) = (new ArrayBufferWriter<byte>(first.Length), new ArrayBufferWriter<byte>(first.Length));
+        got.Write(first.Span);
+        var (at, isStatus, isInterim, mayFold) = (0, true, false, false);
+        while (at == 0 || !isStatus || isInterim)
+        {
+            var length = got.WrittenSpan[at..].IndexOf((byte)'\n') + 1;
+            if (length == 0)
+            {
+                await ReadMoreAsync(got, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+
+            var line = got.WrittenSpan.Slice(at, length);
+            if (isStatus && !line.StartsWith("HTTP/"u8))
+            {
+                throw new FetchException(FetchProblem.ProtocolBroken);
+            }
+
+            var isEnd = line.TrimEnd("\r\n"u8).IsEmpty;
+            isInterim = isStatus ? line.Length > 9 && line[9] == '1' && !line[9..].StartsWith("101"u8) : isInterim;
+            mayFold = !isStatus && (line[0] is (byte)' ' or (byte)'\t' ? mayFold : IsHeader(line));
+            kept.Write(isStatus || isEnd || mayFold ? line : []);
+            (at, isStatus) = (at + length, isEnd);
+        }
+
+        kept.Write(got.WrittenSpan[at..]);
+        Invariant.Check(kept.WrittenCount > 0 && kept.WrittenCount <= got.WrittenCount);
+        return kept.WrittenMemory;
+    }
+
+    private async ValueTask ReadMoreAsync(ArrayBufferWriter<byte> got, CancellationToken cancellationToken)
+    {
+        if (got.WrittenCount > Limits.HeaderBytesMax)
+        {
+            throw new FetchException(FetchProblem.TooLarge);
+        }
+
+        var read = await inner.ReadAsync(got.GetMemory(1024), cancellationToken).ConfigureAwait(false);
+        got.Advance(read > 0 ? read : throw new FetchException(FetchProblem.ProtocolBroken));
+    }
+}
