@@ -40,7 +40,16 @@ internal sealed class Http1Stream(Stream inner) : Stream
         if (_unread.IsEmpty)
         {
             // The library can begin to read before it writes the request.
-            var read = await inner.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            int read;
+            try
+            {
+                read = await inner.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            }
+            catch (IOException) when (_awaitsHead)
+            {
+                throw Unanswered();
+            }
+
             if (!_awaitsHead || buffer.IsEmpty)
             {
                 return read;
@@ -75,12 +84,14 @@ internal sealed class Http1Stream(Stream inner) : Stream
     private static bool IsHeader(ReadOnlySpan<byte> line) =>
         line.IndexOf((byte)':') is > 0 and var colon && HeaderText.IsToken(Encoding.Latin1.GetString(line[..colon].TrimEnd((byte)' ')));
 
+    private FetchException Unanswered() => new(FetchProblem.ProtocolBroken) { IsStale = _isReused };
+
     /// <summary>Reads up to the end of the final head. Returns its valid lines, and the bytes that came with them.</summary>
     private async ValueTask<ReadOnlyMemory<byte>> ReadHeadAsync(ReadOnlyMemory<byte> first, CancellationToken cancellationToken)
     {
         if (first.IsEmpty)
         {
-            throw new FetchException(FetchProblem.ProtocolBroken) { IsStale = _isReused };
+            throw Unanswered();
         }
 
         var (got, kept) = (new ArrayBufferWriter<byte>(first.Length), new ArrayBufferWriter<byte>(first.Length));

@@ -1018,6 +1018,12 @@ public static class CrawlService
             /// <summary>The field validators.</summary>
             public global::Wetware.Capnp.TextReader Validators => _raw.GetPointer(1).GetText();
 
+            /// <summary>Whether referrer is set.</summary>
+            public bool HasReferrer => _raw.HasPointer(2);
+
+            /// <summary>The field referrer.</summary>
+            public global::Wetware.Capnp.TextReader Referrer => _raw.GetPointer(2).GetText();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1077,14 +1083,32 @@ public static class CrawlService
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownValidators() => _raw.GetPointer(1).Disown();
 
+            /// <summary>Whether referrer is set.</summary>
+            public bool HasReferrer => _raw.HasPointer(2);
+
+            /// <summary>The field referrer.</summary>
+            public global::Wetware.Capnp.TextBuilder Referrer => _raw.GetPointer(2).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetReferrer(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(2).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetReferrer(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptReferrer(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownReferrer() => _raw.GetPointer(2).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.Seed.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 3)));
         }
     }
 
@@ -2460,6 +2484,9 @@ public static class CrawlSpec
         /// <summary>See docs/crawler.md.</summary>
         public global::Wetware.Capnp.TextReader ItemSchema => _raw.GetPointer(11).GetText();
 
+        /// <summary>The hosts of a registrable domain count as one.</summary>
+        public bool ByDomain => _raw.GetBool(132);
+
         /// <summary>Whether programLimits is set.</summary>
         public bool HasProgramLimits => _raw.HasPointer(12);
 
@@ -2781,6 +2808,13 @@ public static class CrawlSpec
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownItemSchema() => _raw.GetPointer(11).Disown();
+
+        /// <summary>The hosts of a registrable domain count as one.</summary>
+        public bool ByDomain
+        {
+            get => _raw.GetBool(132);
+            set => _raw.SetBool(132, value);
+        }
 
         /// <summary>Whether programLimits is set.</summary>
         public bool HasProgramLimits => _raw.HasPointer(12);

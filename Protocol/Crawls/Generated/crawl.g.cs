@@ -50,8 +50,14 @@ internal static class UrlTask
         /// <summary>Whether cookies is set.</summary>
         public bool HasCookies => _raw.HasPointer(4);
 
-        /// <summary>The Cookie header for the last hop, which another node may request.</summary>
+        /// <summary>Not used any more.</summary>
         public global::Wetware.Capnp.TextReader Cookies => _raw.GetPointer(4).GetText();
+
+        /// <summary>Whether robotsHops is set.</summary>
+        public bool HasRobotsHops => _raw.HasPointer(5);
+
+        /// <summary>The redirects of the robots.txt, while the last one waits for the turn of another host.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> RobotsHops => _raw.GetPointer(5).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -151,7 +157,7 @@ internal static class UrlTask
         /// <summary>Whether cookies is set.</summary>
         public bool HasCookies => _raw.HasPointer(4);
 
-        /// <summary>The Cookie header for the last hop, which another node may request.</summary>
+        /// <summary>Not used any more.</summary>
         public global::Wetware.Capnp.TextBuilder Cookies => _raw.GetPointer(4).Get<global::Wetware.Capnp.TextBuilder>();
 
         /// <summary>Copies text into the field.</summary>
@@ -166,14 +172,32 @@ internal static class UrlTask
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownCookies() => _raw.GetPointer(4).Disown();
 
+        /// <summary>Whether robotsHops is set.</summary>
+        public bool HasRobotsHops => _raw.HasPointer(5);
+
+        /// <summary>The redirects of the robots.txt, while the last one waits for the turn of another host.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> RobotsHops => _raw.GetPointer(5).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetRobotsHops(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(5).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitRobotsHops(int count) => _raw.GetPointer(5).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptRobotsHops(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(5).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownRobotsHops() => _raw.GetPointer(5).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.UrlTask.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 5);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 6);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 5)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 6)));
     }
 }
 
@@ -779,6 +803,15 @@ internal static class ArchivePart
         /// <summary>One gzip member for each record.</summary>
         public global::Wetware.Capnp.DataReader Records => _raw.GetPointer(3).GetData();
 
+        /// <summary>The part was stored before the result of its URL. It counts only where a later message names it.</summary>
+        public bool IsEarly => _raw.GetBool(81);
+
+        /// <summary>Whether earlyParts is set.</summary>
+        public bool HasEarlyParts => _raw.HasPointer(4);
+
+        /// <summary>The offsets of early parts. A message with these has no other fields.</summary>
+        public global::Wetware.Capnp.ScalarListReader<ulong> EarlyParts => _raw.GetPointer(4).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -902,13 +935,38 @@ internal static class ArchivePart
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownRecords() => _raw.GetPointer(3).Disown();
 
+        /// <summary>The part was stored before the result of its URL. It counts only where a later message names it.</summary>
+        public bool IsEarly
+        {
+            get => _raw.GetBool(81);
+            set => _raw.SetBool(81, value);
+        }
+
+        /// <summary>Whether earlyParts is set.</summary>
+        public bool HasEarlyParts => _raw.HasPointer(4);
+
+        /// <summary>The offsets of early parts. A message with these has no other fields.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ulong> EarlyParts => _raw.GetPointer(4).Get<global::Wetware.Capnp.ScalarListBuilder<ulong>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetEarlyParts(global::Wetware.Capnp.ScalarListReader<ulong> value) => _raw.GetPointer(4).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ulong> InitEarlyParts(int count) => _raw.GetPointer(4).Init<global::Wetware.Capnp.ScalarListBuilder<ulong>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptEarlyParts(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownEarlyParts() => _raw.GetPointer(4).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.ArchivePart.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 5);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 4)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 5)));
     }
 }

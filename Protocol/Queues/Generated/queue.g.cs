@@ -182,6 +182,7 @@ internal static class Command
         public global::Wetware.Protocol.Queues.Generated.Command.Lease.Builder InitLease()
         {
             _raw.SetUInt16(8, 5);
+            _raw.SetBool(144, false);
             _raw.SetUInt32(5, 0);
             _raw.SetUInt32(6, 0);
             _raw.SetUInt32(7, 0);
@@ -396,6 +397,9 @@ internal static class Command
             /// <summary>The most payload bytes; 0 for the machine's limit. The first message is returned whatever its size.</summary>
             public uint Bytes => _raw.GetUInt32(8);
 
+            /// <summary>Only from lanes that have no lease.</summary>
+            public bool IdleOnly => _raw.GetBool(144);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -438,6 +442,13 @@ internal static class Command
             {
                 get => _raw.GetUInt32(8);
                 set => _raw.SetUInt32(8, value);
+            }
+
+            /// <summary>Only from lanes that have no lease.</summary>
+            public bool IdleOnly
+            {
+                get => _raw.GetBool(144);
+                set => _raw.SetBool(144, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -883,6 +894,12 @@ internal static class Lanes
         /// <summary>The field largest.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Reader> Largest => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Reader>>();
 
+        /// <summary>Whether the queue has accepted the key of the query.</summary>
+        public bool IsKnown => _raw.GetBool(32);
+
+        /// <summary>Whether a lane without a lease is due.</summary>
+        public bool HasIdle => _raw.GetBool(33);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -966,6 +983,20 @@ internal static class Lanes
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownLargest() => _raw.GetPointer(2).Disown();
+
+        /// <summary>Whether the queue has accepted the key of the query.</summary>
+        public bool IsKnown
+        {
+            get => _raw.GetBool(32);
+            set => _raw.SetBool(32, value);
+        }
+
+        /// <summary>Whether a lane without a lease is due.</summary>
+        public bool HasIdle
+        {
+            get => _raw.GetBool(33);
+            set => _raw.SetBool(33, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Lanes.Reader AsReader() => new(_raw.AsReader());
@@ -2881,6 +2912,7 @@ internal static class Query
         public global::Wetware.Protocol.Queues.Generated.Query.Lanes.Builder InitLanes()
         {
             _raw.SetUInt16(0, 7);
+            _raw.ClearPointer(0);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt32(2, 0);
             return new(_raw);
@@ -3229,6 +3261,12 @@ internal static class Query
             /// <summary>The field count.</summary>
             public uint Count => _raw.GetUInt32(2);
 
+            /// <summary>Whether key is set.</summary>
+            public bool HasKey => _raw.HasPointer(0);
+
+            /// <summary>The field key.</summary>
+            public global::Wetware.Capnp.DataReader Key => _raw.GetPointer(0).GetData();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3258,6 +3296,24 @@ internal static class Query
                 get => _raw.GetUInt32(2);
                 set => _raw.SetUInt32(2, value);
             }
+
+            /// <summary>Whether key is set.</summary>
+            public bool HasKey => _raw.HasPointer(0);
+
+            /// <summary>The field key.</summary>
+            public global::Wetware.Capnp.DataBuilder Key => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetKey(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitKey(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptKey(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownKey() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Query.Lanes.Reader AsReader() => new(_raw.AsReader());
