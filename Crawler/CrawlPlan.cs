@@ -34,7 +34,11 @@ internal sealed record CrawlPlan(QueueId Urls, QueueId Results, string Keys, Cra
     public QueueOperation[] Continue(Turn turn, UrlTask next) =>
         [
             QueueOperation.Ack(Urls, turn.Lease.Token),
-            QueueOperation.Enqueue(Urls, CrawlCodec.Encode(next)) with { Group = LaneOf(next.Next), Priority = QueueLimits.PriorityMax },
+            QueueOperation.Enqueue(Urls, CrawlCodec.Encode(next)) with
+            {
+                Group = LaneOf(next.Next),
+                Priority = QueueLimits.PriorityMax,
+            },
         ];
 
     /// <summary>Adds a start URL.</summary>

@@ -69,7 +69,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
         return new(
             QueueCommand.Transact([
                 Pace(PaceAfter(turn, visit, rules)),
-.. plan.Continue(turn, next), .. VisitArchive.Of(turn.Task, visit).Messages.Select(Archive),
+                .. plan.Continue(turn, next),
+                .. VisitArchive.Of(turn.Task, visit).Messages.Select(Archive),
             ])
         );
     }
@@ -108,7 +109,10 @@ internal sealed class CrawlStep(CrawlPlan plan)
     /// <summary>The pace of a host after a response. One that says it is overloaded rests, and then starts with one request.</summary>
     public LanePace PaceAfter(Turn turn, Visit visit, RobotsRules rules)
     {
-        var rest = AskedRest(visit) is > 0 and var asked ? asked : visit.Status == 429 ? plan.Retry.PauseAfter(turn.Lease.Attempts, turn.Task.Url) : 0;
+        var rest =
+            AskedRest(visit) is > 0 and var asked ? asked
+            : visit.Status == 429 ? plan.Retry.PauseAfter(turn.Lease.Attempts, turn.Task.Url)
+            : 0;
         // The hosts of a domain can have different delays, which hold only if their requests do not overlap.
         var leases = rest > 0 || visit.Problem == FetchProblem.Timeout || plan.Request.ByDomain ? 1 : plan.Request.HostRequestsMax;
         var delay = plan.DelayAfter(rules, visit.ElapsedMilliseconds);

@@ -53,7 +53,10 @@ internal static partial class Traps
     {
         var date = Date().Match(url);
         var (year, last) = (YearOf(date), now + YearsAheadMax);
-        var step = year > last ? 1 : year is > 0 and < YearFirst ? -1 : 0;
+        var step =
+            year > last ? 1
+            : year is > 0 and < YearFirst ? -1
+            : 0;
         var from = step == 0 ? 0 : YearOf(Date().Match(referrer));
         // A number that may be an id counts only where it crosses the limit.
         return (year - from) * step is > 0 and <= YearStepMax

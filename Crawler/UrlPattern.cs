@@ -65,7 +65,10 @@ internal sealed class UrlPattern
     private static Regex Compile(string expression)
     {
         // The cost of an automaton grows with the square of its distinct characters.
-        if (!System.Text.Ascii.IsValid(expression) || expression.Split('\\').Skip(1).Any(static rest => rest is ['u' or 'x' or 'p' or 'P' or (>= '0' and <= '9'), ..]))
+        if (
+            !System.Text.Ascii.IsValid(expression)
+            || expression.Split('\\').Skip(1).Any(static rest => rest is ['u' or 'x' or 'p' or 'P' or (>= '0' and <= '9'), ..])
+        )
         {
             throw new FormatException("URLs are ASCII; in an expression, write characters as in a URL, such as %C3%A9");
         }

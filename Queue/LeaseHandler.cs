@@ -28,7 +28,11 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         var bytesMax = command.LeaseBytes is 0 or > QueueLimits.LeaseBytesMax ? QueueLimits.LeaseBytesMax : (int)command.LeaseBytes;
         var count = 0;
         var bytes = 0;
-        while (count < command.LeaseCount && !(command.LeaseIdleOnly && queue.Lanes?.HasIdle == false) && state.Offer(queue) is not 0 and var first)
+        while (
+            count < command.LeaseCount
+            && !(command.LeaseIdleOnly && queue.Lanes?.HasIdle == false)
+            && state.Offer(queue) is not 0 and var first
+        )
         {
             bytes += state.Messages.Read(first).Payload.Length;
             if (count > 0 && bytes > bytesMax)

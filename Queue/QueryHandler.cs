@@ -100,7 +100,10 @@ internal sealed class QueryHandler : IDisposable
     }
 
     private static (int Count, int Bytes) LimitsOf(Wire.Query.Scan.Reader scan) =>
-        ((int)Math.Min(scan.Count, QueueLimits.ScanCountMax), scan.Bytes is 0 or > QueueLimits.ScanBytesMax ? QueueLimits.ScanBytesMax : (int)scan.Bytes);
+        (
+            (int)Math.Min(scan.Count, QueueLimits.ScanCountMax),
+            scan.Bytes is 0 or > QueueLimits.ScanBytesMax ? QueueLimits.ScanBytesMax : (int)scan.Bytes
+        );
 
     private Wire.Answer.Builder Begin(QueueState state)
     {

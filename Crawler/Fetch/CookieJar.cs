@@ -82,8 +82,7 @@ internal sealed class CookieJar
         var attributes = header.AsSpan(pair.Length);
         var date = HeaderText.Parameter(attributes, "Expires")?.Split(',')[^1].Replace('-', ' ');
         var expires =
-            int.TryParse(HeaderText.Parameter(attributes, "Max-Age"), CultureInfo.InvariantCulture, out var age)
-                ? _now.AddSeconds(age)
+            int.TryParse(HeaderText.Parameter(attributes, "Max-Age"), CultureInfo.InvariantCulture, out var age) ? _now.AddSeconds(age)
             : DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) ? at
             : DateTimeOffset.MaxValue;
         return new Cookie(

@@ -28,7 +28,8 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             {
                 if (visits.Count >= options.Parallelism)
                 {
-                    await Task.WhenAny(visits.Select(static visit => visit.Task).Append(Task.Delay(s_slow / 2, _time, drain))).ConfigureAwait(false);
+                    await Task.WhenAny(visits.Select(static visit => visit.Task).Append(Task.Delay(s_slow / 2, _time, drain)))
+                        .ConfigureAwait(false);
                 }
 
                 await store.WhenReadyAsync(plan.Urls, drain).ConfigureAwait(false);
@@ -55,7 +56,14 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         Invariant.Check(room > 0 || isBusy);
         try
         {
-            if (room <= 0 || (isBusy && await store.AskAsync(QueueQuery.Lanes(plan.Urls, 0), isLinear: false).ConfigureAwait(false) is { Lanes.HasIdle: false }))
+            if (
+                room <= 0
+                || (
+                    isBusy
+                    && await store.AskAsync(QueueQuery.Lanes(plan.Urls, 0), isLinear: false).ConfigureAwait(false)
+                        is { Lanes.HasIdle: false }
+                )
+            )
             {
                 return true;
             }

@@ -20,7 +20,11 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public async Task CatchUpAsync()
     {
-        if (plan.Request.Fetch.Cookies && !_areUsed && await store.GetAsync(_prefix, CancellationToken.None).ConfigureAwait(false) is not null)
+        if (
+            plan.Request.Fetch.Cookies
+            && !_areUsed
+            && await store.GetAsync(_prefix, CancellationToken.None).ConfigureAwait(false) is not null
+        )
         {
             _areUsed = true;
         }
@@ -52,7 +56,10 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
             stored = await store.GetAsync(KeyOf(url), cancellationToken).ConfigureAwait(false);
         }
 
-        return response with { ChangedCookies = true };
+        return response with
+        {
+            ChangedCookies = true,
+        };
     }
 
     private byte[] KeyOf(CanonicalUrl url) => [.. _prefix, .. Encoding.UTF8.GetBytes(url.Host)];

@@ -68,10 +68,16 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
 
         var (visit, hops) = await FetchAsync(turn, cancellationToken).ConfigureAwait(false);
         var release = QueueOperation.Delete(KeyOf(page, Claim));
-        return (null, visit is null ? Move(turn, hops, [Rest(plan.LaneOf(page), AwayMilliseconds), release]) : Conclude(turn, visit, old, now, [release, .. CrawlStep.Rest(visit)]));
+        return (
+            null,
+            visit is null
+                ? Move(turn, hops, [Rest(plan.LaneOf(page), AwayMilliseconds), release])
+                : Conclude(turn, visit, old, now, [release, .. CrawlStep.Rest(visit)])
+        );
     }
 
-    private byte[] KeyOf(CanonicalUrl page, string end) => Encoding.UTF8.GetBytes($"{plan.Keys}robots/{page.Scheme}/{Frontier.LaneOf(page):x}{end}");
+    private byte[] KeyOf(CanonicalUrl page, string end) =>
+        Encoding.UTF8.GetBytes($"{plan.Keys}robots/{page.Scheme}/{Frontier.LaneOf(page):x}{end}");
 
     private QueueOperation Rest(ulong lane, uint milliseconds) => QueueOperation.Pace(plan.Urls, new LanePace(lane, 0, 0, milliseconds));
 
@@ -101,7 +107,15 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         {
             // The whole host rests, and the same URL asks again. So its attempts count those for the file. Another host keeps its pace.
             var slow = step.PaceAfter(turn, visit, RobotsRules.AllowAll) with { LeasesMax = home.Lane == turn.Lane ? 1u : 0 };
-            return step.Retry(turn, slow with { RestMilliseconds = Math.Max(pause, slow.RestMilliseconds) }, 0, [Rest(home.Lane, pause), .. more]);
+            return step.Retry(
+                turn,
+                slow with
+                {
+                    RestMilliseconds = Math.Max(pause, slow.RestMilliseconds),
+                },
+                0,
+                [Rest(home.Lane, pause), .. more]
+            );
         }
 
         // An older file stays valid while the new one is unreachable (RFC 9309, section 2.4).
@@ -123,7 +137,16 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         }
 
         // The URL fails now. Among many hosts, its next turn can come so late that it would be used for the file again.
-        var failed = step.Skip(home, new Visit { FinalUrl = page, Problem = problem, FetchedAt = now }, RobotsRules.AllowAll);
+        var failed = step.Skip(
+            home,
+            new Visit
+            {
+                FinalUrl = page,
+                Problem = problem,
+                FetchedAt = now,
+            },
+            RobotsRules.AllowAll
+        );
         return failed with { Command = QueueCommand.Transact([.. failed.Command.Operations, .. more]) };
     }
 
@@ -155,8 +178,14 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         while (true)
         {
             var url = hops.LastOrDefault(own);
-            var response = await fetcher.FetchAsync(new(url) { IsRobots = true, IsPaced = isPaced }, cancellationToken).ConfigureAwait(false);
-            if (!response.IsRedirect || hops.Count >= Limits.RobotsRedirectsMax || !CanonicalUrl.TryResolve(url, response.Location, out var next))
+            var response = await fetcher
+                .FetchAsync(new(url) { IsRobots = true, IsPaced = isPaced }, cancellationToken)
+                .ConfigureAwait(false);
+            if (
+                !response.IsRedirect
+                || hops.Count >= Limits.RobotsRedirectsMax
+                || !CanonicalUrl.TryResolve(url, response.Location, out var next)
+            )
             {
                 var elapsed = (uint)time.GetElapsedTime(started).TotalMilliseconds;
                 return (Visit.Of(url, response, hops.Count) with { ElapsedMilliseconds = elapsed }, hops);

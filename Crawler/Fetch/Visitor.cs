@@ -90,7 +90,12 @@ internal sealed class Visitor : IDisposable
     }
 
     /// <summary>Returns the last response, and the rest of the task if a redirect needs another turn.</summary>
-    private async ValueTask<(Visit Visit, UrlTask? Next)> FollowAsync(UrlTask task, RobotsRules rules, BodyPermit permit, CancellationToken cancellationToken)
+    private async ValueTask<(Visit Visit, UrlTask? Next)> FollowAsync(
+        UrlTask task,
+        RobotsRules rules,
+        BodyPermit permit,
+        CancellationToken cancellationToken
+    )
     {
         Exchange[] exchanges = [];
         var isPaced = _plan.DelayAfter(rules, 0) > 0;
@@ -98,7 +103,15 @@ internal sealed class Visitor : IDisposable
         {
             var url = task.Target;
             var response = await Cookies
-                .FetchAsync(new(url) { Validators = task.Validators, IsPaced = isPaced, Permit = permit }, cancellationToken)
+                .FetchAsync(
+                    new(url)
+                    {
+                        Validators = task.Validators,
+                        IsPaced = isPaced,
+                        Permit = permit,
+                    },
+                    cancellationToken
+                )
                 .ConfigureAwait(false);
             exchanges = response.Exchange is { } exchange ? [.. exchanges, exchange] : exchanges;
             var visit = Visit.Of(url, response, task.Hops.Count) with { Exchanges = exchanges };
@@ -112,7 +125,8 @@ internal sealed class Visitor : IDisposable
                 : (next.Equals(task.Url) || task.Hops.Contains(next)) && !response.ChangedCookies ? FetchProblem.RedirectLoop
                 : task.Hops.Count >= _redirectsMax ? FetchProblem.RedirectsTooMany
                 : !_plan.Scope.Contains(next, task.Depth) ? FetchProblem.OutOfScope
-                : !response.ChangedCookies && await IsKnownAsync(task, next, cancellationToken).ConfigureAwait(false) ? FetchProblem.RedirectKnown
+                : !response.ChangedCookies && await IsKnownAsync(task, next, cancellationToken).ConfigureAwait(false)
+                    ? FetchProblem.RedirectKnown
                 : FetchProblem.None;
             if (problem != FetchProblem.None)
             {
@@ -138,7 +152,8 @@ internal sealed class Visitor : IDisposable
         return _targets.Contains(target.Text)
             || (
                 key != Frontier.KeyOf(_plan.Request, task.Url)
-                && await _store.AskAsync(query, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false) is { Lanes.IsKnown: true }
+                && await _store.AskAsync(query, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false)
+                    is { Lanes.IsKnown: true }
             );
     }
 }

@@ -43,7 +43,10 @@ internal static class ListLinks
         var majority = 0;
         foreach (var line in text.EnumerateLines())
         {
-            majority += IsUrl(line) ? 1 : line.TrimStart() is [] or ['#', ..] ? 0 : -1;
+            majority +=
+                IsUrl(line) ? 1
+                : line.TrimStart() is [] or ['#', ..] ? 0
+                : -1;
         }
 
         foreach (var line in (majority > 0 ? text : []).EnumerateLines())

@@ -94,8 +94,14 @@ public sealed record PageItem
     public CrawlSeed ToSeed()
     {
         // A 304 would not repeat what the page asks of crawlers.
-        var isWhole = Outcome is PageOutcome.Page or PageOutcome.Unchanged && !IsBodyCut && LinksCut == 0 && !(NoIndex || NoFollow || NoArchive);
+        var isWhole =
+            Outcome is PageOutcome.Page or PageOutcome.Unchanged && !IsBodyCut && LinksCut == 0 && !(NoIndex || NoFollow || NoArchive);
         var version = new PageVersion(ETag, LastModified, UnchangedSince > 0 ? UnchangedSince : FetchedAt);
-        return new CrawlSeed(Url) { Depth = Depth, Referrer = Referrer, Validators = isWhole ? version.Format(FinalUrl) : "" };
+        return new CrawlSeed(Url)
+        {
+            Depth = Depth,
+            Referrer = Referrer,
+            Validators = isWhole ? version.Format(FinalUrl) : "",
+        };
     }
 }

@@ -103,5 +103,11 @@ public sealed record QueueQuery
         };
 
     /// <summary>Returns the counts of a queue with lanes, and some of its largest lanes.</summary>
-    internal static QueueQuery Lanes(QueueId queue, int count, ReadOnlyMemory<byte> key = default) => new(QueryKind.Lanes) { Key = key, Queue = queue, Count = count };
+    internal static QueueQuery Lanes(QueueId queue, int count, ReadOnlyMemory<byte> key = default) =>
+        new(QueryKind.Lanes)
+        {
+            Key = key,
+            Queue = queue,
+            Count = count,
+        };
 }

@@ -53,7 +53,17 @@ internal static class CrawlBench
         var python = new Option<string?>("--scrapy") { Description = "A Python that has Scrapy.", HelpName = "python" };
         var npm = new Option<string?>("--crawlee") { Description = "Where npm has installed @crawlee/cheerio.", HelpName = "folder" };
         var all = new Option<bool>("--all") { Description = "Also archive, follow all kinds of links, normalize, and match patterns." };
-        var command = new Command("crawl", "Pages per second of one node, and of Scrapy and Crawlee.") { pages, hosts, delay, runs, all, ww, python, npm };
+        var command = new Command("crawl", "Pages per second of one node, and of Scrapy and Crawlee.")
+        {
+            pages,
+            hosts,
+            delay,
+            runs,
+            all,
+            ww,
+            python,
+            npm,
+        };
         command.SetAction(
             async (parsed, stop) =>
             {

@@ -26,7 +26,14 @@ internal sealed class GeneratedCrawl
     private readonly int _urlAt;
     private readonly long[] _lastLeased;
     private readonly byte[][] _tasks;
-    private readonly byte[] _result = PageItemCodec.Encode(new PageItem { Url = Url, FinalUrl = Url, Outcome = PageOutcome.Page });
+    private readonly byte[] _result = PageItemCodec.Encode(
+        new PageItem
+        {
+            Url = Url,
+            FinalUrl = Url,
+            Outcome = PageOutcome.Page,
+        }
+    );
     private readonly List<QueueOperation> _operations = [];
     private Prng _random = new(1);
 

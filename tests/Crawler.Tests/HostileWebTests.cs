@@ -150,7 +150,9 @@ public class HostileWebTests
     [Fact]
     public async Task A_host_with_a_delay_gets_one_request_for_each_attempt()
     {
-        using var server = new RawServer(request => request.Split(' ')[1] == "/" ? null : Response(Html, "User-agent: *\nCrawl-delay: 0.01"));
+        using var server = new RawServer(request =>
+            request.Split(' ')[1] == "/" ? null : Response(Html, "User-agent: *\nCrawl-delay: 0.01")
+        );
         Assert.Equal((4u, 5), ((await CrawlAsync(server.Url(), Local))["/"].Attempts, server.Requests.Count));
     }
 
@@ -159,7 +161,9 @@ public class HostileWebTests
     {
         var rules = Enumerable.Range(0, 4000).Select(_ => $"Disallow: /*{Convert.ToBase64String(RandomNumberGenerator.GetBytes(75))}\n");
         var (file, longest) = ($"User-agent: *\n{string.Concat(rules)}Disallow: /secret", "/" + new string('a', 4000));
-        using var server = new RawServer(request => Response(Html, request.Split(' ')[1] == "/" ? $"<a href=secret><a href={longest}>" : file));
+        using var server = new RawServer(request =>
+            Response(Html, request.Split(' ')[1] == "/" ? $"<a href=secret><a href={longest}>" : file)
+        );
         Assert.Equal(2, (await CrawlAsync(server.Url(), Local)).Values.Count(item => item.Error == "robots.txt forbids it"));
     }
 

@@ -63,7 +63,10 @@ public class PolicyTests
     public void A_temporary_failure_returns_the_url_and_an_overloaded_host_rests(int status, ulong asked, uint rest)
     {
         var operations = Decide(Plain, Failed(status) with { RetryAfterMilliseconds = asked }).Command.Operations;
-        Assert.Equal((rest > 0 ? 3 : 2, rest, OperationKind.Nack), (operations.Count, operations[0].NewPace!.RestMilliseconds, operations[1].Kind));
+        Assert.Equal(
+            (rest > 0 ? 3 : 2, rest, OperationKind.Nack),
+            (operations.Count, operations[0].NewPace!.RestMilliseconds, operations[1].Kind)
+        );
     }
 
     [Theory]
@@ -140,7 +143,19 @@ public class PolicyTests
                 Plain with
                 {
                     Exclude = ["re:("],
-                }, Plain with { Exclude = ["re:\u4e00"] }, Plain with { Exclude = [@"re:\u4e00"] }, Plain with { Exclude = [.. Enumerable.Repeat("re:a", 17)] },
+                },
+                Plain with
+                {
+                    Exclude = ["re:\u4e00"],
+                },
+                Plain with
+                {
+                    Exclude = [@"re:\u4e00"],
+                },
+                Plain with
+                {
+                    Exclude = [.. Enumerable.Repeat("re:a", 17)],
+                },
                 Plain with
                 {
                     Exclude = ["re:(?=a)b"],
@@ -228,7 +243,10 @@ public class PolicyTests
     [InlineData("<a rel=ugc,nofollow href=a>", 1)]
     [InlineData("<meta name=robots content=nofollow>", 0)]
     public void Nofollow_stops_a_link_or_all_also_those_of_programs(string html, uint links) =>
-        Assert.Equal(links, Decide(Plain, Page(html) with { Extract = ItemExtract.None with { Links = [new(Url("/b"), null)] } }).Item!.Links);
+        Assert.Equal(
+            links,
+            Decide(Plain, Page(html) with { Extract = ItemExtract.None with { Links = [new(Url("/b"), null)] } }).Item!.Links
+        );
 
     [Theory]
     [InlineData("big5", "8740 8862 A440 8122 FF 87", "\u43F0\u00CA\u0304\u4E00\uFFFD\"\uFFFD\uFFFD")]

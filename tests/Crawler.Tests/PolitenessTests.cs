@@ -29,10 +29,9 @@ public class PolitenessTests
         );
         await using var fast = await TestSite.StartAsync(
             (context, _) =>
-                context.Request.Path.Value is ['/', _] path
-                    ? TestSite.Redirect(context, slow.Origin + path)
-                    : context.Request.Path == "/robots.txt" ? TestSite.Redirect(context, slow.Origin + "/robots.txt")
-                    : TestSite.Html(context, "a", "b", "c", "d")
+                context.Request.Path.Value is ['/', _] path ? TestSite.Redirect(context, slow.Origin + path)
+                : context.Request.Path == "/robots.txt" ? TestSite.Redirect(context, slow.Origin + "/robots.txt")
+                : TestSite.Html(context, "a", "b", "c", "d")
         );
         await using var crawl = new Crawl(fast.Url("/"), Loopback, pagesMax: 5, rules: new([]) { Hosts = ["*"] });
         crawl.AddWorker();
@@ -94,7 +93,9 @@ public class PolitenessTests
             queue.Seed(plan, server.Url());
             using var visitor = new Visitor(plan, queue, fetcher, Loopback);
             var lease = queue.Execute(QueueCommand.Lease(plan.Urls, 1, 600_000));
-            queue.Execute((await visitor.VisitAsync(plan.TurnOf(lease.Messages[0], new(server.Url(), 0, "")), lease.Clock, default)).Command);
+            queue.Execute(
+                (await visitor.VisitAsync(plan.TurnOf(lease.Messages[0], new(server.Url(), 0, "")), lease.Clock, default)).Command
+            );
             Assert.True(queue.Status(plan).Hosts[0].Rest.TotalSeconds > 2000);
             queue.Execute(QueueCommand.DeleteQueue(plan.Urls));
         }
@@ -107,7 +108,9 @@ public class PolitenessTests
     {
         await using var site = await TestSite.StartAsync(
             (context, _) =>
-                context.Request.Path.Value is ['/', var target, _] ? TestSite.Redirect(context, $"/{target}") : TestSite.Html(context, "a1", "a2", "a")
+                context.Request.Path.Value is ['/', var target, _]
+                    ? TestSite.Redirect(context, $"/{target}")
+                    : TestSite.Html(context, "a1", "a2", "a")
         );
         await using var crawl = new Crawl(site.Url("/"));
         crawl.AddWorker(parallelism: 1);

@@ -51,11 +51,11 @@ internal sealed class RawServer : IDisposable
                 head.Clear();
                 Requests.Enqueue(request);
                 if (_answer(request) is not { } bytes)
-{
-return;
-}
+                {
+                    return;
+                }
 
-await reader.BaseStream.WriteAsync(Encoding.Latin1.GetBytes(bytes));
+                await reader.BaseStream.WriteAsync(Encoding.Latin1.GetBytes(bytes));
             }
         }
     }

@@ -85,7 +85,11 @@ public sealed class PackedQueueTests
         {
             var (key, payload) = (_random.Below(8000), new byte[_random.Between(0, _random.Chance(0.01) ? 10_000 : 100)]);
             _random.Fill(payload);
-            links[i] = QueueOperation.Enqueue(s_urls, BitConverter.GetBytes(key), payload) with { Group = key % 7, Priority = (byte)(key & 5) };
+            links[i] = QueueOperation.Enqueue(s_urls, BitConverter.GetBytes(key), payload) with
+            {
+                Group = key % 7,
+                Priority = (byte)(key & 5),
+            };
         }
 
         Same(replica => replica.Do(QueueCommand.Transact(links)).Outcomes.Select(static one => one.Outcome));
@@ -98,7 +102,9 @@ public sealed class PackedQueueTests
         {
             var leased = replica.Lease(s_urls, 7);
             var payloads = leased.Select(static message => message.Payload.ToArray()).ToArray();
-            var ends = leased.Select((one, i) => i == returned ? QueueOperation.Nack(s_urls, one.Token) : QueueOperation.Ack(s_urls, one.Token));
+            var ends = leased.Select(
+                (one, i) => i == returned ? QueueOperation.Nack(s_urls, one.Token) : QueueOperation.Ack(s_urls, one.Token)
+            );
             replica.Do(QueueCommand.Transact([.. ends, .. payloads.Select(static payload => QueueOperation.Enqueue(s_results, payload))]));
             return payloads.Select(Convert.ToHexString);
         });

@@ -61,7 +61,14 @@ internal sealed class CrawlBook(CrawlStore store)
         && CrawlSpecCodec.Decode(spec.Value) is { } request
         && await store.FindAsync(CrawlNames.Urls(id), isLinear: false).ConfigureAwait(false) is { } urls
         && await store.FindAsync(CrawlNames.Results(id), isLinear: false).ConfigureAwait(false) is { } results
-            ? new CrawlPlan(urls.Id, results.Id, CrawlNames.Keys(id), request, await CrawlRequests.InTurnAsync(() => new CrawlScope(request, authorities), cancellationToken).ConfigureAwait(false), s_retry)
+            ? new CrawlPlan(
+                urls.Id,
+                results.Id,
+                CrawlNames.Keys(id),
+                request,
+                await CrawlRequests.InTurnAsync(() => new CrawlScope(request, authorities), cancellationToken).ConfigureAwait(false),
+                s_retry
+            )
             {
                 Archive = (await store.FindAsync(CrawlNames.Archive(id), isLinear: false).ConfigureAwait(false))?.Id ?? default,
             }
@@ -93,7 +100,9 @@ internal sealed class CrawlBook(CrawlStore store)
         var (entries, _) = await ResultsAsync(status.Id, 0).ConfigureAwait(false);
         var items = entries.Select(static entry => PageItemCodec.TryDecode(entry.Payload, out var item) ? item : null).OfType<PageItem>();
         // A robots.txt that was read for its sitemaps does not make a dead site a success.
-        var kinds = items.ToLookup(static item => item.Outcome == PageOutcome.Page && item.Url.EndsWith("/robots.txt", StringComparison.Ordinal));
+        var kinds = items.ToLookup(static item =>
+            item.Outcome == PageOutcome.Page && item.Url.EndsWith("/robots.txt", StringComparison.Ordinal)
+        );
         var reason =
             status.Results == 0 ? "it has no start URL"
             : status.Pages == (ulong)kinds[true].Count() && kinds[false].FirstOrDefault() is { } first ? Explain(first)

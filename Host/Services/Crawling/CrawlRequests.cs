@@ -17,7 +17,8 @@ internal static class CrawlRequests
 
     /// <exception cref="WetwareException">The URL cannot be crawled.</exception>
     public static UrlTask TaskOf(CrawlSeed seed) =>
-        Math.Max(seed.Url.Length, seed.Referrer.Length) > Crawler.Limits.UrlCharactersMax || seed.Validators.Length > Limits.ValidatorCharactersMax
+        Math.Max(seed.Url.Length, seed.Referrer.Length) > Crawler.Limits.UrlCharactersMax
+        || seed.Validators.Length > Limits.ValidatorCharactersMax
             ? throw new WetwareException(FailureReason.Invalid, "a start URL or its validators are too long")
         : CanonicalUrl.TryParse(seed.Url, out var url) ? new UrlTask(url, seed.Depth, seed.Referrer) { Validators = seed.Validators }
         : throw new WetwareException(FailureReason.Invalid, $"'{seed.Url}' is not an http or https URL");

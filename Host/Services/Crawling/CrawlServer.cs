@@ -48,7 +48,14 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             RequireBatch(list.Count, 1);
             foreach (var seed in list)
             {
-                seeds.Add(new CrawlSeed(seed.Url.ToString()) { Depth = seed.Depth, Referrer = seed.Referrer.ToString(), Validators = seed.Validators.ToString() });
+                seeds.Add(
+                    new CrawlSeed(seed.Url.ToString())
+                    {
+                        Depth = seed.Depth,
+                        Referrer = seed.Referrer.ToString(),
+                        Validators = seed.Validators.ToString(),
+                    }
+                );
             }
 
             return OwnAsync(call.Params.Id, id => starter.AddAsync(id, seeds, areLast: false, call.Cancellation), call.Cancellation);

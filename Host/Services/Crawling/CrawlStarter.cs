@@ -70,10 +70,17 @@ internal sealed class CrawlStarter(CrawlBook book)
     {
         Invariant.Check(seeds.Count <= CrawlSeed.BatchMax);
         var (status, revision) = await book.FindAsync(id, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false);
-        var plan = _last is { } last && last.Keys == CrawlNames.Keys(id) ? last : await book.PlanAsync(id, [], cancellationToken).ConfigureAwait(false);
+        var plan =
+            _last is { } last && last.Keys == CrawlNames.Keys(id)
+                ? last
+                : await book.PlanAsync(id, [], cancellationToken).ConfigureAwait(false);
         _last = areLast ? null : plan;
         var sitemaps = plan.Request.Fetch.SitemapSources(seeds.Select(static seed => seed.Url)).Select(static url => new CrawlSeed(url));
-        var tasks = seeds.Concat(sitemaps).Select(CrawlRequests.TaskOf).Where(task => task.Referrer.Length == 0 || plan.Scope.Permits(task.Url, task.Depth)).ToArray();
+        var tasks = seeds
+            .Concat(sitemaps)
+            .Select(CrawlRequests.TaskOf)
+            .Where(task => task.Referrer.Length == 0 || plan.Scope.Permits(task.Url, task.Depth))
+            .ToArray();
         var urls = tasks.Select(plan.Seed).ToArray();
         var names = tasks.Select(static task => task.Url.Authority).Where(name => !_listed.ContainsKey((id, name)));
         var hosts = Encoding.UTF8.GetBytes(string.Join(' ', names.Distinct(StringComparer.Ordinal)));

@@ -53,7 +53,10 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
         }
 
         var start = new CrawlStarter(new(store)).StartAsync(new(["http://127.0.0.1:1/"]), [], isLoading: false, Limit);
-        Assert.Matches(@"\Aa crawl needs .*; delete old crawls or queues\z", (await Assert.ThrowsAsync<WetwareException>(() => start)).Message);
+        Assert.Matches(
+            @"\Aa crawl needs .*; delete old crawls or queues\z",
+            (await Assert.ThrowsAsync<WetwareException>(() => start)).Message
+        );
         Assert.Equal((QueueId.None, 1), (machine.Find(CrawlNames.Urls(1)), machine.KeyCount));
     }
 

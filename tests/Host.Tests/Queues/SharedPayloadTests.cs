@@ -169,7 +169,11 @@ public sealed class SharedPayloadTests : IDisposable
                 var payload = new byte[_random.Between(0, _random.Chance(0.1) ? 3000 : 400)];
                 _random.Fill(payload);
                 var keyed = QueueOperation.Enqueue(queue, BitConverter.GetBytes(_random.Below(4000)), payload);
-                Do(QueueCommand.Transact(queue.Value == 1 ? QueueOperation.Enqueue(queue, payload) : keyed with { Group = _random.Below(9) }));
+                Do(
+                    QueueCommand.Transact(
+                        queue.Value == 1 ? QueueOperation.Enqueue(queue, payload) : keyed with { Group = _random.Below(9) }
+                    )
+                );
                 continue;
             }
 
