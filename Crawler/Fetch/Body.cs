@@ -17,9 +17,15 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
     public bool IsGzip => Bytes.AsSpan() is [0x1F, 0x8B, ..];
 
     /// <summary>Reads a stream. The buffer grows with the bytes that arrive, not with those that a server announces.</summary>
-    public static async ValueTask<Body> ReadAsync(Stream stream, long? expected, int bytesMax, CancellationToken cancellationToken)
+    public static async ValueTask<Body> ReadAsync(
+        Stream stream,
+        long? expected,
+        int bytesMax,
+        BodyPermit? permit,
+        CancellationToken cancellationToken
+    )
     {
-        var buffer = GC.AllocateUninitializedArray<byte>((int)Math.Min(expected ?? (16 << 10), Math.Min(bytesMax, 256 << 10)) + 1);
+        var buffer = GC.AllocateUninitializedArray<byte>((int)Math.Min(expected ?? (16 << 10), Math.Min(bytesMax, 64 << 10)) + 1);
         var count = 0;
         while (
             count <= bytesMax && await stream.ReadAsync(buffer.AsMemory(count), cancellationToken).ConfigureAwait(false) is > 0 and var read
@@ -28,7 +34,9 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
             count += read;
             if (count == buffer.Length)
             {
-                Array.Resize(ref buffer, count * 2 < bytesMax ? count * 2 : bytesMax + 1);
+                var length = count * 2 < bytesMax ? count * 2 : bytesMax + 1;
+                await (permit?.GrowAsync(length - count, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+                Array.Resize(ref buffer, length);
             }
         }
 
@@ -57,7 +65,7 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
 
                 var decoded = decoder is null
                     ? body
-                    : await ReadAsync(decoder, body.Bytes.Count * 5L, most, CancellationToken.None).ConfigureAwait(false);
+                    : await ReadAsync(decoder, body.Bytes.Count * 5L, most, permit: null, CancellationToken.None).ConfigureAwait(false);
                 var isTruncated = source.IsDrained && decoder is not DecompressionStream && !body.EndsGzipOf(decoded);
                 if (isTruncated && decoded.Bytes.Count == 0)
                 {

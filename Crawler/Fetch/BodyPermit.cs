@@ -1,27 +1,57 @@
+using Wetware.Core;
+
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// The right of one visit to decode, read and archive a large body, which takes several times its size. It is taken after the download, so
-/// that a slow server cannot hold it.
+/// What one visit holds of the memory that all crawls of this process share for bodies. Downloads have a budget, and one at a time may
+/// exceed it, so that they cannot all wait for each other. One visit at a time decodes, reads and archives a large body, which takes
+/// several times its size. That begins after the download, so a slow server cannot delay it.
 /// </summary>
-/// <param name="permits">The permits of the crawl on this node.</param>
-/// <param name="stop">Ends the wait. The time for a request does not, because the server is not at fault.</param>
-internal sealed class BodyPermit(SemaphoreSlim permits, CancellationToken stop) : IDisposable
+/// <param name="stop">Ends the wait for decoding. The time for a request does not, because the server is not at fault.</param>
+internal sealed class BodyPermit(CancellationToken stop) : IDisposable
 {
-    private bool _isHeld;
+    private static readonly SemaphoreSlim s_overdraft = new(1);
+    private static readonly SemaphoreSlim s_decoder = new(1);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+    private static long s_bytes;
+    private long _bytes;
+    private bool _hasOverdraft;
+    private bool _isDecoding;
 
-    public async Task TakeAsync()
+    /// <summary>Waits until the buffer of a download may grow.</summary>
+    public async Task GrowAsync(int bytes, CancellationToken cancellationToken)
     {
-        await (_isHeld ? Task.CompletedTask : permits.WaitAsync(stop)).ConfigureAwait(false);
-        _isHeld = true;
+        Invariant.Check(!_isDecoding && bytes >= 0);
+        while (!_hasOverdraft && !TryCharge(bytes))
+        {
+            _hasOverdraft = await s_overdraft.WaitAsync(s_pause, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Waits until a large body may be decoded.</summary>
+    public async Task DecodeAsync()
+    {
+        Invariant.Check(!_isDecoding);
+        await s_decoder.WaitAsync(stop).ConfigureAwait(false);
+        _isDecoding = true;
     }
 
     public void Dispose()
     {
-        if (_isHeld)
+        Invariant.Check(Interlocked.Add(ref s_bytes, -_bytes) >= 0);
+        Invariant.Check((!_hasOverdraft || s_overdraft.Release() == 0) && (!_isDecoding || s_decoder.Release() == 0));
+        (_bytes, _hasOverdraft, _isDecoding) = (0, false, false);
+    }
+
+    private bool TryCharge(int bytes)
+    {
+        if (Interlocked.Add(ref s_bytes, bytes) > Limits.DownloadBytesMax)
         {
-            _isHeld = false;
-            permits.Release();
+            Interlocked.Add(ref s_bytes, -bytes);
+            return false;
         }
+
+        _bytes += bytes;
+        return true;
     }
 }

@@ -145,7 +145,8 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         var keeper = new LeaseKeeper(store, plan.Urls, message.Token, options.VisibilityMilliseconds, _time);
         await using var kept = keeper.ConfigureAwait(false);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(abort, keeper.Lost);
-        var decision = await visitor.VisitAsync(plan.TurnOf(message, task), now, stop.Token).ConfigureAwait(false);
+        using var permit = new BodyPermit(stop.Token);
+        var decision = await visitor.VisitAsync(plan.TurnOf(message, task), now, permit, stop.Token).ConfigureAwait(false);
         foreach (var command in decision.Before)
         {
             if (await CommitAsync(command, stop.Token).ConfigureAwait(false) is null)

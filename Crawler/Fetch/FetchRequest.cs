@@ -16,6 +16,6 @@ public sealed record FetchRequest(CanonicalUrl Url)
     /// <summary>Whether the host has a delay. Then the request is not sent again if its connection turns out to be closed.</summary>
     internal bool IsPaced { get; init; }
 
-    /// <summary>Is taken before a large body is decoded; null for no limit.</summary>
+    /// <summary>Pays for the memory of the body; null for no limit.</summary>
     internal BodyPermit? Permit { get; init; }
 }

@@ -26,7 +26,8 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
 
         var most = isSuccess ? BytesMaxOf(request) : Limits.ErrorBodyBytesMax;
         var stream = await message.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        var sent = await Body.ReadAsync(stream, message.Content.Headers.ContentLength, most, cancellationToken).ConfigureAwait(false);
+        var sent = await Body.ReadAsync(stream, message.Content.Headers.ContentLength, most, request.Permit, cancellationToken)
+            .ConfigureAwait(false);
         head = archives ? head with { Exchange = ExchangeOf(request.Url, message, head, sent) } : head;
         return isSuccess ? await DecodeAsync(request, head, type, sent).ConfigureAwait(false) : head;
     }
@@ -56,7 +57,7 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
         var decoded = await UnpackAsync(head, sent, isSitemap, Math.Min(most, Limits.SmallBodyBytesMax)).ConfigureAwait(false);
         if (most > Limits.SmallBodyBytesMax && (decoded?.IsCut == true || sent.Bytes.Count > Limits.SmallBodyBytesMax))
         {
-            await (request.Permit?.TakeAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+            await (request.Permit?.DecodeAsync() ?? Task.CompletedTask).ConfigureAwait(false);
             decoded = await UnpackAsync(head, sent, isSitemap, most).ConfigureAwait(false);
         }
 

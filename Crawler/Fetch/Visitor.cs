@@ -8,7 +8,7 @@ namespace Wetware.Crawler.Fetch;
 /// <summary>
 /// Uses the turn of a URL: checks robots.txt and traps, fetches, and follows the redirects that need not wait. Safe for concurrent use.
 /// </summary>
-internal sealed class Visitor : IDisposable
+internal sealed class Visitor
 {
     private readonly CrawlPlan _plan;
     private readonly ICrawlStore _store;
@@ -16,7 +16,6 @@ internal sealed class Visitor : IDisposable
     private readonly IItemProcessor? _processor;
     private readonly TimeProvider _time = TimeProvider.System;
     private readonly SharedRobots _robots;
-    private readonly SemaphoreSlim _largeBodies = new(1);
 
     /// <summary>Pages that this node has reached by redirects. The frontier does not know them.</summary>
     private readonly KnownUrls _targets = new();
@@ -33,8 +32,6 @@ internal sealed class Visitor : IDisposable
 
     public SharedCookies Cookies { get; }
 
-    public void Dispose() => _largeBodies.Dispose();
-
     /// <summary>Called when a result is stored.</summary>
     public void Learn(PageItem item)
     {
@@ -47,9 +44,10 @@ internal sealed class Visitor : IDisposable
     /// <summary>Visits a URL, and says how its lease ends.</summary>
     /// <param name="turn">The URL.</param>
     /// <param name="now">The replicated clock at the start of the lease.</param>
+    /// <param name="permit">Pays for the memory of the body.</param>
     /// <param name="cancellationToken">Cancels the visit.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
-    public async ValueTask<CrawlDecision> VisitAsync(Turn turn, ulong now, CancellationToken cancellationToken)
+    public async ValueTask<CrawlDecision> VisitAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken)
     {
         var (site, instead) = await _robots.FindAsync(turn, now, cancellationToken).ConfigureAwait(false);
         if (site is null)
@@ -73,7 +71,6 @@ internal sealed class Visitor : IDisposable
             return Step.Skip(turn, none, site.Rules, trap);
         }
 
-        using var permit = new BodyPermit(_largeBodies, cancellationToken);
         var (visit, next) = await FollowAsync(task, site.Rules, permit, cancellationToken).ConfigureAwait(false);
         visit = visit with { FetchedAt = at, ElapsedMilliseconds = (uint)_time.GetElapsedTime(started).TotalMilliseconds };
         if (next is not null)

@@ -140,6 +140,18 @@ public class HostileWebTests
     }
 
     [Fact]
+    public async Task One_download_at_a_time_exceeds_the_budget()
+    {
+        using BodyPermit first = new(default),
+            second = new(default);
+        await first.GrowAsync(Limits.DownloadBytesMax + 1, default);
+        var waiting = second.GrowAsync(Limits.DownloadBytesMax + 1, default);
+        Assert.False(waiting.IsCompleted);
+        first.Dispose();
+        await waiting;
+    }
+
+    [Fact]
     public async Task Malformed_header_lines_are_skipped()
     {
         var head = "Bad Name: x\n folded\nno colon\nA: b\n c\nRetry-After: 99999999999";

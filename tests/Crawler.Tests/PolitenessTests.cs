@@ -91,10 +91,11 @@ public class PolitenessTests
         {
             var plan = queue.Plan(new([]), server.Url());
             queue.Seed(plan, server.Url());
-            using var visitor = new Visitor(plan, queue, fetcher, Loopback);
+            using var permit = new BodyPermit(default);
+            var visitor = new Visitor(plan, queue, fetcher, Loopback);
             var lease = queue.Execute(QueueCommand.Lease(plan.Urls, 1, 600_000));
             queue.Execute(
-                (await visitor.VisitAsync(plan.TurnOf(lease.Messages[0], new(server.Url(), 0, "")), lease.Clock, default)).Command
+                (await visitor.VisitAsync(plan.TurnOf(lease.Messages[0], new(server.Url(), 0, "")), lease.Clock, permit, default)).Command
             );
             Assert.True(queue.Status(plan).Hosts[0].Rest.TotalSeconds > 2000);
             queue.Execute(QueueCommand.DeleteQueue(plan.Urls));

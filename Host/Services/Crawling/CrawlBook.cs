@@ -158,7 +158,9 @@ internal sealed class CrawlBook(CrawlStore store)
                 : ([], from);
         }
 
-        var answer = await store.AskAsync(QueueQuery.Scan(queue.Id, from, Limits.ResultsPageMax), isLinear: false).ConfigureAwait(false);
+        var answer = await store
+            .AskAsync(QueueQuery.Scan(queue.Id, from, Limits.ResultsPageMax, bytesMax: Limits.ResultsPageBytesMax), isLinear: false)
+            .ConfigureAwait(false);
         return (answer.Entries, answer.Next);
     }
 

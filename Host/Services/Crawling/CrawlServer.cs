@@ -17,6 +17,8 @@ namespace Wetware.Host.Services.Crawling;
 /// <param name="rights">The rights of the session.</param>
 internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, BytecodeStore bytecode, SessionRights rights) : CrawlService.IServer
 {
+    private int _streams;
+
     public ValueTask StartAsync(CallContext<CrawlService.StartParams.Reader, CrawlService.StartResults.Builder> call) =>
         Guarded(async () =>
         {
@@ -64,6 +66,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask StatusAsync(CallContext<CrawlService.StatusParams.Reader, CrawlService.StatusResults.Builder> call) =>
         Guarded(async () =>
         {
+            using var turn = await rights.Life.Turns.ForItemAsync(call.Cancellation).ConfigureAwait(false);
             var status = await book.StatusAsync(call.Params.Id, call.Params.HostsMax, isLinear: true)
                 .WaitAsync(call.Cancellation)
                 .ConfigureAwait(false);
@@ -74,6 +77,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask ListAsync(CallContext<CrawlService.ListParams.Reader, CrawlService.ListResults.Builder> call) =>
         Guarded(async () =>
         {
+            using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
             var crawls = await book.ListAsync().WaitAsync(call.Cancellation).ConfigureAwait(false);
             crawls.RemoveAll(crawl => !Sees(crawl));
             var wire = call.Results.InitCrawls(crawls.Count);
@@ -98,34 +102,57 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask ResultsAsync(CallContext<CrawlService.ResultsParams.Reader, CrawlService.ResultsResults.Builder> call) =>
         Guarded(async () =>
         {
-            var (id, next, isArchive) = (call.Params.Id, call.Params.From, call.Params.Archive);
-            using var handler = call.Params.Handler.AddRef();
-            RequireOwn((await book.FindAsync(id, isLinear: true).WaitAsync(call.Cancellation).ConfigureAwait(false)).Status);
-            while (!call.Untyped.IsCanceled)
+            try
             {
-                var page = await book.ResultsAsync(id, next, isArchive).WaitAsync(call.Cancellation).ConfigureAwait(false);
-                foreach (var entry in page.Entries)
+                if (Interlocked.Increment(ref _streams) > Limits.ResultStreamsMax)
                 {
-                    var early = isArchive ? ArchiveCodec.PartsInPlaceOf(entry.Payload) : null;
-                    for (var i = 0; i < (early?.Length ?? 1); i++)
+                    throw new WetwareException(
+                        FailureReason.Exhausted,
+                        $"a session reads at most {Limits.ResultStreamsMax} streams of results"
+                    )
                     {
-                        var bytes = early is null ? entry.Payload : await book.PartAsync(id, early[i]).ConfigureAwait(false);
-                        await handler.RecvAsync(entry.Offset, bytes.Span).ConfigureAwait(false);
-                    }
+                        Limit = ExceededLimit.Of(Limits.ResultStreamsMax),
+                    };
                 }
 
-                if (page.Entries.Count == 0)
+                await StreamAsync(call).ConfigureAwait(false);
+            }
+            finally
+            {
+                Interlocked.Decrement(ref _streams);
+            }
+        });
+
+    private async Task StreamAsync(CallContext<CrawlService.ResultsParams.Reader, CrawlService.ResultsResults.Builder> call)
+    {
+        var (id, next, isArchive) = (call.Params.Id, call.Params.From, call.Params.Archive);
+        using var handler = call.Params.Handler.AddRef();
+        RequireOwn((await book.FindAsync(id, isLinear: true).WaitAsync(call.Cancellation).ConfigureAwait(false)).Status);
+        while (!call.Untyped.IsCanceled)
+        {
+            var page = await book.ResultsAsync(id, next, isArchive).WaitAsync(call.Cancellation).ConfigureAwait(false);
+            foreach (var entry in page.Entries)
+            {
+                var early = isArchive ? ArchiveCodec.PartsInPlaceOf(entry.Payload) : null;
+                for (var i = 0; i < (early?.Length ?? 1); i++)
                 {
-                    break;
+                    var bytes = early is null ? entry.Payload : await book.PartAsync(id, early[i]).ConfigureAwait(false);
+                    await handler.RecvAsync(entry.Offset, bytes.Span).ConfigureAwait(false);
                 }
-
-                next = page.Next;
             }
 
-            // The return tells the client that there are no more results.
-            await handler.Capability.WhenStreamIdleAsync().ConfigureAwait(false);
-            call.Results.Next = next;
-        });
+            if (page.Entries.Count == 0)
+            {
+                break;
+            }
+
+            next = page.Next;
+        }
+
+        // The return tells the client that there are no more results.
+        await handler.Capability.WhenStreamIdleAsync().ConfigureAwait(false);
+        call.Results.Next = next;
+    }
 
     private bool Sees(Protocol.Crawls.CrawlStatus crawl) => crawl.Account == rights.Number || rights.IsOperator;
 

@@ -100,7 +100,7 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
         using var fetcher = new HttpFetcher(options);
         var workers = new CrawlWorkerOptions((int)plan.Request.WorkersPerNode);
         Log.CrawlStarted(logger, id, workers.Parallelism);
-        using var visitor = new Visitor(plan, book.Store, fetcher, options, processor);
+        var visitor = new Visitor(plan, book.Store, fetcher, options, processor);
         await new CrawlWorker(plan, book.Store, visitor, workers, this).RunAsync(drain, _abort.Token).ConfigureAwait(false);
     }
 

@@ -37,4 +37,10 @@ internal static class Limits
 
     /// <summary>Results that are read from the queue at a time, so that a scan takes only one turn of the leader.</summary>
     public const int ResultsPageMax = 512;
+
+    /// <summary>Bytes of results that are read at a time, because a stream holds them while it waits for its client.</summary>
+    public const int ResultsPageBytesMax = 256 << 10;
+
+    /// <summary>Streams of results of one session, each of which holds a page. Further ones are refused.</summary>
+    public const int ResultStreamsMax = 32;
 }
