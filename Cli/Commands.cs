@@ -105,6 +105,7 @@ internal static class Commands
             new("status", StatusCommand.Create),
             new("health", HealthCommand.Create),
             new("member", MemberCommand.Create),
+            new("group", GroupCommand.Create),
             new("auth", AuthCommand.Create),
             new("policy", PolicyCommand.Create),
             new("whoami", WhoAmICommand.Create),

@@ -176,6 +176,17 @@ internal static class KeyCommand
             }
         );
 
-    private static Command WithKeys(Command command, Func<ParseResult, KeyClient, TimeSpan, CancellationToken, Task> run) =>
-        ConnectOptions.Connected(command, (parsed, client, timeout, stop) => run(parsed, client.Session.Keys, timeout, stop));
+    private static Command WithKeys(Command command, Func<ParseResult, KeyClient, TimeSpan, CancellationToken, Task> run)
+    {
+        var group = new Option<ulong>("--group")
+        {
+            Description = "The placement group. Each has its own keys.",
+            HelpName = "number",
+            DefaultValueFactory = static _ => 1,
+        };
+        command.Add(group);
+        return ConnectOptions.Connected(command, (parsed, client, timeout, stop) =>
+            run(parsed, client.Session.Keys.In(new GroupId(parsed.GetValue(group))), timeout, stop)
+        );
+    }
 }

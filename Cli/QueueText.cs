@@ -13,6 +13,7 @@ internal static class QueueText
         var (options, stats) = (queue.Options, queue.Stats);
         return $"""
             queue         {queue.Name}
+            group         {queue.Id.Group}
             keys          {Keys(options)}
             attempts      {Limit(options.AttemptsMax)}
             dead letters  {(options.DeadLetters.Length == 0 ? "stay" : $"move to '{options.DeadLetters}'")}
@@ -42,6 +43,7 @@ internal static class QueueText
             new
             {
                 queue = queue.Name,
+                group = queue.Id.Group.Value,
                 dedupe = queue.Options.Dedupe,
                 dedupeMilliseconds = queue.Options.DedupeMilliseconds,
                 attemptsMax = queue.Options.AttemptsMax,

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Globalization;
 using Wetware.Client;
+using Wetware.Core;
 
 namespace Wetware.Cli;
 
@@ -66,15 +68,27 @@ internal static class QueuesCommand
             HelpName = "number",
             DefaultValueFactory = static _ => 1,
         };
+        var group = new Option<string?>("--group")
+        {
+            Description = "Its placement group; 'any' lets the cluster choose. [default: 1, and 'any' for partitions]",
+            HelpName = "number|any",
+        };
         command.Add(partitions);
+        command.Add(group);
         return WithQueues(command, (parsed, queues, timeout, stop) =>
         {
             var name = parsed.GetValue(queue)!;
+            queues = parsed.GetValue(group) is { } wanted ? queues.Placed(Placement(wanted)) : queues;
             return parsed.GetValue(partitions) is > 0 and <= PartitionedQueue.PartitionsMax and var count
                 ? Answers.WithinAsync(timeout, limit => queues.OpenPartitionedAsync(name, count, settings.Read(parsed), limit), stop)
                 : throw new CommandException($"--partitions must be between 1 and {PartitionedQueue.PartitionsMax}");
         });
     }
+
+    private static QueuePlacement Placement(string text) =>
+        text == "any" ? QueuePlacement.Spread
+        : ulong.TryParse(text, CultureInfo.InvariantCulture, out var number) && number > 0 ? QueuePlacement.In(new GroupId(number))
+        : throw new CommandException($"--group must be 'any' or a number from 'ww group ls', not '{text}'");
 
     private static Command List()
     {

@@ -15,6 +15,11 @@ internal static class RecoverCommand
             HelpName = "folder",
             Required = true,
         };
+        var with = new Option<string[]>("--with")
+        {
+            Description = "Data folder of another remaining node, for the placement groups that it has. Can be repeated.",
+            HelpName = "folder",
+        };
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
         var (ns, identity) = (SharedOptions.Namespace(), SharedOptions.Identity());
         var command = new Command(
@@ -24,17 +29,21 @@ internal static class RecoverCommand
         )
         {
             data,
+            with,
             identity,
             ns,
             yes,
         };
-        command.SetAction(parsed => Run(parsed.GetValue(data)!, parsed.GetValue(identity), parsed.GetValue(ns)!, parsed.GetValue(yes)));
+        command.SetAction(parsed =>
+            Run(parsed.GetValue(data)!, parsed.GetValue(with) ?? [], parsed.GetValue(identity), parsed.GetValue(ns)!, parsed.GetValue(yes))
+        );
         return command;
     }
 
-    private static int Run(string data, string? identity, string ns, bool isAgreed)
+    private static int Run(string data, string[] others, string? identity, string ns, bool isAgreed)
     {
         using var recovery = ClusterRecovery.Open(data, identity, ns);
+        Array.ForEach(others, recovery.Include);
         var voters = recovery.Voters.Count;
         var lost = voters - (voters / 2);
         Console.WriteLine(
@@ -43,10 +52,7 @@ internal static class RecoverCommand
             It has everything up to entry {recovery.Last}; up to {recovery.Committed} is known to be committed.
             """
         );
-        if (recovery.Damaged > 0)
-        {
-            Console.WriteLine($"{recovery.Damaged} entries behind that are damaged, and will be lost.");
-        }
+        TellLosses(recovery);
 
         if (voters > 1)
         {
@@ -87,5 +93,21 @@ internal static class RecoverCommand
             """
         );
         return ExitCode.Success;
+    }
+
+    private static void TellLosses(ClusterRecovery recovery)
+    {
+        if (recovery.Damaged > 0)
+        {
+            Console.WriteLine($"{recovery.Damaged} entries behind that are damaged, and will be lost.");
+        }
+
+        if (recovery.Missing is [_, ..] missing)
+        {
+            Console.WriteLine(
+                $"It has no replica of the groups {string.Join(", ", missing)}. ALL THEIR QUEUES AND KEYS WILL BE LOST, "
+                    + "unless --with names the folder of a node that has them."
+            );
+        }
     }
 }

@@ -57,6 +57,7 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
     private static bool CanJoin(QueueCommand command) =>
         command.Kind == CommandKind.Transact
         && command.Operations.Count is > 0 and < OperationsMax
+        && !command.IsAcross
         && command.Operations.All(static operation =>
             operation.Kind is OperationKind.Enqueue or OperationKind.Ack or OperationKind.Nack or OperationKind.Extend or OperationKind.Pace
         )

@@ -14,8 +14,12 @@ public sealed class KeyClient
     /// <summary>How long a node waits for a change before the client asks again.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(20);
     private readonly QueueCommands _commands;
+    private readonly GroupId _group;
 
-    internal KeyClient(QueueCommands commands) => _commands = commands;
+    internal KeyClient(QueueCommands commands, GroupId group = default) => (_commands, _group) = (commands, group);
+
+    /// <summary>The keys of a placement group. Each group has its own keys and revisions. The default is the first group.</summary>
+    public KeyClient In(GroupId group) => new(_commands, group);
 
     /// <summary>Returns a key with its value; null if it does not exist.</summary>
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
@@ -43,7 +47,7 @@ public sealed class KeyClient
         CancellationToken cancellationToken = default
     )
     {
-        var change = new QueueTransaction(_commands);
+        var change = new QueueTransaction(_commands, _group);
         if (options.ExpectedRevision is { } revision)
         {
             change.Expect(key, revision);
@@ -60,7 +64,7 @@ public sealed class KeyClient
     /// <exception cref="WetwareException">The key has another revision than expected (a conflict), or no quorum answered.</exception>
     public async Task<bool> DeleteAsync(string key, ulong? expectedRevision = null, CancellationToken cancellationToken = default)
     {
-        var change = new QueueTransaction(_commands);
+        var change = new QueueTransaction(_commands, _group);
         if (expectedRevision is { } revision)
         {
             change.Expect(key, revision);
@@ -105,7 +109,9 @@ public sealed class KeyClient
             var answer =
                 from == 0
                     ? new QueueAnswer { Status = QueueStatus.Compacted }
-                    : await _commands.AwaitChangesAsync(QueueQuery.Changes(start, from), s_wait, cancellationToken).ConfigureAwait(false);
+                    : await _commands
+                        .AwaitChangesAsync(QueueQuery.Changes(start, from).In(_group), s_wait, cancellationToken)
+                        .ConfigureAwait(false);
             if (answer.Status == QueueStatus.Compacted)
             {
                 from = 0;
@@ -151,7 +157,7 @@ public sealed class KeyClient
 
     private async Task<QueueAnswer> AskAsync(QueueQuery query, CancellationToken cancellationToken)
     {
-        var answer = await _commands.QueryAsync(query, cancellationToken).ConfigureAwait(false);
+        var answer = await _commands.QueryAsync(query.In(_group), cancellationToken).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(answer.Status, "");
         return answer;
     }

@@ -26,6 +26,9 @@ public sealed class MessageQueue
     /// <summary>Its number in commands.</summary>
     public QueueId Id { get; }
 
+    /// <summary>Its placement group, which never changes.</summary>
+    public GroupId Group => Id.Group;
+
     /// <summary>The options of the queue.</summary>
     public QueueOptions Options { get; }
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
@@ -10,11 +9,11 @@ internal static class PartitionNames
 
     /// <summary>The number of partitions of a queue; 0 if it does not exist.</summary>
     /// <param name="queue">Its name.</param>
-    /// <param name="all">All queues, the oldest first.</param>
-    public static int Count(string queue, IReadOnlyList<QueueInfo> all)
+    /// <param name="all">The names of queues, the oldest first.</param>
+    public static int Count(string queue, IEnumerable<string> all)
     {
         var firsts = Enumerable.Range(1, PartitionedQueue.PartitionsMax).ToDictionary(count => Of(queue, 1, count), StringComparer.Ordinal);
-        return all.Select(info => firsts.GetValueOrDefault(info.Name)).FirstOrDefault(static count => count > 0);
+        return all.Select(name => firsts.GetValueOrDefault(name)).FirstOrDefault(static count => count > 0);
     }
 
     /// <summary>The queue of a partition; null if the name is not that of a partition.</summary>

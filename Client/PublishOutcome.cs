@@ -11,4 +11,10 @@ public enum PublishOutcome
 
     /// <summary>The queue has reached its limit of accepted messages. Nothing was added.</summary>
     LimitReached,
+
+    /// <summary>
+    /// The queue is in another placement group than the transaction. The message is stored, and will be passed on. The queue checks its
+    /// key and gives it an offset then.
+    /// </summary>
+    Forwarded,
 }

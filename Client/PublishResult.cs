@@ -7,8 +7,8 @@ namespace Wetware.Client;
 /// <param name="Offset">Its offset in the queue, from 0; 0 if it was not accepted.</param>
 public readonly record struct PublishResult(PublishOutcome Outcome, ulong Offset)
 {
-    /// <summary>Whether the queue accepted the message.</summary>
-    public bool IsAccepted => Outcome == PublishOutcome.Accepted;
+    /// <summary>Whether the queue accepted the message, or the message is on its way to it.</summary>
+    public bool IsAccepted => Outcome is PublishOutcome.Accepted or PublishOutcome.Forwarded;
 
     internal static PublishResult Of(OperationResult result) =>
         new(

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -8,10 +9,20 @@ namespace Wetware.Client;
 /// </summary>
 public sealed class QueueClient
 {
+    private readonly QueuePlacement? _placement;
+
     internal QueueClient(ISessionSource source) => Commands = new QueueCommands(source);
+
+    private QueueClient(QueueCommands commands, QueuePlacement placement) => (Commands, _placement) = (commands, placement);
 
     /// <summary>The commands and queries of the queue machine.</summary>
     public QueueCommands Commands { get; }
+
+    /// <summary>
+    /// Returns a client that creates its new queues in other placement groups. Otherwise, a queue goes to the first group, and the
+    /// partitions of a queue are spread over all groups.
+    /// </summary>
+    public QueueClient Placed(QueuePlacement placement) => new(Commands, placement);
 
     /// <summary>Creates a queue, or finds an existing one.</summary>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
@@ -24,7 +35,13 @@ public sealed class QueueClient
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         QueueFailures.RequireName(name);
-        var reply = await Commands.ExecuteAsync(QueueCommand.CreateQueue(name, options), cancellationToken).ConfigureAwait(false);
+        var (command, placement) = (QueueCommand.CreateQueue(name, options), _placement.GetValueOrDefault());
+        var reply = placement == default ? await Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false) : null;
+        if (reply is null or { Status: QueueStatus.QueueElsewhere })
+        {
+            reply = await Commands.CreateAsync(command, placement, cancellationToken).ConfigureAwait(false);
+        }
+
         QueueFailures.ThrowUnlessOk(reply.Status, name);
         return new MessageQueue(Commands, name, reply.Queue, options);
     }
@@ -72,17 +89,17 @@ public sealed class QueueClient
         QueueFailures.Require("the number of partitions", partitions, ExceededLimit.Of(PartitionedQueue.PartitionsMax));
         var names = PartitionNames.Of(name, partitions);
         QueueFailures.RequireName(names[^1]);
-        var queues = new List<MessageQueue>();
+        var (queues, placed) = (new List<MessageQueue>(), _placement is null && partitions > 1 ? Placed(QueuePlacement.Spread) : this);
         foreach (var partition in names)
         {
             // Checked again after the first partition, in case another client creates the queue at the same time. The older one counts.
-            var count = queues.Count < 2 ? PartitionNames.Count(name, await ListAsync(cancellationToken).ConfigureAwait(false)) : 0;
+            var count = queues.Count < 2 ? await CountPartitionsAsync(name, cancellationToken).ConfigureAwait(false) : 0;
             if (count > 0 && count != partitions)
             {
                 throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists with another number of partitions: {count}");
             }
 
-            queues.Add(await OpenAsync(partition, options, cancellationToken).ConfigureAwait(false));
+            queues.Add(await placed.OpenAsync(partition, options, cancellationToken).ConfigureAwait(false));
         }
 
         return new PartitionedQueue(new KeyClient(Commands), name, queues);
@@ -93,7 +110,7 @@ public sealed class QueueClient
     public async Task<PartitionedQueue> FindPartitionedAsync(string name, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        var count = PartitionNames.Count(name, await ListAsync(cancellationToken).ConfigureAwait(false));
+        var count = await CountPartitionsAsync(name, cancellationToken).ConfigureAwait(false);
         var found = PartitionNames.Of(name, Math.Max(1, count)).Select(partition => FindAsync(partition, cancellationToken));
         return new PartitionedQueue(new KeyClient(Commands), name, await Task.WhenAll(found).ConfigureAwait(false));
     }
@@ -105,14 +122,34 @@ public sealed class QueueClient
         ArgumentException.ThrowIfNullOrEmpty(name);
         QueueFailures.RequireName(name);
         var answer = await Commands.QueryAsync(QueueQuery.Find(name), cancellationToken).ConfigureAwait(false);
+        if (
+            answer.Status == QueueStatus.QueueUnknown
+            && (await Commands.LocateAsync(name, cancellationToken).ConfigureAwait(false)).Find(home => home.Name == name)
+                is (not null, var group)
+        )
+        {
+            answer = await Commands.QueryAsync(QueueQuery.Find(name).In(group), cancellationToken).ConfigureAwait(false);
+        }
+
         QueueFailures.ThrowUnlessOk(answer.Status, name);
         return answer.Queue ?? throw new WetwareException($"the node's answer about queue '{name}' is incomplete");
     }
 
-    /// <summary>All queues, the oldest first.</summary>
+    /// <summary>All queues, by their placement groups, the oldest of each first.</summary>
     /// <exception cref="WetwareException">No quorum answered.</exception>
-    public async Task<IReadOnlyList<QueueInfo>> ListAsync(CancellationToken cancellationToken = default) =>
-        (await Commands.QueryAsync(QueueQuery.Queues, cancellationToken).ConfigureAwait(false)).Queues;
+    public async Task<IReadOnlyList<QueueInfo>> ListAsync(CancellationToken cancellationToken = default)
+    {
+        var homes = (await Commands.LocateAsync("", cancellationToken).ConfigureAwait(false)).ToHashSet();
+        var groups = homes.Select(static home => home.Group).Append(GroupInfo.First).Distinct().Order();
+        var answers = await Task.WhenAll(groups.Select(group => Commands.QueryAsync(QueueQuery.Queues.In(group), cancellationToken)))
+            .ConfigureAwait(false);
+        return
+        [
+            .. answers
+                .SelectMany(static answer => answer.Queues)
+                .Where(queue => queue.Id.Group == GroupInfo.First || homes.Contains((queue.Name, queue.Id.Group))),
+        ];
+    }
 
     /// <summary>
     /// Deletes a queue with its messages and keys. Its consumers fail. A queue that is created with the same name later is another one.
@@ -143,5 +180,20 @@ public sealed class QueueClient
     }
 
     /// <summary>Starts a transaction on any queues. Either all its operations take effect or none.</summary>
-    public QueueTransaction Transaction() => new(Commands);
+    public QueueTransaction Transaction() => new(Commands, GroupInfo.First);
+
+    /// <summary>Starts a transaction whose keys are those of a placement group, such as <see cref="MessageQueue.Group"/>.</summary>
+    public QueueTransaction Transaction(GroupId group) => new(Commands, group);
+
+    /// <summary>Asks only the first group, so that a group without a quorum stops no queue of another one.</summary>
+    private async Task<int> CountPartitionsAsync(string name, CancellationToken cancellationToken)
+    {
+        var first = await Commands.QueryAsync(QueueQuery.Queues, cancellationToken).ConfigureAwait(false);
+        return PartitionNames.Count(name, first.Queues.Select(static queue => queue.Name)) is > 0 and var count
+            ? count
+            : PartitionNames.Count(
+                name,
+                (await Commands.LocateAsync(name, cancellationToken).ConfigureAwait(false)).Select(static home => home.Name)
+            );
+    }
 }

@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Protocol;
+using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 using Wetware.Rpc;
 using Outcome = Wetware.Protocol.Outcome;
@@ -13,13 +15,11 @@ namespace Wetware.Client;
 public sealed class QueueCommands : IQueueCommands
 {
     private readonly ISessionSource _source;
-    private readonly CommandSender _session;
 
-    internal QueueCommands(ISessionSource source)
-    {
-        _source = source;
-        _session = new CommandSender(ProposeAsync, TimeProvider.System) { OutageMax = source.OutageMax };
-    }
+    // Each placement group has its own command sessions.
+    private readonly ConcurrentDictionary<GroupId, CommandSender> _senders = new();
+
+    internal QueueCommands(ISessionSource source) => _source = source;
 
     /// <summary>Executes a command exactly once, even if an answer is lost or the leader changes.</summary>
     /// <exception cref="WetwareException">
@@ -32,7 +32,7 @@ public sealed class QueueCommands : IQueueCommands
         ArgumentNullException.ThrowIfNull(command);
         return command.Kind == CommandKind.Lease
             ? LeaseAsync(command, cancellationToken)
-            : _session.ExecuteAsync(command, cancellationToken);
+            : SenderOf(command.Group).ExecuteAsync(command, cancellationToken);
     }
 
     /// <summary>Answers a query linearizably.</summary>
@@ -42,7 +42,7 @@ public sealed class QueueCommands : IQueueCommands
         ArgumentNullException.ThrowIfNull(query);
         var bytes = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, bytes);
-        return RpcFailures.TranslateAsync(() => QueryAsync(bytes.WrittenMemory, cancellationToken), cancellationToken);
+        return RpcFailures.TranslateAsync(() => QueryAsync(query.Queue.Group, bytes.WrittenMemory, cancellationToken), cancellationToken);
     }
 
     /// <summary>Waits until a queue may have a message to lease, or until the time is over. Writes nothing to the log.</summary>
@@ -53,7 +53,12 @@ public sealed class QueueCommands : IQueueCommands
                 _source.AskAsync(
                     async services =>
                     {
-                        using var answer = services.Queue.AwaitReady(queue.Value, (uint)time.TotalMilliseconds, cancellationToken);
+                        using var answer = services.Queue.AwaitReady(
+                            queue.Value,
+                            (uint)time.TotalMilliseconds,
+                            queue.Group.Value,
+                            cancellationToken
+                        );
                         return (await answer.ConfigureAwait(false)).Ready;
                     },
                     cancellationToken
@@ -70,7 +75,13 @@ public sealed class QueueCommands : IQueueCommands
                     async services =>
                     {
                         var milliseconds = (uint)time.TotalMilliseconds;
-                        using var answer = services.Queue.AwaitOffset(queue.Value, offset, milliseconds, cancellationToken);
+                        using var answer = services.Queue.AwaitOffset(
+                            queue.Value,
+                            offset,
+                            milliseconds,
+                            queue.Group.Value,
+                            cancellationToken
+                        );
                         return (await answer.ConfigureAwait(false)).Reached;
                     },
                     cancellationToken
@@ -90,7 +101,12 @@ public sealed class QueueCommands : IQueueCommands
                     async services =>
                     {
                         var milliseconds = (uint)time.TotalMilliseconds;
-                        using var answer = services.Queue.AwaitChanges(bytes.WrittenSpan, milliseconds, cancellationToken);
+                        using var answer = services.Queue.AwaitChanges(
+                            bytes.WrittenSpan,
+                            milliseconds,
+                            query.Queue.Group.Value,
+                            cancellationToken
+                        );
                         return QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray());
                     },
                     cancellationToken
@@ -99,10 +115,70 @@ public sealed class QueueCommands : IQueueCommands
         );
     }
 
+    /// <summary>Creates a queue in a placement group, or finds it in the group where it is.</summary>
+    internal Task<QueueReply> CreateAsync(QueueCommand command, QueuePlacement placement, CancellationToken cancellationToken)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(command, 0, 0, bytes);
+        return RpcFailures.TranslateAsync(() => _source.AskAsync(AskAsync, cancellationToken), cancellationToken);
+
+        async Task<QueueReply> AskAsync(HeldServices services)
+        {
+            using var answer = services.Queue.Create(bytes.WrittenSpan, placement.Group.Value, placement.IsSpread, cancellationToken);
+            var results = await answer.ConfigureAwait(false);
+            var reply = QueueCodec.DecodeReply(results.Reply.ToArray());
+            return reply with { Queue = reply.Queue with { Group = new GroupId(results.Group) } };
+        }
+    }
+
+    /// <summary>The queues outside the first group whose names have a prefix, the oldest first.</summary>
+    internal Task<List<(string Name, GroupId Group)>> LocateAsync(string prefix, CancellationToken cancellationToken)
+    {
+        return RpcFailures.TranslateAsync(() => _source.AskAsync(AskAsync, cancellationToken), cancellationToken);
+
+        async Task<List<(string Name, GroupId Group)>> AskAsync(HeldServices services)
+        {
+            var homes = new List<(string Name, GroupId Group)>();
+            try
+            {
+                using var answer = services.Queue.Locate(prefix, cancellationToken);
+                foreach (var home in (await answer.ConfigureAwait(false)).Homes)
+                {
+                    homes.Add((home.Name.ToString(), new GroupId(home.Group)));
+                }
+            }
+            catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
+            {
+                // Nodes of earlier versions have only one group.
+            }
+
+            return homes;
+        }
+    }
+
+    /// <summary>Adds the group to the numbers of queues. A machine does not know its group.</summary>
+    private static QueueAnswer In(GroupId group, QueueAnswer answer)
+    {
+        return group == GroupInfo.First
+            ? answer
+            : answer with
+            {
+                Queue = answer.Queue is { } one ? Place(one) : null,
+                Queues = [.. answer.Queues.Select(Place)],
+            };
+
+        QueueInfo Place(QueueInfo queue) => queue with { Id = queue.Id with { Group = group } };
+    }
+
+    private CommandSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
+
+    private CommandSender NewSender(GroupId group) =>
+        new((command, stop) => ProposeAsync(group, command, stop), TimeProvider.System) { OutageMax = _source.OutageMax };
+
     /// <summary>Leases messages, and reads those that are too large for the reply.</summary>
     private async ValueTask<QueueReply> LeaseAsync(QueueCommand command, CancellationToken cancellationToken)
     {
-        var reply = await _session.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+        var reply = await SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
         if (!reply.Messages.Any(static message => message.IsLeftOut))
         {
             return reply;
@@ -131,28 +207,28 @@ public sealed class QueueCommands : IQueueCommands
         };
     }
 
-    private Task<QueueAnswer> QueryAsync(ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>
+    private Task<QueueAnswer> QueryAsync(GroupId group, ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>
         _source.AskAsync(
             async services =>
             {
-                using var answer = services.Queue.Query(query.Span, cancellationToken);
-                return QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray());
+                using var answer = services.Queue.Query(query.Span, group.Value, cancellationToken);
+                return In(group, QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray()));
             },
             cancellationToken
         );
 
-    private Task<Outcome> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
-        RpcFailures.TranslateAsync(() => TryProposeAsync(command, cancellationToken), cancellationToken);
+    private Task<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
+        RpcFailures.TranslateAsync(() => TryProposeAsync(group, command, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Sends a command once. If its node is lost, the outcome is unknown, and the caller sends the command again to the next node.
     /// </summary>
-    private async Task<Outcome> TryProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    private async Task<Outcome> TryProposeAsync(GroupId group, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         var services = _source.Current;
         try
         {
-            using var answer = services.Queue.Propose(command.Span, cancellationToken);
+            using var answer = services.Queue.Propose(command.Span, group.Value, cancellationToken);
             return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
         }
         catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)

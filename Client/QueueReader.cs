@@ -37,8 +37,8 @@ public sealed class QueueReader
     /// <exception cref="WetwareException">Another reader of the group was opened (a conflict), or no quorum answered.</exception>
     public async ValueTask CommitAsync(ulong offset, QueueTransaction? transaction = null, CancellationToken cancellationToken = default)
     {
-        transaction ??= new QueueTransaction(_commands);
-        transaction.Expect(_key, _revision).Put(_key, Encode(offset + 1));
+        transaction ??= new QueueTransaction(_commands, Queue.Group);
+        transaction.KeysIn(Queue.Group).Expect(_key, _revision).Put(_key, Encode(offset + 1));
         _revision = await transaction.CommitKeyAsync(cancellationToken).ConfigureAwait(false);
         Position = offset + 1;
     }
@@ -51,7 +51,7 @@ public sealed class QueueReader
         CancellationToken cancellationToken
     )
     {
-        var (reader, keys) = (new QueueReader(commands, queue, $"readers/{queue.Name}/{group}"), new KeyClient(commands));
+        var (reader, keys) = (new QueueReader(commands, queue, $"readers/{queue.Name}/{group}"), new KeyClient(commands, queue.Group));
         while (true)
         {
             var entry = await keys.GetAsync(reader._key, cancellationToken).ConfigureAwait(false);
@@ -60,7 +60,7 @@ public sealed class QueueReader
             try
             {
                 // This changes the revision, so that the last reader cannot commit any more.
-                var take = new QueueTransaction(commands).Expect(reader._key, reader._revision);
+                var take = new QueueTransaction(commands, queue.Group).Expect(reader._key, reader._revision);
                 reader._revision = await take.Put(reader._key, reader.Encode(reader.Position))
                     .CommitKeyAsync(cancellationToken)
                     .ConfigureAwait(false);

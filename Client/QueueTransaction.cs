@@ -7,15 +7,20 @@ namespace Wetware.Client;
 /// Operations on any queues that take effect together or not at all, for example the ack of a message and the publication of its result.
 /// Can be committed once. Not safe for concurrent use.
 /// </summary>
+/// <remarks>
+/// Its leases and keys must be in one placement group. Messages for queues of other groups are stored with them, and arrive a moment
+/// later, exactly once and in order.
+/// </remarks>
 public sealed class QueueTransaction
 {
     private readonly QueueCommands _commands;
     private readonly List<QueueOperation> _operations = [];
     private readonly List<MessageQueue?> _queues = [];
     private readonly List<Lease> _leases = [];
+    private GroupId _keys;
     private bool _isCommitted;
 
-    internal QueueTransaction(QueueCommands commands) => _commands = commands;
+    internal QueueTransaction(QueueCommands commands, GroupId keys) => (_commands, _keys) = (commands, keys);
 
     /// <summary>Publishes a message.</summary>
     /// <exception cref="WetwareException">The message exceeds a limit, which is named.</exception>
@@ -103,12 +108,12 @@ public sealed class QueueTransaction
     public async ValueTask<IReadOnlyList<PublishResult>> CommitAsync(CancellationToken cancellationToken = default)
     {
         var outcomes = await CommitAllAsync(cancellationToken).ConfigureAwait(false);
-        var results = new List<PublishResult>();
+        var (results, home) = (new List<PublishResult>(), QueueCommand.Transact(_operations).Group);
         for (var i = 0; i < outcomes.Count; i++)
         {
             if (_operations[i].Kind == OperationKind.Enqueue)
             {
-                results.Add(PublishResult.Of(outcomes[i]));
+                results.Add(_operations[i].Queue.Group == home ? PublishResult.Of(outcomes[i]) : new(PublishOutcome.Forwarded, 0));
             }
         }
 
@@ -119,6 +124,13 @@ public sealed class QueueTransaction
     /// <returns>The revision of the last operation, which changes a key; 0 if there was nothing to change.</returns>
     internal async ValueTask<ulong> CommitKeyAsync(CancellationToken cancellationToken) =>
         (await CommitAllAsync(cancellationToken).ConfigureAwait(false))[^1].Offset;
+
+    /// <summary>Sets the placement group of the keys in further operations.</summary>
+    internal QueueTransaction KeysIn(GroupId group)
+    {
+        _keys = group;
+        return this;
+    }
 
     private async ValueTask<IReadOnlyList<OperationResult>> CommitAllAsync(CancellationToken cancellationToken)
     {
@@ -153,6 +165,14 @@ public sealed class QueueTransaction
 
     private void Throw(QueueStatus status, int failed)
     {
+        if (status is QueueStatus.QueueMessagesFull or QueueStatus.QueueBytesFull && QueueCommand.Transact(_operations).IsAcross)
+        {
+            throw new WetwareException(
+                FailureReason.Exhausted,
+                "a queue of the transaction is full, or the outbox for one in another group; see 'ww queue ls' and 'ww group ls'"
+            );
+        }
+
         if (_queues[failed] is { } queue)
         {
             QueueFailures.ThrowUnlessOk(status, queue.Name, queue.Options);
@@ -197,7 +217,7 @@ public sealed class QueueTransaction
             throw WetwareException.TooLarge("a transaction's number of operations", _operations.Count + 1, limit);
         }
 
-        _operations.Add(operation);
+        _operations.Add(queue is null ? operation.In(_keys) : operation);
         _queues.Add(queue);
         return this;
     }

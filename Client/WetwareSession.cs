@@ -39,6 +39,7 @@ public sealed class WetwareSession
         Channels = new ChannelClient(() => source.Current.Channels, Anchors);
         Services = new RegistryClient(() => source.Current.Registry);
         Members = new MemberClient(source);
+        Groups = new GroupClient(source);
         Names = new NameClient(source);
         Blobs = new BlobClient(source);
     }
@@ -81,6 +82,9 @@ public sealed class WetwareSession
 
     /// <summary>The members of the consensus.</summary>
     public MemberClient Members { get; }
+
+    /// <summary>The placement groups.</summary>
+    public GroupClient Groups { get; }
 
     /// <summary>The global registry of processes.</summary>
     public NameClient Names { get; }
@@ -211,30 +215,7 @@ public sealed class WetwareSession
             async () =>
             {
                 using var answer = _source.Current.Members.Status(cancellationToken);
-                var groups = new List<GroupStatus>();
-                foreach (var wire in (await answer.ConfigureAwait(false)).Groups)
-                {
-                    groups.Add(
-                        new GroupStatus
-                        {
-                            Group = new GroupId(wire.Group),
-                            Node = new NodeId(wire.Node),
-                            Leader = new NodeId(wire.Leader),
-                            IsLeader = wire.Leader == wire.Node,
-                            Term = new Term(wire.Term),
-                            Commit = new LogIndex(wire.Commit),
-                            Applied = new LogIndex(wire.Applied),
-                            Digest = wire.Digest,
-                            IsReady = wire.Ready,
-                            Voters = NodeList.Read(wire.Voters),
-                            Learners = NodeList.Read(wire.Learners),
-                            RepairsUpTo = new LogIndex(wire.RepairsUpTo),
-                            Note = wire.Note.ToString(),
-                        }
-                    );
-                }
-
-                return (IReadOnlyList<GroupStatus>)groups;
+                return (IReadOnlyList<GroupStatus>)GroupStatus.ReadAll((await answer.ConfigureAwait(false)).Groups);
             },
             cancellationToken
         );

@@ -1,12 +1,12 @@
-using System.Buffers;
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
+using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Storage;
-using Wetware.Raft;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host;
@@ -23,20 +23,17 @@ public sealed class ClusterRecovery : IDisposable
 {
     /// <summary>The name of the new log's folder until it is complete.</summary>
     private const string Begun = ".recovering";
-    private const ulong PageBytes = 1 << 20;
 
     private readonly DataFolder _folder;
     private readonly string _namespace;
     private readonly WriteAheadLog _log;
-    private readonly QueueStateMachine _machine;
-    private readonly MemberDirectory _directory = new();
+    private readonly OfflineCluster _groups = new();
+    private readonly List<ClusterRecovery> _others = [];
 
     private ClusterRecovery(DataFolder folder, PeerId peer, string ns)
     {
         (_folder, Peer, _namespace) = (folder, peer, ns);
-        var cacheBytes = WetwareOptions.Default.PayloadCacheBytes;
         _log = ConsensusStore.Open(folder.LogFolder, peer, ns, NullLogger.Instance);
-        _machine = new QueueStateMachine(PayloadFiles.Beside(_log, cacheBytes, NullLogger.Instance));
     }
 
     /// <summary>The peer that owns the folder.</summary>
@@ -57,7 +54,8 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The folder with the old log; null before <see cref="Run"/>.</summary>
     public string? KeptFolder { get; private set; }
 
-    private Term Term { get; set; }
+    /// <summary>The placement groups of which there is no replica. They will be empty.</summary>
+    public IReadOnlyList<GroupId> Missing => _groups.Missing;
 
     /// <summary>Reads a data folder completely. Changes nothing.</summary>
     /// <param name="dataFolder">The data folder of a stopped node.</param>
@@ -87,6 +85,21 @@ public sealed class ClusterRecovery : IDisposable
         }
     }
 
+    /// <summary>Takes the placement groups from another remaining node that this one lacks, or of which it has less.</summary>
+    /// <param name="dataFolder">The data folder of that node, or a copy of it, with its key.</param>
+    /// <exception cref="StorageException">It cannot be read, or is from another cluster.</exception>
+    public void Include(string dataFolder)
+    {
+        var other = Open(dataFolder, identityFile: null, _namespace);
+        _others.Add(other);
+        if (other._groups.First.Members.History != _groups.First.Members.History)
+        {
+            throw new StorageException($"data folder {other._folder.FullPath}: it is from another cluster, or from before a recovery");
+        }
+
+        _groups.TakeFrom(other._groups);
+    }
+
     /// <summary>Writes the new log and replaces the old one.</summary>
     /// <exception cref="StorageException">The disk is full or has failed. The old log is unchanged.</exception>
     public void Run()
@@ -96,9 +109,9 @@ public sealed class ClusterRecovery : IDisposable
         Remove(log + ConsensusStore.Recovered);
         using (var fresh = ConsensusStore.Open(log + Begun, Peer, _namespace, NullLogger.Instance))
         {
-            var former = _directory.Members.FirstOrDefault(member => member.Peer == Peer);
+            var former = _groups.First.Members.Members.FirstOrDefault(member => member.Peer == Peer);
             var self = new MemberInfo(MemberInfo.NodeOf(Peer, fresh.Identity.Incarnation), Peer, former?.Addresses ?? [], Votes: true);
-            ConsensusStore.Continue(fresh, fresh.Group(ConsensusStack.QueueGroup), self, _machine, Last, Term.Next, _directory);
+            _groups.Continue(fresh, self, _groups.First.Members, progress: null);
         }
 
         _log.Dispose();
@@ -112,7 +125,8 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>Releases the data folder.</summary>
     public void Dispose()
     {
-        _machine.Dispose();
+        _groups.Dispose();
+        _others.ForEach(static other => other.Dispose());
         if (KeptFolder is null)
         {
             _log.Dispose();
@@ -133,72 +147,23 @@ public sealed class ClusterRecovery : IDisposable
     {
         var stored = _log.Group(ConsensusStack.QueueGroup);
         ConsensusStore.RequireSnapshot(stored, _folder.LogFolder);
-        if (stored.LatestSnapshot is not { } snapshot)
+        if (stored.LatestSnapshot is null)
         {
             throw new StorageException(
                 $"log {_folder.LogFolder}: this node was never a member of a cluster, so there is nothing to recover"
             );
         }
 
-        var bytes = new StoredState(_log.Snapshots.Open(stored.Id, snapshot), NullLogger.Instance);
-        _directory.Load(MemberDirectory.Cut(bytes, out var state));
-        var place = state.Length == 0 ? state.Dispose : _machine.Load(state);
-        place();
+        var payloads = PayloadFiles.Beside(_log, WetwareOptions.Default.PayloadCacheBytes, NullLogger.Instance);
+        var replicas = _log.Groups.Where(static group => !VacantStorage.IsVacant(group) && !group.LacksSnapshot).ToArray();
+        foreach (var replica in replicas)
+        {
+            _groups.Add(replica.Id, OfflineGroup.Load(_log, replica, payloads with { Sharers = () => replicas.Length }));
+        }
 
-        (Last, Term) = (snapshot.Metadata.Index, snapshot.Metadata.Term);
-        var members = MembersOf(snapshot);
-        Replay(stored, members);
-        Voters = members.ConfState.Voters;
+        (Last, Voters) = (_groups.First.Last, _groups.First.Voters);
         Committed = stored.HardState.Commit < Last ? stored.HardState.Commit : Last;
         Damaged = stored.StoredLast > Last ? stored.StoredLast - Last : 0;
         Invariant.Check(Committed <= Last);
-    }
-
-    private void Replay(GroupLog stored, RawNode members)
-    {
-        var (entries, reply) = (new EntryBuffer(), new ArrayBufferWriter<byte>());
-        while (Last < stored.LastIndex)
-        {
-            entries.Clear();
-            if (stored.Entries(Last.Next, stored.LastIndex.Next, PageBytes, entries) != LogRead.Ok || entries.Count == 0)
-            {
-                return;
-            }
-
-            foreach (ref readonly var entry in entries.Span)
-            {
-                if (entry.IsConfChange)
-                {
-                    _ = members.ApplyConfChange(entry);
-                    if (ConfChangeV2.TryDecode(entry, out var change) && MemberInfo.Decode(change.Context.Span) is { } named)
-                    {
-                        _directory.Set(named);
-                    }
-                }
-                else if (EntryHeader.TryRead(entry.Data.Span, out _))
-                {
-                    reply.ResetWrittenCount();
-                    _machine.Apply(entry.Index, EntryHeader.TimeOf(entry.Data.Span), entry.Data.Span[EntryHeader.Bytes..], reply);
-                }
-
-                (Last, Term) = (entry.Index, entry.Term);
-            }
-        }
-    }
-
-    /// <summary>Creates a node that only tracks the configuration.</summary>
-    private static RawNode MembersOf(Snapshot snapshot)
-    {
-        var storage = new MemoryStorage();
-        storage.Install(new Snapshot(snapshot.Metadata, default));
-        return new RawNode(
-            new RaftConfig
-            {
-                Id = new NodeId(1),
-                Storage = storage,
-                Seed = 1,
-                Applied = snapshot.Metadata.Index,
-            }
-        );
     }
 }

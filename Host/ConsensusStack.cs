@@ -6,19 +6,21 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Founding;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
+using Wetware.Host.Placement;
 using Wetware.Host.Repair;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Storage;
+using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host;
 
-/// <summary>The node's Raft group with its log, loop and state machine. Starts and stops them in the right order.</summary>
+/// <summary>The node's Raft groups with their log, loop and state machines. Starts and stops them in the right order.</summary>
 internal sealed class ConsensusStack : IDisposable
 {
-    /// <summary>The group with the queues. Later, queues can be distributed over several groups without a change of the format.</summary>
-    public static readonly GroupId QueueGroup = new(1);
+    /// <summary>The first group. It has the state of the cluster itself, and all queues that are not placed elsewhere.</summary>
+    public static readonly GroupId QueueGroup = GroupInfo.First;
 
     private readonly WriteAheadLog _log;
     private readonly LogThread _thread;
@@ -32,7 +34,7 @@ internal sealed class ConsensusStack : IDisposable
         RaftLoop loop,
         RaftGroup group,
         GroupFounding founding,
-        QueueStateMachine machine,
+        QueueReplicas machines,
         LogThread thread,
         TimeSpan election,
         MemberInfo self,
@@ -44,7 +46,7 @@ internal sealed class ConsensusStack : IDisposable
         (_thread, _election) = (thread, election);
         Loop = loop;
         (Group, Founding) = (group, founding);
-        Machine = machine;
+        Queues = machines;
         Self = self;
         (Links, IsFresh) = (links, isFresh);
     }
@@ -58,7 +60,12 @@ internal sealed class ConsensusStack : IDisposable
     /// <summary>This node as a member. Its number depends on the data folder.</summary>
     public MemberInfo Self { get; }
 
-    public QueueStateMachine Machine { get; }
+    public QueueStateMachine Machine => Queues.First;
+
+    public QueueReplicas Queues { get; }
+
+    /// <summary>The replicas of the other groups. Must be used on the loop.</summary>
+    public required Replicas Replicas { get; init; }
 
     public SnapshotStore Snapshots => _log.Snapshots;
 
@@ -161,7 +168,6 @@ internal sealed class ConsensusStack : IDisposable
             ConsensusStore.Mend(log, stored, folder);
             repair.Watch(log);
             data.RemoveScratch();
-            var machine = new QueueStateMachine(PayloadFiles.Beside(log, options.PayloadCacheBytes, logger));
             Log.Recovered(
                 logger,
                 stored.StoredLast - stored.FirstIndex.Previous,
@@ -169,7 +175,7 @@ internal sealed class ConsensusStack : IDisposable
                 stored.LatestSnapshot?.Metadata.Index.Value ?? 0,
                 log.Recovery.TornBytes
             );
-            return Assemble(options, log, stored, machine, self, server, pool, find, zoneOf, logger);
+            return Assemble(options, log, stored, folder, self, server, pool, find, zoneOf, logger);
         }
         catch (Exception failure)
             when (failure is InvalidDataException or LogFormatException or IOException { InnerException: LogFormatException })
@@ -200,7 +206,7 @@ internal sealed class ConsensusStack : IDisposable
     {
         Loop.Dispose();
         _thread.Dispose();
-        Machine.Dispose();
+        Queues.Dispose();
         _log.Dispose();
     }
 
@@ -208,7 +214,7 @@ internal sealed class ConsensusStack : IDisposable
         WetwareOptions options,
         WriteAheadLog log,
         GroupLog stored,
-        QueueStateMachine machine,
+        string folder,
         MemberInfo self,
         ServerId server,
         PeerPool pool,
@@ -231,14 +237,10 @@ internal sealed class ConsensusStack : IDisposable
             logger
         );
         var queues = new PeerQueues(links);
-        var node = new RawNode(
-            ConsensusStore.Configure(stored, self.Node, seed: Draw()) with
-            {
-                ElectionTicks = options.ElectionTicks,
-                HeartbeatTicks = options.HeartbeatTicks,
-                WaitsAlone = !isFresh,
-            }
-        );
+        var payloads = PayloadFiles.Beside(log, options.PayloadCacheBytes, logger);
+        var machines = new QueueReplicas(payloads, config => Tune(options, config), () => NewSettings(options, loop, zoneOf));
+        var machine = machines.First;
+        var node = new RawNode(Tune(options, ConsensusStore.Configure(stored, self.Node, seed: 0)) with { WaitsAlone = !isFresh });
         var election = options.RaftTick * options.ElectionTicks;
         var group = new RaftGroup(QueueGroup, node, machine, directory, queues, writer, NewSettings(options, loop, zoneOf), logger);
         var founding = new GroupFounding(QueueGroup, node, machine, writer);
@@ -248,6 +250,8 @@ internal sealed class ConsensusStack : IDisposable
         }
 
         loop.Add(group);
+        var replicas = new Replicas(self.Node, loop.Groups, log, writer, queues, machines, logger);
+        replicas.StartStored(folder);
         loop.Start(writer, queues);
         if (!log.Recovery.IsFresh)
         {
@@ -256,12 +260,21 @@ internal sealed class ConsensusStack : IDisposable
         }
 
         var backups = new Backups(loop, log.Snapshots, options.ProposalTimeout, options.SnapshotBytesPerSecond);
-        return new ConsensusStack(log, loop, group, founding, machine, thread, election, self, links, isFresh)
+        return new ConsensusStack(log, loop, group, founding, machines, thread, election, self, links, isFresh)
         {
             LastAtStart = last,
             Backups = backups,
+            Replicas = replicas,
         };
     }
+
+    private static RaftConfig Tune(WetwareOptions options, RaftConfig config) =>
+        config with
+        {
+            Seed = Draw(),
+            ElectionTicks = options.ElectionTicks,
+            HeartbeatTicks = options.HeartbeatTicks,
+        };
 
     private static GroupSettings NewSettings(WetwareOptions options, RaftLoop loop, Func<PeerId, string> zoneOf) =>
         new(

@@ -38,6 +38,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     private readonly BytecodeStore _bytecode;
     private readonly ProcessTable _processes;
     private readonly TopicHub _topics;
+    private GroupStack? _groups;
     private CrawlRunner? _crawls;
     private NodeServices? _services;
     private HeldSession? _own;
@@ -75,7 +76,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     /// <summary>How many programs run.</summary>
     public int Programs => _processes.Count;
 
-    /// <summary>Returns the queues of this node's replica. Blocks for a moment. Valid after <see cref="Open"/>.</summary>
+    /// <summary>Returns the queues of this node's replicas. Blocks for a moment. Valid after <see cref="Open"/>.</summary>
     public Func<IReadOnlyList<QueueInfo>> Queues { get; private set; } = static () => [];
 
     /// <summary>The revocations of the cluster. Valid once the services are open.</summary>
@@ -97,20 +98,13 @@ internal sealed class ServiceStack : IAsyncDisposable
         _guide = new ClientGuide(consensus.Group, membership.Gossip.Table, () => key.Certificate, _admission.Authorities);
         var hosts = new ClusterHosts(peer, membership.Gossip.Table, pool);
         var desk = NewDesk(consensus, membership, pool);
-        var forwarder = new Forwarder(
-            consensus.Group,
-            pool,
-            node => membership.Find(node, consensus.Group.Directory),
-            _options.ProposalTimeout
-        );
-        var proposer = new Proposer(consensus.Loop, consensus.Group, forwarder, _options.ProposalTimeout, () => consensus.Note);
-        proposer.EndProposalsWithLeadership();
-        Queues = () => proposer.ReadQueues(consensus.Machine);
-        var queues = new CommandSender(proposer.ProposeAsync, TimeProvider.System);
-        Revocations = new RevocationBook(queues, ReadAsync, _admission.Authorities, peer, _logger);
-        var queueService = new QueuesService(proposer, consensus.Machine, consensus.Loop, consensus.Group);
-        var book = new CrawlBook(new CrawlStore(queues, ReadAsync, queueService.Ready));
-        Policies = new PolicyBook(queues, ReadAsync);
+        var groups = _groups = new GroupStack(_options, consensus, membership, pool, desk, _logger);
+        Queues = () => groups.Router.First.Proposer.ReadQueues(consensus.Queues.Machines);
+        var queues = groups.Commands;
+        Revocations = new RevocationBook(queues, groups.ReadAsync, _admission.Authorities, peer, _logger);
+        var queueService = new QueuesService(groups.Router, groups.Homes, _logger);
+        var book = new CrawlBook(new CrawlStore(queues, groups.ReadAsync, groups.Router.First.Ready));
+        Policies = new PolicyBook(queues, groups.ReadAsync);
         _crawls = new CrawlRunner(
             book,
             () => consensus.Group.Changed,
@@ -131,7 +125,9 @@ internal sealed class ServiceStack : IAsyncDisposable
                 new PubSubService(_topics, _options.PublishesPerSecondMax),
                 new ChannelsService(),
                 new RegistryService(hosts),
-                .. NamesAndBlobs(server, hosts, service => new ReservedKeys(service, queues, query => ReadAsync(query, isLinear: true))),
+                .. NamesAndBlobs(server, hosts, service => new ReservedKeys(service, queues, query =>
+                    groups.ReadAsync(query, isLinear: true)
+                )),
                 new ExtraServices([new RelayService(membership.AddressesOf, _options.DialTimeout), .. _options.Services]),
                 // Anchors contain sessions, so they follow all other services of a session.
                 new AnchorsService(hosts),
@@ -140,9 +136,6 @@ internal sealed class ServiceStack : IAsyncDisposable
         using var own = _services.Open(_admission.RightsOf(peer));
         _own = HeldSession.Make(own.Write);
         Session = new WetwareSession(_own);
-
-        Task<byte[]> ReadAsync(ReadOnlyMemory<byte> query, bool isLinear) =>
-            isLinear ? proposer.QueryAsync(query, consensus.Machine) : proposer.QueryLocalAsync(query, consensus.Machine);
     }
 
     private IService[] NamesAndBlobs(ServerId server, ClusterHosts hosts, Func<string, ReservedKeys> keys)
@@ -173,7 +166,7 @@ internal sealed class ServiceStack : IAsyncDisposable
 
     private MemberAdminService NewMemberAdmin(MemberDesk desk, ConsensusStack consensus) =>
         new(
-            new MemberAdminServer(desk, consensus.Loop, consensus.Backups, Revocations),
+            new MemberAdminServer(desk, consensus.Loop, _groups!.Backups, _groups.Admin, Revocations),
             new PolicyDesk(_admission.Rules, _policy, Policies)
         );
 
@@ -187,6 +180,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             consensus.Backups,
             consensus.Self.Node,
             desk,
+            _groups!.Desk,
             _admission,
             known,
             _options.ProposalTimeout,
@@ -261,6 +255,11 @@ internal sealed class ServiceStack : IAsyncDisposable
         if (_services is not null)
         {
             await _services.DisposeAsync().ConfigureAwait(false);
+        }
+
+        if (_groups is not null)
+        {
+            await _groups.DisposeAsync().ConfigureAwait(false);
         }
     }
 }

@@ -94,13 +94,13 @@ public sealed class WetwareNode : IAsyncDisposable
     /// </summary>
     public Task Completion => _completion.Task;
 
-    /// <summary>The status of this node's Raft groups.</summary>
+    /// <summary>The status of the first Raft group, and of the others in which this node votes.</summary>
     public IReadOnlyList<Protocol.GroupStatus> Groups => [.. Consensus.Loop.Status];
 
     /// <summary>
     /// Completes when <see cref="Groups"/> changes. To miss no change, read this property first, then the groups, then await, and repeat.
     /// </summary>
-    public Task GroupsChanged => Consensus.Group.Changed;
+    public Task GroupsChanged => Consensus.Loop.Groups.Changed;
 
     /// <summary>
     /// Returns when every group knows its leader and has applied everything that the leader had when they met. Until then,
@@ -280,7 +280,7 @@ public sealed class WetwareNode : IAsyncDisposable
             () => consensus.Damage().Length > 0,
             () => consensus.Unreached.Length > 0,
             _services.Queues,
-            () => consensus.Machine.Keys
+            () => consensus.Queues.Machines.Sum(static machine => machine.Keys)
         );
 
     private AdmissionWatch WatchAdmission(ConnectionServer[] servers) =>

@@ -49,4 +49,32 @@ public sealed record GroupStatus
 
     /// <summary>Whether this node leads.</summary>
     public bool IsLeader { get; init; }
+
+    internal static List<GroupStatus> ReadAll(Capnp.StructListReader<Wire.GroupStatus.Reader> list)
+    {
+        var groups = new List<GroupStatus>();
+        foreach (var wire in list)
+        {
+            groups.Add(
+                new GroupStatus
+                {
+                    Group = new GroupId(wire.Group),
+                    Node = new NodeId(wire.Node),
+                    Leader = new NodeId(wire.Leader),
+                    IsLeader = wire.Leader == wire.Node,
+                    Term = new Term(wire.Term),
+                    Commit = new LogIndex(wire.Commit),
+                    Applied = new LogIndex(wire.Applied),
+                    Digest = wire.Digest,
+                    IsReady = wire.Ready,
+                    Voters = NodeList.Read(wire.Voters),
+                    Learners = NodeList.Read(wire.Learners),
+                    RepairsUpTo = new LogIndex(wire.RepairsUpTo),
+                    Note = wire.Note.ToString(),
+                }
+            );
+        }
+
+        return groups;
+    }
 }

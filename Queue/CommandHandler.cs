@@ -139,6 +139,10 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
                 Refuse(QueueStatus.QueueDiffers);
             }
         }
+        else if (state.Keys.Find([.. QueueLimits.HomeKeys, .. name]) != 0)
+        {
+            Refuse(QueueStatus.QueueElsewhere);
+        }
         else if (state.Queues.All.Count >= QueueLimits.QueuesMax - PlacesKeptFrom(name))
         {
             Refuse(QueueStatus.QueuesFull);

@@ -8,6 +8,16 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     /// <summary>All payloads are in memory.</summary>
     public static PayloadOptions InMemory { get; } = new(long.MaxValue, null);
 
+    /// <summary>Returns the number of machines that share the memory. Called on any thread.</summary>
+    public Func<int> Sharers { get; init; } = static () => 1;
+
+    /// <summary>One machine's share of the memory for payloads. It stays large enough for a writer and a few readers.</summary>
+    public long CacheBytes
+    {
+        get => Math.Min(field, Math.Max(field / Sharers(), 4L * ChunkBytes));
+        init;
+    } = CacheBytes;
+
     /// <summary>Bytes of a chunk, the unit that is written and read. Larger payloads have a chunk of their own.</summary>
     public int ChunkBytes { get; init; } = Limits.PayloadChunkBytes;
 

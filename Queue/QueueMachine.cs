@@ -141,6 +141,13 @@ public sealed class QueueMachine : IDisposable
         return new QueueId((uint)(_state.Queues.Find(System.Text.Encoding.UTF8.GetBytes(name))?.Number ?? 0));
     }
 
+    /// <summary>The name of a queue in UTF-8; empty if it does not exist.</summary>
+    public ReadOnlySpan<byte> NameOf(QueueId queue) => _state.Queues.Find(queue)?.Name;
+
+    /// <summary>The revision of the last change of a key; 0 if it does not exist.</summary>
+    public ulong RevisionOf(ReadOnlySpan<byte> key) =>
+        key.Length <= QueueLimits.KeyNameBytesMax && _state.Keys.Find(key) is not 0 and var slot ? _state.Keys[slot].Revision : 0;
+
     /// <summary>Whether a query for the changes of keys would return some, or say that they are forgotten.</summary>
     /// <param name="prefix">The start of the keys.</param>
     /// <param name="from">The first revision.</param>

@@ -102,18 +102,22 @@ public sealed class TestCluster : IAsyncDisposable
     public async Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
-        var leader = await GetLeaderAsync(cancellationToken).ConfigureAwait(false);
-        var later = await RaiseClockAsync(leader, 0).ConfigureAwait(false) + (ulong)Math.Ceiling(time.TotalMilliseconds);
+        await GetLeaderAsync(cancellationToken).ConfigureAwait(false);
+        var clocks = await Task.WhenAll(Running.Select(static node => RaiseClockAsync(node, 0))).ConfigureAwait(false);
+        var later = clocks.Max() + (ulong)Math.Ceiling(time.TotalMilliseconds);
         // All nodes, because another one may lead by the time of the command that replicates the clock.
         await Task.WhenAll(Running.Select(node => RaiseClockAsync(node, later))).ConfigureAwait(false);
-        try
+        foreach (var group in Running.SelectMany(static node => node.Groups).Select(static group => group.Group).ToHashSet())
         {
-            await Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick, cancellationToken).ConfigureAwait(false);
-        }
-        catch (WetwareException failure) when (failure.Reason == FailureReason.OutcomeUnknown)
-        {
-            // The jump has ended the client's command session during a change of the leader. A second tick does no harm.
-            await Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick.In(group), cancellationToken).ConfigureAwait(false);
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.OutcomeUnknown)
+            {
+                // The jump has ended the client's command session during a change of the leader. A second tick does no harm.
+                await Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick.In(group), cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 
@@ -136,7 +140,7 @@ public sealed class TestCluster : IAsyncDisposable
     private static Task<ulong> RaiseClockAsync(WetwareNode node, ulong floor)
     {
         var (loop, group) = (node.Consensus.Loop, node.Consensus.Group);
-        return loop.CallAsync(group.Id, () => group.ReadClock(loop.Now, floor));
+        return loop.CallAsync(group.Id, () => loop.Groups.All.Max(one => one.ReadClock(loop.Now, floor)));
     }
 
     private async Task FormAsync(int count, Func<WetwareOptions, int, WetwareOptions> configure, CancellationToken cancellationToken)

@@ -9,6 +9,7 @@ Area[] areas =
     new(Wetware.Bench.Start.StartBench.Command(), "--smoke"),
     new(Wetware.Bench.Machines.ClusterBench.Command(), "--smoke"),
     new(Wetware.Bench.Brokers.BrokerBench.Command(), "--smoke"),
+    new(Wetware.Bench.Groups.GroupBench.Command(), "placement --smoke"),
     new(Wetware.Bench.Queue.QueueBench.Command(), "--smoke"),
     new(Wetware.Bench.Rpc.Driver.Command(), "smoke") { Full = "compare" },
     new(Wetware.Bench.Crawls.CrawlBench.Command(), "--pages 200 --runs 1"),

@@ -22,7 +22,8 @@ interface Consensus {
   # no log. A node that does not lead only returns the leader, or zero if it knows none. The note says why the peer is not admitted now, and
   # what to do.
 
-  status @4 () -> (groups :List(Member.GroupStatus));
+  status @4 (all :Bool) -> (groups :List(Member.GroupStatus));
+  # The state of the first group, or of all replicas of the node.
 
   members @5 (group :UInt64) -> (view :Member.MemberView);
   order @6 (order :Member.MemberOrder) -> (verdict :Member.Verdict);
@@ -38,6 +39,17 @@ interface Consensus {
   fetch @9 (group :UInt64, node :UInt64, from :UInt64) -> (message :Message, size :UInt64, crc :UInt32, data :Member.Backup);
   # Opens a snapshot at or after an index for a member whose own one is damaged. Any member with a state answers, also without a leader.
   # The message describes the snapshot. `data` returns its bytes as `Sink` would get them.
+
+  relay @10 (group :UInt64, kind :UInt8, bytes :Data, queue :UInt32, offset :UInt64, milliseconds :UInt32) -> (outcome :Outcome);
+  # A call of `QueueService` from a member without a replica of the group. `kind` is the number of the method. The caller has checked the
+  # rights of its client.
+
+  steer @11 (group :UInt64, members :List(Data)) -> (index :UInt64, note :Text);
+  # Asks the leader of a placement group for the next step towards these voters, the first of which is to lead. Returns
+  # the applied index once they are the only members. Otherwise, zero and what the leader waits for.
+
+  copy @12 (group :UInt64) -> (backup :Member.Backup, size :UInt64);
+  # Opens a copy of a placement group, for a member that makes a backup of all groups.
 
   interface Sink {
     write @0 (chunk :Data) -> stream;

@@ -14,7 +14,7 @@ interface MemberAdmin {
   # The state of the node's groups.
 
   backup @3 (group :UInt64, index :UInt64) -> (backup :Backup, index :UInt64, size :UInt64);
-  # Opens a copy of a group's state that includes everything committed before the call. With the index of an earlier copy, it reopens that
+  # Opens a copy of all groups (`group` is 1) with everything committed before the call. With the index of an earlier copy, it reopens that
   # one. A node keeps one such copy, until ten minutes after the last read.
 
   revoke @4 (revocation :Data) -> ();
@@ -25,6 +25,26 @@ interface MemberAdmin {
 
   setPolicy @6 (text :Text) -> ();
   # Replaces the policy of the cluster. An empty text removes it.
+
+  groups @7 () -> (groups :List(Group));
+  # All groups of the cluster, as their members report them.
+
+  split @8 (count :UInt32, replicas :UInt8) -> ();
+  # Adds placement groups until the cluster has this many groups. Returns before they are ready.
+
+  move @9 (group :UInt64, members :List(UInt64)) -> ();
+  # Pins a placement group to these members. The first one is to lead. With none, the cluster places it again. Returns before it has moved.
+}
+
+struct Group {
+  id @0 :UInt64;
+  leader @1 :UInt64;
+  voters @2 :List(UInt64);
+  wanted @3 :List(UInt64);
+  down @4 :List(UInt64);
+  queues @5 :UInt32;
+  isMoving @6 :Bool;
+  isPinned @7 :Bool;
 }
 
 interface Backup {

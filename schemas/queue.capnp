@@ -62,6 +62,15 @@ struct Command {
     deleteQueue @17 :UInt32;
     # Removes a queue with its messages and keys. Its number is never used again. A queue with more messages than one command can remove
     # must be purged first.
+
+    across :group {
+      # A transaction that publishes to queues of other placement groups. The machine rejects it. The node of the client turns it into a
+      # `transact` that publishes to outboxes.
+
+      operations @21 :List(Operation);
+      groups @22 :List(UInt64);
+      # The group of each operation.
+    }
   }
 
   account @18 :UInt32;
@@ -246,6 +255,7 @@ enum Status {
   queueBytesFull @17;
   queueKeysFull @18;
   queueSpanFull @19;
+  queueElsewhere @20;
 }
 
 struct Reply {

@@ -4,22 +4,34 @@
 using Outcome = import "consensus.capnp".Outcome;
 
 interface QueueService {
-  # The replicated queues. Commands and replies are the messages of queue.capnp.
+  # The replicated queues. Commands and replies are the messages of queue.capnp. `group` is a placement group; 0 means the first one.
 
-  propose @0 (command :Data) -> (outcome :Outcome);
+  propose @0 (command :Data, group :UInt64) -> (outcome :Outcome);
   # Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader.
 
-  query @1 (query :Data) -> (reply :Data);
+  query @1 (query :Data, group :UInt64) -> (reply :Data);
   # Answers from the replicated state, after a linearizable read.
 
-  awaitReady @2 (queue :UInt32, milliseconds :UInt32) -> (ready :Bool);
+  awaitReady @2 (queue :UInt32, milliseconds :UInt32, group :UInt64) -> (ready :Bool);
   # Returns when the queue has a message to lease, as far as this node knows, or when the time is over. Each new message ends one call.
 
-  awaitChanges @3 (query :Data, milliseconds :UInt32) -> (reply :Data);
+  awaitChanges @3 (query :Data, milliseconds :UInt32, group :UInt64) -> (reply :Data);
   # Answers a query for changes of keys when there are some, as far as this node knows, or when the time is over.
 
-  awaitOffset @4 (queue :UInt32, offset :UInt64, milliseconds :UInt32) -> (reached :Bool);
+  awaitOffset @4 (queue :UInt32, offset :UInt64, milliseconds :UInt32, group :UInt64) -> (reached :Bool);
   # Returns when the queue has had a message at this offset, as far as this node knows, or when the time is over.
+
+  create @5 (command :Data, group :UInt64, spreads :Bool) -> (group :UInt64, reply :Data);
+  # Carries out a command without a session that creates a queue. A new queue goes to the given group, or with `spreads` to one that the
+  # cluster chooses. An existing queue stays where it is.
+
+  locate @6 (prefix :Text) -> (homes :List(Home));
+  # The queues outside the first group whose names start with the prefix, the oldest first.
+
+  struct Home {
+    name @0 :Text;
+    group @1 :UInt64;
+  }
 }
 
 interface CrawlService {

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Services.Queues;
 using Wetware.Host.Storage;
 using Wetware.Raft.Log;
 
@@ -38,12 +39,21 @@ public static class Restorer
                 source.CopyTo(file);
             }
 
-            using var reader = SnapshotFile.Open(source.CanSeek ? backup : copy);
-            reader.Verify();
+            using var all = SnapshotFile.Open(source.CanSeek ? backup : copy);
+            all.Verify();
+            var reader = all.Groups[^1];
             using var key = IdentityFile.LoadOrCreate(options.IdentityFile ?? folder.IdentityFile);
             using var log = ConsensusStore.Open(folder.LogFolder, key.Peer, options.Namespace, NullLogger.Instance);
             var self = new MemberInfo(MemberInfo.NodeOf(key.Peer, log.Identity.Incarnation), key.Peer, [], Votes: true);
-            ConsensusStore.Restore(log, log.Group(ConsensusStack.QueueGroup), self, reader, progress);
+            if (all.Groups.Count == 1)
+            {
+                ConsensusStore.Restore(log, log.Group(ConsensusStack.QueueGroup), self, reader, progress);
+            }
+            else
+            {
+                RestoreGroups(all, log, self, options.PayloadCacheBytes, progress);
+            }
+
             folder.SaveAlone(DateTimeOffset.UtcNow);
             return reader.Metadata.Index.Value;
         }
@@ -56,5 +66,18 @@ public static class Restorer
         {
             File.Delete(copy);
         }
+    }
+
+    private static void RestoreGroups(SnapshotFile all, WriteAheadLog log, MemberInfo self, long cacheBytes, Action<long, long>? progress)
+    {
+        var payloads = PayloadFiles.Beside(log, cacheBytes, NullLogger.Instance) with { Sharers = () => all.Groups.Count };
+        using var groups = new OfflineCluster();
+        foreach (var reader in all.Groups)
+        {
+            groups.Add(reader.Group, OfflineGroup.Load(reader, payloads));
+        }
+
+        // Not a successor: the cluster of the backup may still be running, and then this one is another.
+        groups.Continue(log, self, new MemberDirectory(), progress);
     }
 }

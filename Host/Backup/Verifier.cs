@@ -50,7 +50,10 @@ public sealed class Verifier
             else
             {
                 using var backup = SnapshotFile.Open(path);
-                verifier.VerifyState("backup", backup);
+                foreach (var group in backup.Groups.Reverse())
+                {
+                    verifier.VerifyState(backup.Groups.Count == 1 ? "backup" : $"group {group.Group}", group);
+                }
             }
         }
         catch (Exception failure) when (failure is LogException or StorageException or InvalidDataException)
@@ -123,7 +126,7 @@ public sealed class Verifier
         _ = MemberDirectory.Cut(new StoredState(reader, NullLogger.Instance), out var state);
         if (state.Length == 0)
         {
-            Say($"{what, -9} at {reader.Metadata.Index}: {total} bytes; from a witness, which has no state");
+            Say($"{what, -9} at {reader.Metadata.Index}: {total} bytes; no state: from a witness, a new group, or one that has moved away");
             return;
         }
 

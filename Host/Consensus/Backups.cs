@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Wetware.Core;
+using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
@@ -17,6 +18,7 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
     private readonly HashSet<GroupId> _returned = [];
     private int _opened;
     private int _open;
+    private int _openParts;
 
     /// <summary>Reserves the next piece of a backup.</summary>
     /// <returns>How long to wait before it is read.</returns>
@@ -37,7 +39,7 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
     /// <summary>Opens a copy that includes everything committed before the call.</summary>
     /// <exception cref="WetwareException">No leader, disk space or such group, or clients already read many copies.</exception>
     public Task<SnapshotReader> OpenAsync(GroupId id) =>
-        CountAsync(async () =>
+        CountAsync(id, async () =>
             await TakeAsync(id, Find(id), await loop.ReadAsync(id, timeout, null).ConfigureAwait(false)).ConfigureAwait(false)
         );
 
@@ -45,13 +47,12 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
     /// <exception cref="WetwareException">This node has not applied the index, or cannot provide a copy.</exception>
     public Task<SnapshotReader> OpenFromAsync(GroupId id, LogIndex from) =>
         Find(id) is var group && group.Status.Applied >= from
-            ? CountAsync(() => TakeAsync(id, group, from))
+            ? CountAsync(id, () => TakeAsync(id, group, from))
             : throw new WetwareException(FailureReason.Unavailable, $"this member has not applied entry {from} yet");
 
     /// <summary>Opens an existing copy again.</summary>
     /// <exception cref="WetwareException">The copy no longer exists, or clients already read many.</exception>
-    public Task<SnapshotReader> OpenAgainAsync(GroupId id, LogIndex index) =>
-        CountAsync(async () =>
+    public Task<SnapshotReader> OpenAgainAsync(GroupId id, LogIndex index) => CountAsync(id, async () =>
         {
             _ = Find(id);
             return await loop.CallAsync(id, () => snapshots.Find(id, index) is { } kept ? Lend(id, kept) : null).ConfigureAwait(false)
@@ -64,10 +65,10 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
     public void Return(SnapshotReader reader, GroupId id)
     {
         reader.Dispose();
-        Invariant.Check(Interlocked.Decrement(ref _open) >= 0);
+        Invariant.Check(Interlocked.Decrement(ref CountOf(id)) >= 0);
         lock (_returned)
         {
-            if (!_returned.Add(id))
+            if (id != GroupInfo.First || !_returned.Add(id))
             {
                 return;
             }
@@ -95,16 +96,17 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
     }
 
     /// <summary>Opens a copy if there are not too many. Each takes a file descriptor.</summary>
-    private async Task<SnapshotReader> CountAsync(Func<Task<SnapshotReader>> open)
+    private async Task<SnapshotReader> CountAsync(GroupId id, Func<Task<SnapshotReader>> open)
     {
         SnapshotReader? reader = null;
         try
         {
-            if (Interlocked.Increment(ref _open) > Limits.BackupsMax)
+            var limit = id == GroupInfo.First ? ExceededLimit.Of(Limits.BackupsMax) : ExceededLimit.Of(GroupInfo.GroupsMax);
+            if (Interlocked.Increment(ref CountOf(id)) > limit.Value)
             {
-                throw new WetwareException(FailureReason.Exhausted, $"clients already read {Limits.BackupsMax} copies of this node's state")
+                throw new WetwareException(FailureReason.Exhausted, $"clients already read {limit.Value} copies of this node's state")
                 {
-                    Limit = ExceededLimit.Of(Limits.BackupsMax),
+                    Limit = limit,
                 };
             }
 
@@ -112,7 +114,7 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
         }
         finally
         {
-            Interlocked.Add(ref _open, reader is null ? -1 : 0);
+            Interlocked.Add(ref CountOf(id), reader is null ? -1 : 0);
         }
     }
 
@@ -155,11 +157,18 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
 
     private SnapshotReader Lend(GroupId id, Snapshot snapshot)
     {
-        Interlocked.Increment(ref _opened);
-        snapshots.Hold(id, snapshot.Metadata.Index);
+        if (id == GroupInfo.First)
+        {
+            Interlocked.Increment(ref _opened);
+            snapshots.Hold(id, snapshot.Metadata.Index);
+        }
+
         return snapshots.Open(id, snapshot);
     }
 
     private RaftGroup Find(GroupId id) =>
         loop.Find(id) ?? throw new WetwareException(FailureReason.NotFound, $"this node has no group {id}");
+
+    /// <summary>One backup opens a copy of every group, so those of the other groups are counted apart.</summary>
+    private ref int CountOf(GroupId id) => ref id == GroupInfo.First ? ref _open : ref _openParts;
 }

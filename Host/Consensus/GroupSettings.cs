@@ -1,3 +1,6 @@
+using Wetware.Core;
+using Wetware.Raft;
+
 namespace Wetware.Host.Consensus;
 
 /// <summary>The settings of a group.</summary>
@@ -19,4 +22,19 @@ internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMillis
 
     /// <summary>The rules for replacing members.</summary>
     public MemberPolicy Members { get; init; } = MemberPolicy.Default;
+
+    /// <summary>Whether the placement chooses the members, and not the leader.</summary>
+    public bool IsPlaced { get; init; }
+
+    /// <summary>The index up to which this node may have had entries, before the group moved away and the node deleted them.</summary>
+    public LogIndex Vacated { get; init; }
+
+    /// <summary>
+    /// Whether an empty replica of a placed group must ignore a message. A member that has missed the move may still count on what this
+    /// node has deleted. So the node votes only after it has received a later state.
+    /// </summary>
+    public bool MustIgnore(in Message message, LogIndex last) =>
+        IsPlaced
+        && last == LogIndex.Zero
+        && (message.Type is MessageType.MsgVote or MessageType.MsgPreVote || message.Snapshot?.Metadata.Index <= Vacated);
 }

@@ -49,6 +49,12 @@ internal sealed class GroupSnapshots(
     private bool _isStoring;
     private int _pause;
 
+    // The members at the last snapshot. A node to which a placed group returns cannot use a snapshot from before it left.
+    private ConfState? _members = node.ConfState;
+
+    /// <summary>Whether work on the state is in progress or due.</summary>
+    public bool IsBusy => _isStoring || _isRenewing || _isCompacting || _pause > 0 || _wanted.Count > 0;
+
     // The state has become smaller, but the machine still uses the old amount of memory.
     private bool IsSlack =>
         _policy.IsAtRest
@@ -155,7 +161,7 @@ internal sealed class GroupSnapshots(
             place();
             (_latest, _latestBytes) = (snapshot.Metadata.Index, bytes);
             Measure();
-            _stored = snapshot;
+            (_stored, _members) = (snapshot, node.ConfState);
         };
     }
 
@@ -194,6 +200,7 @@ internal sealed class GroupSnapshots(
         if (
             !node.NeedsNewerSnapshot
             && _wanted.Count == 0
+            && (!settings.IsPlaced || ReferenceEquals(_members, node.ConfState))
             && !IsSlack
             && !_policy.IsDue(applied - _latest, log.BytesOf(id) - _lentBytes, _stateBytes, _isCompacting ? 0 : _latestBytes)
             && !FreesRoom
@@ -208,7 +215,7 @@ internal sealed class GroupSnapshots(
         var keep = _policy.Keep(_stateBytes);
         keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
         var before = _latest;
-        (_latest, _isStoring) = (applied, true);
+        (_latest, _isStoring, _members) = (applied, true, node.ConfState);
         void Write(IBufferWriter<byte> output)
         {
             output.Write(members.WrittenSpan);
@@ -229,7 +236,7 @@ internal sealed class GroupSnapshots(
             else if (_latest == applied)
             {
                 // A new member may be waiting for the snapshot, and nothing can be applied until it has arrived.
-                (_latest, _pause) = (before, PauseTicks);
+                (_latest, _pause, _members) = (before, PauseTicks, null);
                 Answer(null);
             }
         });

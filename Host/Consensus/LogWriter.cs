@@ -28,6 +28,10 @@ internal sealed class LogWriter : ILogWriter
     private List<AppendJob> _waiting = [];
     private List<AppendJob> _flushing = [];
     private int _flushingBytes;
+
+    // Groups whose old snapshots can go after the next flush that starts, and how many of them after the current one.
+    private readonly Queue<GroupLog> _replaced = new();
+    private int _replacedFlushing;
     private bool _isBusy;
     private bool _isReclaiming;
     private bool _isReclaimed;
@@ -129,6 +133,14 @@ internal sealed class LogWriter : ILogWriter
         return true;
     }
 
+    /// <summary>Replaces all that is stored of a group that does not run, except for its vote.</summary>
+    public void Replace(GroupLog group, Snapshot stored)
+    {
+        group.Install(stored);
+        _replaced.Enqueue(group);
+        _isFlushDue = true;
+    }
+
     public long BytesOf(GroupId group) => _log.Group(group).Bytes;
 
     public void ReadSnapshot(GroupId group, Snapshot snapshot, Action<IStoredBytes> load)
@@ -212,7 +224,7 @@ internal sealed class LogWriter : ILogWriter
         if (isAnyUrgent && _log.BeginFlush())
         {
             (_waiting, _flushing) = (_flushing, _waiting);
-            _flushingBytes = bytes;
+            (_flushingBytes, _replacedFlushing) = (bytes, _replaced.Count);
             _isFlushDue = false;
             Start(_flush);
             return false;
@@ -245,6 +257,15 @@ internal sealed class LogWriter : ILogWriter
         }
 
         _log.EndFlush();
+        for (; _replacedFlushing > 0; _replacedFlushing--)
+        {
+            // The group may have returned, with a snapshot whose use is not on disk yet.
+            if (_replaced.Dequeue() is { ConfState.Voters.IsEmpty: true } group)
+            {
+                _log.Snapshots.Prune(group);
+            }
+        }
+
         _ = Finish(_flushing);
     }
 

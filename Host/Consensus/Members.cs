@@ -28,7 +28,13 @@ internal sealed class Members
         _plan = new MemberPlan(node, directory, _watch, policy);
         _orders = new MemberOrders(node, directory, _plan);
         _quorum = new QuorumWatch(group, node, _watch, policy.GoneTicks, logger);
+        Steering = new MemberSteering(node, _plan, _quorum);
     }
+
+    /// <inheritdoc cref="GroupSettings.IsPlaced"/>
+    public bool IsPlaced { get; init; }
+
+    public MemberSteering Steering { get; }
 
     /// <inheritdoc cref="QuorumWatch.Hindrance"/>
     public string Hindrance => _quorum.Hindrance;
@@ -59,7 +65,7 @@ internal sealed class Members
             return;
         }
 
-        if (_node.IsChangingMembers || AdmitOne())
+        if (IsPlaced || _node.IsChangingMembers || AdmitOne())
         {
             return;
         }

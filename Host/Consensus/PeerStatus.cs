@@ -38,7 +38,7 @@ internal sealed record PeerStatus(ulong History, NodeId Leader, Term Term, LogIn
     /// <summary>Asks a connected node.</summary>
     public static async Task<List<PeerStatus>> AskAsync(RemoteNode remote, CancellationToken limit)
     {
-        using var answer = remote.Consensus.Status(limit);
+        using var answer = remote.Consensus.Status(all: false, limit);
         var groups = new List<PeerStatus>();
         foreach (var wire in (await answer.ConfigureAwait(false)).Groups)
         {

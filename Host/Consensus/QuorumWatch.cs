@@ -73,7 +73,8 @@ internal sealed class QuorumWatch(GroupId group, RawNode node, MemberWatch watch
     private bool HasReserve(NodeId voter) =>
         _troubles.GetValueOrDefault(voter) is DiskTrouble.None or DiskTrouble.Full && watch.SilentTicks(voter) < goneTicks;
 
-    private bool CanStore(NodeId voter) => !_troubles.ContainsKey(voter) && watch.SilentTicks(voter) < goneTicks;
+    /// <summary>Whether a voter answers, and its disk works.</summary>
+    public bool CanStore(NodeId voter) => !_troubles.ContainsKey(voter) && watch.SilentTicks(voter) < goneTicks;
 
     private string Describe(NodeId voter) =>
         $"member {voter}: {(_troubles.TryGetValue(voter, out var trouble) ? DiskWatch.Describe(trouble) : "it does not answer")}";

@@ -59,7 +59,7 @@ internal sealed class RaftGroup
         _log = log;
         _settings = settings;
         _reads = new PendingReads(node, settings.ReadRetryMilliseconds, settings.ReadsFrom);
-        _members = new Members(id, node, directory, settings.Members, logger);
+        _members = new Members(id, node, directory, settings.Members, logger) { IsPlaced = settings.IsPlaced };
         _reserve = new DiskReserve(node.Id, machine, log, _members);
         _arrived = new ArrivedProposals(node, _pending, _reserve);
         _succession = new Succession(node, log, _members);
@@ -98,6 +98,12 @@ internal sealed class RaftGroup
 
     /// <summary>Whether the loop must run again without a new event.</summary>
     public bool HasWork => _appendsInFlight < Limits.AppendsInFlightMax && _node.HasReady;
+
+    /// <summary>Whether nothing of the group is being written, read or compacted.</summary>
+    public bool IsAtRest => _appendsInFlight == 0 && !_isInstalling && !_snapshots.IsBusy && !_node.HasReady;
+
+    /// <summary>Whether the core sleeps. Other threads may read an old value.</summary>
+    public bool IsAsleep => _node.IsQuiescent;
 
     /// <summary>Starts from a stored snapshot. Must be called before the loop starts.</summary>
     public void Start(Snapshot snapshot, IStoredBytes state)
@@ -181,7 +187,7 @@ internal sealed class RaftGroup
             var job = _idleJobs.TryPop(out var idle) ? idle : new AppendJob { Group = this };
             var ready = job.Ready;
             _node.Ready(ready);
-            RequireProgress(ready);
+            ReadyCheck.RequireProgress(Id, _node, ready);
             foreach (ref readonly var message in ready.Messages)
             {
                 if (message.Type is MessageType.MsgHeartbeat or MessageType.MsgHeartbeatResp)
@@ -223,6 +229,9 @@ internal sealed class RaftGroup
     /// <summary>Carries out the next step of an operator's order. Must be called on the loop.</summary>
     public Verdict Order(MemberOrder order) => _members.Order(order);
 
+    /// <inheritdoc cref="MemberSteering.Step"/>
+    public (LogIndex Index, string Note) Steer(IReadOnlyList<MemberInfo> wanted) => _members.Steering.Step(wanted);
+
     /// <summary>Returns the status of the members, as this node sees it. Must be called on the loop.</summary>
     /// <param name="tick">How long a tick is.</param>
     public IReadOnlyList<MemberStatus> DescribeMembers(TimeSpan tick) => _members.Describe(tick);
@@ -254,7 +263,7 @@ internal sealed class RaftGroup
 
     private void Take(Envelope envelope, long now)
     {
-        if (!_reserve.HasRoomFor(envelope.Message))
+        if (!_reserve.HasRoomFor(envelope.Message) || _settings.MustIgnore(envelope.Message, _node.LastIndex))
         {
             // The message is dropped. The leader sends it again, and continues with the members that have room.
             envelope.Return();
@@ -271,19 +280,6 @@ internal sealed class RaftGroup
         }
 
         envelope.Return();
-    }
-
-    // The core has work but returns nothing. So it has committed entries that it cannot read from the log.
-    private void RequireProgress(Ready ready)
-    {
-        var isEmpty =
-            ready is { NeedsAppend: false, NeedsApply: false, SoftState: null } && ready.Messages.IsEmpty && ready.ReadStates.IsEmpty;
-        if (isEmpty && _node.HasReady)
-        {
-            throw new LogDamagedException(
-                $"the log of group {Id} cannot read entry {_applied.Next}; restart the node, and its peers will send the entry again"
-            );
-        }
     }
 
     private long Apply(Ready ready)

@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Wetware.Core;
+using Wetware.Protocol;
 
 namespace Wetware.Host.Consensus;
 
@@ -9,13 +12,45 @@ namespace Wetware.Host.Consensus;
 /// </summary>
 internal sealed class RaftGroups
 {
-    private readonly Dictionary<GroupId, RaftGroup> _groups = [];
+    /// <summary>Ticks that a sleeping group still gets, so that it frees its log and memory. Then it costs no time at all.</summary>
+    private const int SleepTicksMax = 450;
 
-    public Dictionary<GroupId, RaftGroup>.ValueCollection All => _groups.Values;
+    private readonly ConcurrentDictionary<GroupId, Slot> _groups = new();
+    private readonly ChangeSignal _changed = new();
 
-    public void Add(RaftGroup group) => _groups.Add(group.Id, group);
+    // Invariant: each contains exactly the slots with its flag.
+    private readonly List<Slot> _ticked = [];
+    private readonly List<Slot> _pumped = [];
 
-    public RaftGroup? Find(GroupId group) => _groups.GetValueOrDefault(group);
+    /// <summary>The groups in the order of their numbers. Safe for concurrent use.</summary>
+    public ImmutableArray<RaftGroup> All { get; private set; } = [];
+
+    /// <summary>Completes when a group is added or removed, or its status changes. Safe for concurrent use.</summary>
+    public Task Changed => Task.WhenAny([_changed.Next, .. All.Select(static group => group.Changed)]);
+
+    public void Add(RaftGroup group)
+    {
+        var slot = new Slot(group);
+        Invariant.Check(_groups.TryAdd(group.Id, slot));
+        All = All.Insert(All.Count(other => other.Id < group.Id), group);
+        Touch(slot);
+        _changed.Raise();
+    }
+
+    /// <summary>Ends a group that has no work in progress. Must be called by an event.</summary>
+    public void Remove(RaftGroup group)
+    {
+        Invariant.Check(group.IsAtRest);
+        Invariant.Check(_groups.TryRemove(group.Id, out var slot));
+        _ = (_ticked.Remove(slot), _pumped.Remove(slot));
+        All = All.Remove(group);
+        group.Supersede(Absence(group.Id));
+        group.Stop(group.Refusal);
+        _changed.Raise();
+    }
+
+    /// <summary>Safe for concurrent use.</summary>
+    public RaftGroup? Find(GroupId group) => _groups.TryGetValue(group, out var slot) ? slot.Group : null;
 
     /// <summary>Handles the events, ticks if necessary, and does the work that the cores ask for.</summary>
     /// <param name="log">Where the groups' jobs go.</param>
@@ -36,36 +71,35 @@ internal sealed class RaftGroups
             {
                 queues.Carried(happened.Node, happened.HasFailed);
             }
-            else if (_groups.TryGetValue(happened.Group, out var group))
+            else
             {
-                group.Handle(happened, now);
+                Handle(happened, now);
             }
         }
 
         if (isTick)
         {
             log.Tick();
-            foreach (var group in _groups.Values)
-            {
-                group.Tick(now);
-            }
+            Tick(now);
         }
 
         var effort = Limits.TurnEffortBytes;
         do
         {
-            foreach (var group in _groups.Values)
+            foreach (var slot in _pumped)
             {
-                group.Pump(ref effort, now);
+                slot.Group.Pump(ref effort, now);
             }
 
             // Sent before the log is written, so that the peers and the disk work at the same time.
             queues.Flush();
         } while (log.Pump());
 
+        _pumped.RemoveAll(static slot => !(slot.IsPumped = slot.Group is not { IsAsleep: true, IsAtRest: true }));
+
         foreach (ref readonly var notice in queues.TakeNotices())
         {
-            _groups[notice.Group].Handle(notice, now);
+            Handle(notice, now);
         }
 
         return effort <= 0;
@@ -74,9 +108,74 @@ internal sealed class RaftGroups
     /// <summary>Ends everything that waits.</summary>
     public void Stop(string reason)
     {
-        foreach (var group in _groups.Values)
+        foreach (var group in All)
         {
             group.Stop(reason);
         }
+    }
+
+    private static string Absence(GroupId group) => $"this node has no replica of group {group}";
+
+    private void Handle(in RaftEvent happened, long now)
+    {
+        if (_groups.TryGetValue(happened.Group, out var slot))
+        {
+            slot.SleepTicks = 0;
+            Touch(slot);
+            slot.Group.Handle(happened, now);
+            return;
+        }
+
+        switch (happened.Subject)
+        {
+            case Proposal proposal:
+                proposal.Complete(Outcome.Dropped(Absence(happened.Group)));
+                proposal.Release();
+                break;
+            case LinearRead read:
+                read.Fail(new WetwareException(FailureReason.Unavailable, Absence(happened.Group)));
+                break;
+            case Action call:
+                call();
+                break;
+        }
+    }
+
+    private void Tick(long now)
+    {
+        foreach (var slot in _ticked)
+        {
+            slot.SleepTicks = slot.IsPumped ? 0 : slot.SleepTicks + 1;
+            slot.Group.Tick(now);
+            Touch(slot);
+        }
+
+        _ticked.RemoveAll(static slot => !(slot.IsTicked = slot.SleepTicks < SleepTicksMax || !slot.Group.IsAtRest));
+    }
+
+    private void Touch(Slot slot)
+    {
+        if (!slot.IsPumped)
+        {
+            slot.IsPumped = true;
+            _pumped.Add(slot);
+        }
+
+        if (!slot.IsTicked)
+        {
+            slot.IsTicked = true;
+            _ticked.Add(slot);
+        }
+    }
+
+    private sealed class Slot(RaftGroup group)
+    {
+        public RaftGroup Group => group;
+
+        public bool IsTicked { get; set; }
+
+        public bool IsPumped { get; set; }
+
+        public int SleepTicks { get; set; }
     }
 }

@@ -49,8 +49,12 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>Why commands cannot be written to the disk of this node now; empty if they can. Safe for concurrent use.</summary>
     public string Trouble => DiskWatch.Describe(_log.Trouble);
 
-    /// <summary>The status of all groups. Safe for concurrent use.</summary>
-    public IEnumerable<GroupStatus> Status => _groups.All.Select(group => group.Status);
+    /// <summary>The status of the first group, and of the others in which this node votes. Safe for concurrent use.</summary>
+    public IEnumerable<GroupStatus> Status =>
+        _groups.All.Select(static group => group.Status).Where(static (status, i) => i == 0 || status.Voters.Contains(status.Node));
+
+    /// <summary>The groups. Only the loop can add or remove one after the start.</summary>
+    public RaftGroups Groups => _groups;
 
     /// <summary>Adds a group. Must be called before <see cref="Start"/>.</summary>
     public void Add(RaftGroup group)
@@ -229,17 +233,13 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     public async Task TransferLeadershipAsync(TimeSpan patience)
     {
         using var limit = new CancellationTokenSource(patience);
-        foreach (var group in _groups.All)
+        var asked = _groups.All.Where(group =>
+            group.Status is { IsLeader: true, Voters.Length: > 1 }
+            && Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = (Action)group.TransferLeadership })
+        );
+        foreach (var group in asked.ToArray())
         {
             var changed = group.Changed;
-            if (
-                !group.Status.IsLeader
-                || group.Status.Voters.Length < 2
-                || !Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = (Action)group.TransferLeadership })
-            )
-            {
-                continue;
-            }
 
             while (group.Status.IsLeader && !limit.IsCancellationRequested)
             {

@@ -42,7 +42,13 @@ internal sealed class SnapshotSink(RaftLoop loop, SnapshotStore store, GroupId g
 
     private bool Begin(Snapshot stored, Action<string?> then)
     {
-        var member = loop.Find(group)!;
+        if (loop.Find(group) is not { } member)
+        {
+            store.Drop(group, stored);
+            then("its group has moved away");
+            return false;
+        }
+
         member.Snapshots.Check(stored, (reason, terms) =>
         {
             if (reason is null && member.WouldLose(stored.Metadata.Index, terms))

@@ -52,6 +52,9 @@ public static class QueueCodec
             case CommandKind.CreateQueue:
                 Encode(wire.InitCreateQueue(), command);
                 break;
+            case CommandKind.Transact when command.IsAcross:
+                Encode(wire.InitAcross(), command.Operations);
+                break;
             case CommandKind.Transact:
                 Encode(wire.InitTransact(command.Operations.Count), command.Operations);
                 break;
@@ -183,6 +186,16 @@ public static class QueueCodec
         if (RetentionCodec.IsNeeded(command.Options))
         {
             RetentionCodec.Write(wire.InitRetention(), command.Options);
+        }
+    }
+
+    private static void Encode(Generated.Command.Across.Builder wire, IReadOnlyList<QueueOperation> operations)
+    {
+        Encode(wire.InitOperations(operations.Count), operations);
+        var groups = wire.InitGroups(operations.Count);
+        for (var i = 0; i < operations.Count; i++)
+        {
+            groups[i] = operations[i].Queue.Group.Value;
         }
     }
 

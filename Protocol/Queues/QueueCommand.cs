@@ -1,3 +1,5 @@
+using Wetware.Core;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>A command for the queues, without its time and command session. Immutable. It can be encoded several times.</summary>
@@ -43,6 +45,32 @@ public sealed record QueueCommand
 
     /// <summary>Closes the command session that the command belongs to.</summary>
     public static QueueCommand CloseSession { get; } = new(CommandKind.CloseSession);
+
+    /// <summary>Whether the operations are for several placement groups.</summary>
+    internal bool IsAcross
+    {
+        get
+        {
+            for (var i = 1; i < Operations.Count; i++)
+            {
+                if (Operations[i].Queue.Group != Operations[0].Queue.Group)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>The placement group that carries out the command. Only messages can be passed on to another one.</summary>
+    internal GroupId Group =>
+        Operations.Count == 0 ? Queue.Group
+        : IsAcross ? Operations.FirstOrDefault(static one => one.Kind != OperationKind.Enqueue, Operations[0]).Queue.Group
+        : Operations[0].Queue.Group;
+
+    /// <summary>Returns the command for a placement group. That of a transaction follows from its operations.</summary>
+    public QueueCommand In(GroupId group) => this with { Queue = Queue with { Group = group } };
 
     /// <summary>Creates a queue, or finds an existing one with the same options. The reply contains its number.</summary>
     public static QueueCommand CreateQueue(string name, in QueueOptions options) =>

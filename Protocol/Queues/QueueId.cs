@@ -1,4 +1,5 @@
 using System.Globalization;
+using Wetware.Core;
 
 namespace Wetware.Protocol.Queues;
 
@@ -6,6 +7,16 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Value">The bare number.</param>
 public readonly record struct QueueId(uint Value)
 {
+    // Zero stands for the first group, so that numbers without a group are equal to those in it.
+    private readonly uint _group;
+
+    /// <summary>The placement group. Each has its own numbers.</summary>
+    public GroupId Group
+    {
+        get => new(_group + 1UL);
+        init => _group = (uint)(Math.Clamp(value.Value, 1, uint.MaxValue) - 1);
+    }
+
     /// <summary>The number of no queue.</summary>
     public static QueueId None => default;
 

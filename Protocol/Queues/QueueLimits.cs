@@ -69,6 +69,9 @@ public static class QueueLimits
     /// <summary>The start of the names of queues and keys that only nodes use, in UTF-8.</summary>
     public static ReadOnlySpan<byte> ReservedNames => "ww/"u8;
 
+    /// <summary>The start of the keys that say in which other placement group a queue is. Its name follows.</summary>
+    internal static ReadOnlySpan<byte> HomeKeys => "ww/groups/queues/"u8;
+
     /// <summary>Bytes of a key that has a value, as in a path. Longer keys are rejected as malformed.</summary>
     public const int KeyNameBytesMax = 1024;
 
@@ -78,7 +81,9 @@ public static class QueueLimits
     /// <summary>Keys that one account can have created, so that others can create some too. Then it cannot create another one.</summary>
     public const int AccountKeysMax = KeyValuesMax / 4 * 3;
 
-    /// <summary>Bytes of the keys that one account has created, with their values, so that others have room. Then puts are refused.</summary>
+    /// <summary>
+    /// Bytes of the keys that one account has created, with their values, so that others have room. Then puts are refused.
+    /// </summary>
     public const long AccountKeyBytesMax = KeyValueBytesTotalMax / 4 * 3;
 
     /// <summary>Keys in an answer, so that a query takes little time. The answer says where the next query continues.</summary>

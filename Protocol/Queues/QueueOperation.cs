@@ -1,3 +1,5 @@
+using Wetware.Core;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>An operation of a transaction. Payloads and keys must not change until the command is encoded.</summary>
@@ -43,6 +45,9 @@ public readonly record struct QueueOperation
 
     /// <summary>The new pace of a lane.</summary>
     internal LanePace? NewPace { get; private init; }
+
+    /// <summary>Returns the operation for the keys or queues of a placement group.</summary>
+    public QueueOperation In(GroupId group) => this with { Queue = Queue with { Group = group } };
 
     /// <summary>Returns the operation with copies of its payload and key.</summary>
     internal QueueOperation Copy() =>

@@ -1,3 +1,5 @@
+using Wetware.Core;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>A query, which changes nothing and needs no log entry.</summary>
@@ -40,6 +42,9 @@ public sealed record QueueQuery
 
     /// <summary>Returns all queues with their counts.</summary>
     public static QueueQuery Queues { get; } = new(QueryKind.Queues);
+
+    /// <summary>Returns the query for the keys or queues of a placement group.</summary>
+    public QueueQuery In(GroupId group) => group == Queue.Group ? this : this with { Queue = Queue with { Group = group } };
 
     /// <summary>Finds a queue by its name.</summary>
     public static QueueQuery Find(string name) => new(QueryKind.Find) { Name = name };

@@ -62,4 +62,7 @@ public enum QueueStatus
 
     /// <summary>The oldest message of the queue is <see cref="QueueLimits.OffsetSpanMax"/> messages behind the newest one.</summary>
     QueueSpanFull = 19,
+
+    /// <summary>The name belongs to a queue of another placement group.</summary>
+    QueueElsewhere = 20,
 }

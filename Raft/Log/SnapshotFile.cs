@@ -1,23 +1,38 @@
+using Wetware.Core;
 using Wetware.Raft.Log.Files;
 using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
 
-/// <summary>A copy of a snapshot's file in any folder: a backup. Checksums cover all of it.</summary>
-public static class SnapshotFile
+/// <summary>A backup: copies of the snapshot files of all groups, one after another, group 1 last. Checksums cover all of it.</summary>
+public sealed class SnapshotFile : IDisposable
 {
-    /// <summary>Opens a complete snapshot.</summary>
+    private readonly IFile _file;
+
+    private SnapshotFile(IFile file, List<SnapshotReader> groups) => (_file, Groups) = (file, groups);
+
+    /// <summary>The snapshots. Valid until the file is disposed.</summary>
+    public IReadOnlyList<SnapshotReader> Groups { get; }
+
+    /// <summary>Opens a complete backup.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="LogFormatException">The file is not a snapshot, or is incomplete.</exception>
-    public static SnapshotReader Open(string path)
+    public static SnapshotFile Open(string path)
     {
         var file = DiskFileSystem.OpenToRead(path);
         try
         {
-            var reader = Read(file, path);
-            return reader.FileBytes == file.Length
-                ? reader
-                : throw new LogFormatException($"{path} has {file.Length} bytes instead of {reader.FileBytes}: it was cut");
+            List<SnapshotReader> groups = [Read(new Tail(file, 0), path)];
+            var end = groups[0].FileBytes;
+            for (; groups[^1].Group != new GroupId(1) && end < file.Length; end += groups[^1].FileBytes)
+            {
+                groups.Add(Read(new Tail(file, end), $"{path} after byte {end}"));
+            }
+
+            return end != file.Length ? throw new LogFormatException($"{path} has {file.Length} bytes instead of {end}: it was cut")
+                : groups[^1].Group != new GroupId(1)
+                    ? throw new LogFormatException($"{path} ends after group {groups[^1].Group}: it was cut")
+                : new SnapshotFile(file, groups);
         }
         catch (NotSupportedException failure)
         {
@@ -69,6 +84,19 @@ public static class SnapshotFile
         return true;
     }
 
+    /// <summary>Reads all snapshots and compares their checksums.</summary>
+    /// <exception cref="LogFormatException">One is damaged.</exception>
+    public void Verify()
+    {
+        foreach (var group in Groups)
+        {
+            group.Verify();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _file.Dispose();
+
     private static SnapshotReader Read(IFile file, string path)
     {
         var bytes = new byte[SnapshotHeader.Bytes];
@@ -76,5 +104,22 @@ public static class SnapshotFile
             SnapshotHeader.TryRead(bytes.AsSpan(0, file.ReadAt(bytes, 0)), out var header) && header is { IsComplete: true, PartCount: 0 }
             ? new(file, path, header, store: null)
             : throw new LogFormatException($"{path} is not a backup");
+    }
+
+    /// <summary>A file without its start, for reading.</summary>
+    private sealed class Tail(IFile all, long from) : IFile
+    {
+        public long Length => all.Length - from;
+
+        public int ReadAt(Span<byte> destination, long offset) => all.ReadAt(destination, from + offset);
+
+        public void WriteAt(ReadOnlySpan<byte> source, long offset) => throw new NotSupportedException();
+
+        public void Sync() => throw new NotSupportedException();
+
+        public void Dispose()
+        {
+            // The backup owns the file.
+        }
     }
 }

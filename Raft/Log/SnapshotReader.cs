@@ -32,6 +32,9 @@ public sealed class SnapshotReader : IDisposable
     /// <summary>The size of the data and their checksum.</summary>
     public SnapshotReference Reference => new(_header.DataBytes, _header.DataChecksum);
 
+    /// <summary>The group whose state it is.</summary>
+    public GroupId Group => _header.Group;
+
     /// <summary>The metadata of the snapshot.</summary>
     public SnapshotMetadata Metadata => _header.Metadata;
 

@@ -15,6 +15,12 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
 
     public bool HasKeys => true;
 
+    /// <summary>The partitions of the queue for new clients, which publish to them in turn.</summary>
+    public int Partitions { get; set; } = 1;
+
+    /// <summary>The mean memory of a node.</summary>
+    public long ResidentBytes => _nodes.Sum(static node => node.Usage.ResidentBytes) / Nodes;
+
     public TimeSpan Processor => _nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Usage.Processor);
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
@@ -34,11 +40,30 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
         return broker;
     }
 
+    /// <summary>Empties the queues, adds groups, and waits until their leaders are spread.</summary>
+    public async Task SplitAsync(int groups, CancellationToken stop)
+    {
+        await using var client = await WetwareClient.ConnectAsync(_addresses, WetwareClientOptions.Default, stop);
+        foreach (var queue in await client.Session.Queues.ListAsync(stop))
+        {
+            await (await client.Session.Queues.FindAsync(queue.Name, stop)).PurgeAsync(stop);
+        }
+
+        await client.Session.Groups.SplitAsync(groups, Nodes, TimeSpan.FromMinutes(1), stop);
+        while ((await client.Session.Groups.ListAsync(stop)).Skip(1).Any(static group => group.Leader != group.Wanted[0]))
+        {
+            await Task.Delay(200, stop);
+        }
+    }
+
     public async Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken)
     {
         string[] addresses = [_addresses[number % Nodes], .. _addresses];
         var client = await WetwareClient.ConnectAsync(addresses, WetwareClientOptions.Default, cancellationToken);
-        return new Publisher(client, await client.Session.Queues.OpenAsync("bench", cancellationToken: cancellationToken));
+        return new Publisher(
+            client,
+            await client.Session.Queues.OpenPartitionedAsync($"bench{Partitions}", Partitions, cancellationToken: cancellationToken)
+        );
     }
 
     public ValueTask DisposeAsync()
@@ -54,7 +79,7 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
         _addresses.Add(WwNode.AddressIn(await node.LineAsync(cancellationToken)));
     }
 
-    private sealed class Publisher(WetwareClient client, MessageQueue queue) : IPublisher, IKeyClient
+    private sealed class Publisher(WetwareClient client, PartitionedQueue queue) : IPublisher, IKeyClient
     {
         public async Task PublishAsync(ReadOnlyMemory<byte> payload) => _ = await queue.PublishAsync(payload);
 
@@ -62,7 +87,8 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
 
         public async Task<ReadOnlyMemory<byte>> GetAsync(string key) => (await client.Session.Keys.GetAsync(key))!.Value;
 
-        public async Task<long?> CountAsync() => (long)(await queue.StatsAsync()).Accepted;
+        public async Task<long?> CountAsync() =>
+            (await Task.WhenAll(queue.Partitions.Select(static one => one.StatsAsync()))).Sum(static stats => (long)stats.Accepted);
 
         public ValueTask DisposeAsync() => client.DisposeAsync();
     }

@@ -77,7 +77,7 @@ internal static class ForgedMessages
                 speaker.Consensus = remote.Consensus;
                 while (true)
                 {
-                    using var answer = remote.Consensus.Status(end);
+                    using var answer = remote.Consensus.Status(all: false, end);
                     var status = (await answer).Groups[0];
                     speaker.Target = (status.Node, status.Term, status.Commit);
                     await say(speaker, random.Fork(), end).ConfigureAwait(false);

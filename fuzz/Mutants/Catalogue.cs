@@ -7,6 +7,7 @@ internal static class Catalogue
 {
     public static readonly Mutant[] All =
     [
+        .. GroupMutants.All,
         // The core.
         new(
             "commit-of-prior-term",

@@ -12,6 +12,9 @@ namespace Wetware.Fuzz.Mutants;
 /// <param name="World">The kind of world in which it can be found.</param>
 internal sealed record Mutant(string Name, string File, string Before, string After, World World = World.Any)
 {
+    /// <summary>Whether it is searched for among placement groups that move, and not in a kind of world.</summary>
+    public bool IsPlaced { get; init; }
+
     public string Project => File[..File.IndexOf('/', StringComparison.Ordinal)];
 
     /// <summary>The changed content of the file.</summary>

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Fuzz.Raft;
+using Wetware.Fuzz.Raft.Placed;
 using Wetware.Tooling;
 
 namespace Wetware.Fuzz.Mutants;
@@ -97,10 +98,12 @@ internal static class MutantFuzz
     {
         var context = new MutantContext("Wetware." + mutant.Project, MutantCompiler.Compile(mutant));
         var copy = context.LoadFromAssemblyName(typeof(RaftHunt).Assembly.GetName());
-        return ((ulong, long, string)?)
-            copy.GetType(typeof(RaftHunt).FullName!)!
+        var found = mutant.IsPlaced
+            ? copy.GetType(typeof(PlacedWorld).FullName!)!.GetMethod(nameof(PlacedWorld.Hunt))!.Invoke(null, [seed, seeds, Steps])
+            : copy.GetType(typeof(RaftHunt).FullName!)!
                 .GetMethod(nameof(RaftHunt.Run))!
                 .Invoke(null, [(int)mutant.World, seed, seeds, Steps]);
+        return ((ulong, long, string)?)found;
     }
 
     private static string Line(Mutant mutant, (ulong Seed, long Events, string Reason)? found, ulong seeds, TimeSpan took)
@@ -114,6 +117,6 @@ internal static class MutantFuzz
         var outcome = found is var (seed, events, reason)
             ? string.Create(CultureInfo.InvariantCulture, $"{seed} | {events:#,0} | {reason.Replace("|", "\\|", StringComparison.Ordinal)}")
             : "SURVIVED | |";
-        return $"| {mutant.Name} | {mutant.File} | {mutant.World} | {outcome} |";
+        return $"| {mutant.Name} | {mutant.File} | {(mutant.IsPlaced ? "Groups" : mutant.World)} | {outcome} |";
     }
 }

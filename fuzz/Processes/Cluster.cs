@@ -36,6 +36,9 @@ internal sealed class Cluster : IDisposable
     /// <summary>The current machines, in the order in which they were added.</summary>
     public List<Machine> Machines { get; } = [];
 
+    /// <summary>The number of groups.</summary>
+    public int Groups { get; private set; } = 1;
+
     /// <summary>Where clients find the nodes.</summary>
     public string[] Addresses => [.. Machines.Select(static machine => machine.Address)];
 
@@ -105,6 +108,33 @@ internal sealed class Cluster : IDisposable
             cancellationToken
         );
 
+    /// <summary>Adds groups, and creates the queues of the clients in the last two.</summary>
+    public async Task SplitAsync(int groups, string from, string to, CancellationToken stop)
+    {
+        await using var client = await ConnectAsync(Machines[0]);
+        await client.Session.Groups.SplitAsync(Groups = groups, 3, s_recovery, stop);
+        await client.Session.Queues.Placed(QueuePlacement.In(new((ulong)groups))).OpenAsync(from, default, stop);
+        await client.Session.Queues.Placed(QueuePlacement.In(new((ulong)groups - 1))).OpenAsync(to, default, stop);
+    }
+
+    /// <summary>Waits until the outbox between the queues is empty: a last message goes through it, and then expires.</summary>
+    public async Task DeliveredAsync(string to, CancellationToken stop)
+    {
+        if (Groups == 1)
+        {
+            return;
+        }
+
+        await using var client = await ConnectAsync(Machines[0]);
+        var other = await client.Session.Queues.FindAsync(to, stop);
+        var last = new PublishOptions { TimeToLive = TimeSpan.FromMilliseconds(1) };
+        await client.Session.Queues.Transaction(new((ulong)Groups)).Delete("end").Publish(other, default, last).CommitAsync(stop);
+        for (var clock = Stopwatch.StartNew(); await other.StatsAsync(stop) is var stats && stats.Open == stats.Accepted; )
+        {
+            await Task.Delay(clock.Elapsed < s_recovery ? s_interval : throw new ProcessFailure("the outbox is not delivered"), stop);
+        }
+    }
+
     /// <summary>Returns the messages of a queue in all their states.</summary>
     public async Task<List<int>> ReadAsync(string queue)
     {
@@ -167,6 +197,7 @@ internal sealed class Cluster : IDisposable
                 var views = await ViewsAsync().ConfigureAwait(false);
                 if (holds(views))
                 {
+                    await RequirePlacedAsync(views, cancellationToken).ConfigureAwait(false);
                     return views;
                 }
 
@@ -181,6 +212,40 @@ internal sealed class Cluster : IDisposable
         }
 
         throw new ProcessFailure($"all machines are running, but {s_recovery.TotalSeconds} s later {otherwise}:\n{seen}");
+    }
+
+    /// <exception cref="WetwareException">A group does not have its sound replicas yet.</exception>
+    private async Task RequirePlacedAsync(GroupStatus[] views, CancellationToken stop)
+    {
+        var replicas = new List<GroupStatus>();
+        foreach (var machine in Groups > 1 ? Machines : [])
+        {
+            await using var client = await ConnectAsync(machine);
+            replicas.AddRange((await client.Session.StatusAsync(stop)).Skip(1));
+            if (
+                (await client.Session.Groups.ListAsync(stop)).FirstOrDefault(static group => group.IsMoving || !group.Down.IsEmpty) is
+                { } late
+            )
+            {
+                throw new WetwareException(
+                    $"group {late.Id} is on [{string.Join(' ', late.Voters)}], not [{string.Join(' ', late.Wanted)}]"
+                );
+            }
+        }
+
+        if (
+            replicas
+                .GroupBy(static one => (one.Group, one.Applied))
+                .Any(static same => same.DistinctBy(static one => one.Digest).Skip(1).Any())
+        )
+        {
+            throw new ProcessFailure("replicas of a group have different states at one index");
+        }
+
+        if (replicas.Count(static replica => replica.IsReady) != (Groups - 1) * Math.Min(3, views.Length))
+        {
+            throw new WetwareException(string.Join('\n', replicas.Select(static replica => $"group {replica.Group}{Describe(replica)}")));
+        }
     }
 
     private static string Describe(GroupStatus view) =>

@@ -14,6 +14,9 @@ internal sealed class Load(Cluster cluster, Prng random)
 
     private Prng _random = random;
 
+    /// <summary>The number of groups.</summary>
+    public int Groups { get; init; } = 1;
+
     /// <summary>Starts machines and clients, runs the operations, and prints what the clients experienced.</summary>
     /// <param name="machines">The number of machines at the start.</param>
     /// <param name="operate">The operations. Returns their number.</param>
@@ -27,6 +30,11 @@ internal sealed class Load(Cluster cluster, Prng random)
         }
 
         await cluster.SettledAsync(stop).ConfigureAwait(false);
+        if (Groups > 1)
+        {
+            await cluster.SplitAsync(Groups, Clients.Queue, Clients.Other, stop).ConfigureAwait(false);
+        }
+
         var (clock, ledger, gaps) = (Stopwatch.StartNew(), new Ledger(), new Gaps(Publishers));
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var clients = new Clients(ledger, gaps, () => cluster.Addresses);
@@ -44,6 +52,7 @@ internal sealed class Load(Cluster cluster, Prng random)
         await first.ConfigureAwait(false);
         await Task.WhenAll(all[1..]).ConfigureAwait(false);
         await cluster.AgreedAsync(stop).ConfigureAwait(false);
+        await cluster.DeliveredAsync(Clients.Other, stop).ConfigureAwait(false);
         ledger.Check(
             await cluster.ReadAsync(Clients.Queue).ConfigureAwait(false),
             await cluster.ReadAsync(Clients.Other).ConfigureAwait(false)

@@ -60,6 +60,7 @@ internal sealed class Operations
             ReplaceMachineAsync,
             RemoveAsync,
             TransferAsync,
+            .. Enumerable.Repeat(MoveGroupAsync, cluster.Groups > 1 ? 3 : 0),
             .. _cluster.Network is null ? Array.Empty<Func<Task>>() : [CutAsync, CutAsync, FillAsync],
             .. Machine.HasClocks ? [SetClockAsync] : Array.Empty<Func<Task>>(),
         ];
@@ -157,7 +158,8 @@ internal sealed class Operations
     private async Task PutBackAsync()
     {
         var copied = _cluster.Machines.FindAll(static machine => machine.HasCopy);
-        if (copied.Count < (_cluster.Machines.Count - 1) / 2)
+        // A placement group has three voters, however many machines there are.
+        if (copied.Count < (_cluster.Groups > 1 ? 1 : (_cluster.Machines.Count - 1) / 2))
         {
             var machine = Choose(copied);
             Say($"copy the disk of {machine.Number}", "a disk copied");
@@ -286,6 +288,18 @@ internal sealed class Operations
         var to = views[0].Voters[(int)_random.Below((ulong)views[0].Voters.Length)];
         Say($"make {_cluster.Machines[Array.FindIndex(views, view => view.Node == to)].Number} the leader", "leadership handed over");
         await OrderAsync("transfer", to.ToString()).ConfigureAwait(false);
+    }
+
+    /// <summary>Moves the group of one of the queues, and kills a machine meanwhile.</summary>
+    private async Task MoveGroupAsync()
+    {
+        var names = Array.ConvertAll(await _cluster.SettledAsync(_end).ConfigureAwait(false), static view => view.Node.ToString());
+        _random.Shuffle<string>(names);
+        string[] order = ["group", "move", $"{_cluster.Groups - _random.Between(0, 1)}", .. names[..3]];
+        var moving = WwCommand.RunAsync(_cluster.Addresses, order);
+        await Task.Delay((int)_random.Below(2 * PauseMillisecondsMax), _end).ConfigureAwait(false);
+        await KillAsync(1).ConfigureAwait(false);
+        Say($"  ww {string.Join(' ', order)}: {await moving.ConfigureAwait(false) ?? "done"}");
     }
 
     private async Task FillAsync()

@@ -14,10 +14,12 @@ internal static class OperatorFuzz
     public static Command Command()
     {
         var (seed, minutes) = (new SeedOption(), new MinutesOption(10));
+        var groups = Groups();
         var command = new Command("operator", "Real nodes, whose machines fail and are replaced while clients publish, lease and ack.")
         {
             seed,
             minutes,
+            groups,
             CrawlChaos.Command(ReportAsync),
             Story(
                 "growth",
@@ -32,23 +34,29 @@ internal static class OperatorFuzz
                 static (stories, members) => stories.ReplaceAllAsync(members)
             ),
         };
-        command.SetAction((parsed, stop) => RunAsync(seed.Of(parsed), parsed.GetValue(minutes), stop));
+        command.SetAction((parsed, stop) => RunAsync(seed.Of(parsed), parsed.GetValue(minutes), parsed.GetValue(groups), stop));
         return command;
     }
+
+    private static CountOption Groups() => new("--groups", 1, "The number of groups. The two queues are in the last two.", min: 1);
 
     private static Command Story(string name, int members, string description, Func<MemberStories, int, Task<int>> tell)
     {
         var (seed, count) = (new SeedOption(), new CountOption("--members", members, "The number of members: 3, 5 or 7.", min: 3));
-        var command = new Command(name, description) { seed, count };
+        var groups = Groups();
+        var command = new Command(name, description) { seed, count, groups };
         command.SetAction(
             async (parsed, stop) =>
             {
                 var (chosen, size) = (seed.Of(parsed), parsed.GetValue(count));
-                var again = string.Create(CultureInfo.InvariantCulture, $"{name} --members {size} --seed {chosen}");
+                var again = string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{name} --members {size} --seed {chosen} --groups {parsed.GetValue(groups)}"
+                );
                 Console.WriteLine(again);
                 using var cluster = new Cluster([]);
                 return await ReportAsync(cluster, again, () =>
-                        new Load(cluster, new Prng(chosen)).RunAsync(
+                        new Load(cluster, new Prng(chosen)) { Groups = parsed.GetValue(groups) }.RunAsync(
                             name == "growth" ? 1 : size,
                             (gaps, end) => tell(new MemberStories(cluster, gaps, end), size),
                             stop
@@ -60,7 +68,7 @@ internal static class OperatorFuzz
         return command;
     }
 
-    private static async Task<int> RunAsync(ulong seed, double minutes, CancellationToken stop)
+    private static async Task<int> RunAsync(ulong seed, double minutes, int groups, CancellationToken stop)
     {
         var random = new Prng(seed);
         var machines = random.Between(3, 5);
@@ -74,12 +82,15 @@ internal static class OperatorFuzz
                 + $"clocks can{(Machine.HasClocks ? "" : "not")} be set (faketime)"
         );
         using var cluster = new Cluster(options);
-        return await ReportAsync(cluster, string.Create(CultureInfo.InvariantCulture, $"--seed {seed} --minutes {minutes}"), () =>
-                new Load(cluster, random).RunAsync(
-                    machines,
-                    (gaps, end) => new Operations(cluster, gaps, random.Next(), end).RunAsync(TimeSpan.FromMinutes(minutes)),
-                    stop
-                )
+        return await ReportAsync(
+                cluster,
+                string.Create(CultureInfo.InvariantCulture, $"--seed {seed} --minutes {minutes} --groups {groups}"),
+                () =>
+                    new Load(cluster, random) { Groups = groups }.RunAsync(
+                        machines,
+                        (gaps, end) => new Operations(cluster, gaps, random.Next(), end).RunAsync(TimeSpan.FromMinutes(minutes)),
+                        stop
+                    )
             )
             .ConfigureAwait(false);
     }

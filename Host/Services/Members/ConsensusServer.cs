@@ -26,6 +26,7 @@ namespace Wetware.Host.Services.Members;
 /// <param name="backups">Provides the snapshots that members fetch.</param>
 /// <param name="self">This member.</param>
 /// <param name="desk">Handles orders about the members.</param>
+/// <param name="groups">Handles calls about placement groups.</param>
 /// <param name="admission">Decides which nodes may become members.</param>
 /// <param name="known">Decides which nodes take part in the consensus.</param>
 /// <param name="timeout">The time after which the outcome of a proposal is unknown.</param>
@@ -39,6 +40,7 @@ internal sealed class ConsensusServer(
     Backups backups,
     NodeId self,
     MemberDesk desk,
+    GroupDesk groups,
     IAdmission admission,
     KnownSenders known,
     TimeSpan timeout,
@@ -103,7 +105,7 @@ internal sealed class ConsensusServer(
         var group = new GroupId(wire.Group);
         var message = MessageCodec.Read(wire);
         RequireOwn(message);
-        if (message.To != self || loop.Find(group) is null)
+        if (message.To != self || loop.Find(group) is not { } replica)
         {
             throw new RpcException($"a snapshot of {size} bytes for member {message.To} of group {group} is not for this node");
         }
@@ -118,7 +120,7 @@ internal sealed class ConsensusServer(
             throw new RpcException("the message does not announce a snapshot");
         }
 
-        if (metadata.Index <= loop.Find(group)!.Status.Commit)
+        if (metadata.Index <= replica.Status.Commit)
         {
             // The file of a snapshot in use could be replaced.
             throw new WetwareException(FailureReason.Conflict, $"this member already has the state at {metadata.Index}");
@@ -214,7 +216,7 @@ internal sealed class ConsensusServer(
         }
 
         var member = new MemberInfo(node, peer, ReadAddresses(call.Params.Addrs), call.Params.Votes);
-        foreach (var status in loop.Status)
+        foreach (var status in loop.Status.Take(1))
         {
             if (IsOther(loop.Find(status.Group)!.Directory.History, call.Params.History))
             {
@@ -254,9 +256,18 @@ internal sealed class ConsensusServer(
 
     public ValueTask StatusAsync(CallContext<Wire.Consensus.StatusParams.Reader, Wire.Consensus.StatusResults.Builder> call)
     {
-        GroupStatusCodec.Write(call.Results.InitGroups, loop, desk.Note);
+        GroupStatusCodec.Write(call.Results.InitGroups, loop, desk.Note, call.Params.All);
         return ValueTask.CompletedTask;
     }
+
+    public ValueTask RelayAsync(CallContext<Wire.Consensus.RelayParams.Reader, Wire.Consensus.RelayResults.Builder> call) =>
+        groups.RelayAsync(peer, call);
+
+    public ValueTask SteerAsync(CallContext<Wire.Consensus.SteerParams.Reader, Wire.Consensus.SteerResults.Builder> call) =>
+        groups.SteerAsync(peer, call);
+
+    public ValueTask CopyAsync(CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call) =>
+        groups.CopyAsync(peer, call);
 
     /// <summary>Whether a message counts. Nodes forward commands and transfers in other ways than by these messages.</summary>
     private bool IsHeard(GroupId group, in Message message) =>

@@ -10,9 +10,10 @@ internal static class GroupStatusCodec
     /// <param name="list">Creates the list in the message, with the given length.</param>
     /// <param name="loop">The loop of the groups.</param>
     /// <param name="note">What an operator should know about the node.</param>
-    public static void Write(Func<int, StructListBuilder<GroupStatus.Builder>> list, RaftLoop loop, string note)
+    /// <param name="all">Whether to write more than the first group.</param>
+    public static void Write(Func<int, StructListBuilder<GroupStatus.Builder>> list, RaftLoop loop, string note, bool all)
     {
-        var groups = loop.Status.ToArray();
+        var groups = loop.Status.Take(all ? int.MaxValue : 1).ToArray();
         var wire = list(groups.Length);
         for (var i = 0; i < groups.Length; i++)
         {
@@ -25,9 +26,13 @@ internal static class GroupStatusCodec
             entry.Applied = status.Applied.Value;
             entry.Digest = status.Digest;
             entry.Ready = status.IsReady;
-            entry.History = loop.Find(status.Group)!.Directory.History;
+            entry.History = loop.Find(status.Group)?.Directory.History ?? 0;
             entry.RepairsUpTo = status.RepairsUpTo.Value;
-            entry.SetNote(note);
+            entry.SetNote(
+                i == 0 ? note
+                : loop.Find(status.Group) is { } group ? group.Refusal + group.Fork.Others
+                : ""
+            );
             MessageCodec.Write(entry.InitVoters(status.Voters.Length), status.Voters);
             MessageCodec.Write(entry.InitLearners(status.Learners.Length), status.Learners);
         }

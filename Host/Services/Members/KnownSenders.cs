@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Services.Members;
 
@@ -31,6 +32,12 @@ internal sealed class KnownSenders(RaftLoop loop, TimeProvider time)
             return true;
         }
 
+        if (loop.Find(GroupInfo.First)?.Directory.Find(sender) is not null)
+        {
+            // A placement group can move to any member of the cluster while this node is away.
+            return true;
+        }
+
         if (status.Leader == sender)
         {
             // It was heard after a long time without a leader. Its entries will say that it is a member.
@@ -38,6 +45,12 @@ internal sealed class KnownSenders(RaftLoop loop, TimeProvider time)
         }
 
         var isMember = status.Voters.Contains(status.Node) || status.Learners.Contains(status.Node);
+        if (id != GroupInfo.First)
+        {
+            // A node that has left the cluster leads its groups until they have moved.
+            return !isMember;
+        }
+
         return !isMember || (status.Voters.Length == 1 && status.Voters[0] == status.Node) || IsLostFor(status.Leader == NodeId.None);
     }
 

@@ -1,16 +1,23 @@
 using Wetware.Core;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
+using Wetware.Host.Services.Groups;
+using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Wire;
 using Wetware.Raft.Log;
 using Wetware.Rpc;
-using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Members;
 
 /// <summary>The members, for operators.</summary>
-internal sealed class MemberAdminServer(MemberDesk desk, RaftLoop loop, Backups backups, RevocationBook revocations) : MemberAdmin.IServer
+internal sealed class MemberAdminServer(
+    MemberDesk desk,
+    RaftLoop loop,
+    ClusterBackups backups,
+    GroupAdmin groups,
+    RevocationBook revocations
+) : MemberAdmin.IServer
 {
     public async ValueTask ListAsync(CallContext<MemberAdmin.ListParams.Reader, MemberAdmin.ListResults.Builder> call) =>
         MemberCodec.Write(
@@ -29,27 +36,51 @@ internal sealed class MemberAdminServer(MemberDesk desk, RaftLoop loop, Backups 
 
     public ValueTask StatusAsync(CallContext<MemberAdmin.StatusParams.Reader, MemberAdmin.StatusResults.Builder> call)
     {
-        GroupStatusCodec.Write(call.Results.InitGroups, loop, desk.Note);
+        GroupStatusCodec.Write(call.Results.InitGroups, loop, desk.Note, all: true);
         return ValueTask.CompletedTask;
     }
 
     public async ValueTask BackupAsync(CallContext<MemberAdmin.BackupParams.Reader, MemberAdmin.BackupResults.Builder> call)
     {
-        var (group, index) = (new GroupId(call.Params.Group), new LogIndex(call.Params.Index));
+        if (call.Params.Group != GroupInfo.First.Value)
+        {
+            throw new WetwareException(FailureReason.NotFound, "there is no backup of a single group; that of group 1 contains all");
+        }
+
         try
         {
-            var reader =
-                index == LogIndex.Zero
-                    ? await backups.OpenAsync(group).ConfigureAwait(false)
-                    : await backups.OpenAgainAsync(group, index).ConfigureAwait(false);
-            using var client = Wire.Backup.Client.Serve(new BackupServer(backups, group, reader));
+            var (copy, size, index) = await backups.OpenAsync(new LogIndex(call.Params.Index), call.Cancellation).ConfigureAwait(false);
+            using var client = copy;
             call.Results.SetBackup(client);
-            call.Results.Index = reader.Metadata.Index.Value;
-            call.Results.Size = (ulong)reader.FileBytes;
+            (call.Results.Index, call.Results.Size) = (index.Value, size);
         }
         catch (Exception failure) when (failure is LogException or IOException)
         {
             throw new RpcException(failure.Message);
         }
+    }
+
+    public async ValueTask GroupsAsync(CallContext<MemberAdmin.GroupsParams.Reader, MemberAdmin.GroupsResults.Builder> call)
+    {
+        var all = await groups.ListAsync(call.Cancellation).ConfigureAwait(false);
+        var list = call.Results.InitGroups(all.Count);
+        for (var i = 0; i < all.Count; i++)
+        {
+            var (wire, group) = (list[i], all[i]);
+            (wire.Id, wire.Leader, wire.Queues) = (group.Id.Value, group.Leader.Value, (uint)group.Queues);
+            (wire.IsMoving, wire.IsPinned) = (group.IsMoving, group.IsPinned);
+            MessageCodec.Write(wire.InitVoters(group.Voters.Length), group.Voters);
+            MessageCodec.Write(wire.InitWanted(group.Wanted.Length), group.Wanted);
+            MessageCodec.Write(wire.InitDown(group.Down.Length), group.Down);
+        }
+    }
+
+    public ValueTask SplitAsync(CallContext<MemberAdmin.SplitParams.Reader, MemberAdmin.SplitResults.Builder> call) =>
+        new(groups.SplitAsync(call.Params.Count, call.Params.Replicas, call.Cancellation));
+
+    public ValueTask MoveAsync(CallContext<MemberAdmin.MoveParams.Reader, MemberAdmin.MoveResults.Builder> call)
+    {
+        PeerText.Require("the list of members", call.Params.Members.Count, ExceededLimit.Of(Raft.Limits.MembersMax));
+        return new(groups.MoveAsync(new GroupId(call.Params.Group), NodeList.Read(call.Params.Members), call.Cancellation));
     }
 }

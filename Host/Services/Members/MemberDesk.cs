@@ -37,6 +37,9 @@ internal sealed class MemberDesk(
     /// <summary>Whether nodes that want to be members can be reached.</summary>
     public WayBack WayBack { get; } = new(pool, TimeProvider.System, logger);
 
+    /// <summary>Says why other groups still need a node that has left; null if they do not. Set before the first call.</summary>
+    public Func<NodeId, string?> WhyNeeded { get; set; } = static _ => null;
+
     /// <summary>The processes of the members.</summary>
     public MemberRuns Runs => runs;
 
@@ -103,7 +106,15 @@ internal sealed class MemberDesk(
         var group = Find(order.Group);
         return order.Kind == MemberOrderKind.Add && !MemberInfo.IsOf(order.Node, order.Peer)
             ? Task.FromResult(Verdict.Refused($"{order.Node} is not a member number of peer {order.Peer}"))
-            : loop.CallAsync(order.Group, () => group.Order(order));
+            : loop.CallAsync(order.Group, Judge);
+
+        Verdict Judge() =>
+            group.Order(order) is var verdict
+            && verdict.Kind == VerdictKind.Done
+            && group.Directory.Find(order.Node) is null
+            && WhyNeeded(order.Node) is { } why
+                ? Verdict.Waits(why)
+                : verdict;
     }
 
     /// <summary>Handles an order through the leader.</summary>
@@ -164,7 +175,10 @@ internal sealed class MemberDesk(
         return limit;
     }
 
-    private RaftGroup Find(GroupId id) => loop.Find(id) ?? throw new RpcException($"this node has no group {id}");
+    private RaftGroup Find(GroupId id) =>
+        id == GroupInfo.First
+            ? loop.Find(id)!
+            : throw new RpcException($"the members of the cluster are those of group 1, not {id}; see 'ww group'");
 
     /// <summary>Asks a node for its member number. Only the node itself knows it, because it depends on the data folder.</summary>
     private async Task<NodeId> AskNumberAsync(MemberOrder order, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellationToken)
@@ -176,7 +190,7 @@ internal sealed class MemberDesk(
         }
 
         var remote = await pool.GetAsync(order.Peer, addresses).WaitAsync(cancellationToken).ConfigureAwait(false);
-        using var answer = remote.Consensus.Status(cancellationToken);
+        using var answer = remote.Consensus.Status(all: false, cancellationToken);
         foreach (var status in (await answer.ConfigureAwait(false)).Groups)
         {
             if (status.Group == order.Group.Value)

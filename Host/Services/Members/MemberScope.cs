@@ -37,6 +37,25 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
         return members.BackupAsync(call);
     }
 
+    public async ValueTask GroupsAsync(CallContext<MemberAdmin.GroupsParams.Reader, MemberAdmin.GroupsResults.Builder> call)
+    {
+        Require(GrantText.Read);
+        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        await members.GroupsAsync(call).ConfigureAwait(false);
+    }
+
+    public ValueTask SplitAsync(CallContext<MemberAdmin.SplitParams.Reader, MemberAdmin.SplitResults.Builder> call)
+    {
+        Require(GrantText.Change);
+        return members.SplitAsync(call);
+    }
+
+    public ValueTask MoveAsync(CallContext<MemberAdmin.MoveParams.Reader, MemberAdmin.MoveResults.Builder> call)
+    {
+        Require(GrantText.Change);
+        return members.MoveAsync(call);
+    }
+
     /// <summary>The authority's signature is the permission.</summary>
     public ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call) =>
         members.RevokeAsync(call);

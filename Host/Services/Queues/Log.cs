@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
@@ -18,4 +19,13 @@ internal static partial class Log
         "the disk does not finish a read of queued messages; the consensus of this node waits for it, and stops after {Seconds} s"
     )]
     public static partial void PayloadsAwaited(ILogger logger, double seconds);
+
+    [LoggerMessage(531, LogLevel.Warning, "group {Group}: a message of {Outbox} is dropped, because its queue can never take it: {Status}")]
+    public static partial void MessageUndeliverable(ILogger logger, ulong group, string outbox, QueueStatus status);
+
+    [LoggerMessage(532, LogLevel.Information, "group {Group}: {Outbox} is deleted with its messages, because its queue was deleted")]
+    public static partial void OutboxDeleted(ILogger logger, ulong group, string outbox);
+
+    [LoggerMessage(533, LogLevel.Warning, "group {Group}: the messages of {Outbox} wait: {Reason}")]
+    public static partial void OutboxWaits(ILogger logger, ulong group, string outbox, string reason);
 }

@@ -56,15 +56,6 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
         return answer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Returns all queues, after a linearizable read.</summary>
-    /// <exception cref="WetwareException">No leader confirmed the read in time.</exception>
-    public async Task<IReadOnlyList<QueueInfo>> ListAsync(IStateMachine machine)
-    {
-        var query = new ArrayBufferWriter<byte>();
-        QueueCodec.Encode(QueueQuery.Queues, query);
-        return QueueCodec.DecodeAnswer(await QueryAsync(query.WrittenMemory, machine).ConfigureAwait(false)).Queues;
-    }
-
     /// <summary>Answers a query from the current state of this replica, which may be behind.</summary>
     public async Task<byte[]> QueryLocalAsync(ReadOnlyMemory<byte> query, IStateMachine machine)
     {
@@ -85,17 +76,13 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     }
 
     /// <summary>
-    /// Returns the queues of this replica. Blocks for at most a second until the Raft loop has answered. Must not be called on a loop.
+    /// Returns the queues of some replicas. Blocks for at most a second until the Raft loop has answered. Must not be called on a loop.
     /// </summary>
     /// <returns>An empty list if the loop does not answer in time or has ended.</returns>
-    public IReadOnlyList<QueueInfo> ReadQueues(IStateMachine machine)
+    public IReadOnlyList<QueueInfo> ReadQueues(IEnumerable<QueueStateMachine> machines)
     {
-        var query = new ArrayBufferWriter<byte>();
-        QueueCodec.Encode(QueueQuery.Queues, query);
-        var answer = QueryLocalAsync(query.WrittenMemory, machine);
-        return Task.WaitAny([answer], s_readingMax) == 0 && answer.IsCompletedSuccessfully
-            ? QueueCodec.DecodeAnswer(answer.Result).Queues
-            : [];
+        var answer = loop.CallAsync(group.Id, () => machines.SelectMany(static machine => machine.Ask(QueueQuery.Queues).Queues).ToArray());
+        return Task.WaitAny([answer], s_readingMax) == 0 && answer.IsCompletedSuccessfully ? answer.Result : [];
     }
 
     /// <summary>

@@ -5,6 +5,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
+using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
 
@@ -14,20 +15,22 @@ namespace Wetware.Host.Services.Queues;
 /// Decides which queues the commands and queries of a session can use, and how. The queues of the cluster itself are out of reach for all
 /// sessions. Safe for concurrent use.
 /// </summary>
-/// <param name="names">The names of the queues, because most commands contain numbers only.</param>
+/// <param name="names">The names of the queues in the first group, because most commands contain numbers only.</param>
+/// <param name="placed">The names of the other queues.</param>
 /// <param name="rights">The rights of the session.</param>
-internal sealed class QueueGate(QueueNames names, SessionRights rights)
+internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights)
 {
     private static readonly string[] s_actions = [GrantText.Publish, GrantText.Consume, GrantText.Manage];
     private readonly uint _account = rights.Number;
 
     /// <summary>Checks a command, and names the account in it if the command creates something.</summary>
-    /// <returns>The command, and the name of the queue that it opens; null if it does something else.</returns>
     /// <exception cref="WetwareException">The session has no access to a queue.</exception>
     /// <exception cref="DecodeException">The command is malformed.</exception>
-    public async ValueTask<(ReadOnlyMemory<byte> Command, string? Opened)> CheckAsync(ReadOnlyMemory<byte> command)
+    public async ValueTask<CheckedCommand> CheckAsync(GroupId group, ReadOnlyMemory<byte> command)
     {
-        var (uses, made, signed) = Read(command, out var deadLetters);
+        var uses = new HashSet<(QueueId Queue, string Action)>();
+        var read = Read(group, command, uses);
+        var (made, deadLetters) = (read.Opened, read.DeadLetters);
         foreach (var (queue, action) in uses)
         {
             Check(await NameAsync(queue).ConfigureAwait(false), action);
@@ -45,25 +48,25 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
             Check(deadLetters, GrantText.Publish);
         }
 
-        return (signed ?? command, made);
+        return read;
     }
 
     /// <summary>Remembers an opened queue, so that later commands need no lookup, and keep their order.</summary>
-    public void Learn(string name, in Outcome outcome)
+    public void Learn(string name, GroupId group, ReadOnlyMemory<byte> answer)
     {
-        if (outcome.Kind == OutcomeKind.Committed && QueueCodec.DecodeReply(outcome.Reply) is { Status: QueueStatus.Ok } reply)
+        if (QueueCodec.DecodeReply(answer) is { Status: QueueStatus.Ok } reply)
         {
-            names.Add(reply.Queue, name);
+            NamesIn(group).Add(reply.Queue with { Group = group }, name);
         }
     }
 
     /// <summary>Checks a query before it is answered.</summary>
     /// <exception cref="WetwareException">The session has no access to a queue.</exception>
     /// <exception cref="DecodeException">The query is malformed.</exception>
-    public async ValueTask CheckQueryAsync(ReadOnlyMemory<byte> query)
+    public async ValueTask CheckQueryAsync(GroupId group, ReadOnlyMemory<byte> query)
     {
         var (queue, name, reads) = ReadQuery(query);
-        name ??= queue is { } number ? await NameAsync(number).ConfigureAwait(false) : null;
+        name ??= queue is { } number ? await NameAsync(number with { Group = group }).ConfigureAwait(false) : null;
         if (name is null)
         {
             return;
@@ -82,7 +85,7 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
     }
 
     /// <summary>Removes the queues from an answer to which the session has no access.</summary>
-    public byte[] Filter(byte[] answer)
+    public ReadOnlyMemory<byte> Filter(ReadOnlyMemory<byte> answer)
     {
         using var message = new MessageReader();
         message.Open(answer);
@@ -118,10 +121,14 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
     /// <summary>To open an existing queue, any right is enough.</summary>
     private async ValueTask<bool> CanOpenAsync(string name) =>
         IsKnown(name)
-        && (rights.Allows(ServiceNames.Queues, GrantText.Manage, name) || await names.ExistsAsync(name).ConfigureAwait(false));
+        && (
+            rights.Allows(ServiceNames.Queues, GrantText.Manage, name)
+            || await names.ExistsAsync(name).ConfigureAwait(false)
+            || await placed.ExistsAsync(name).ConfigureAwait(false)
+        );
 
     /// <summary>Whether the session may know that the queue exists, because it can do something with it.</summary>
-    private bool IsKnown(string name) =>
+    public bool IsKnown(string name) =>
         !name.StartsWith(GrantText.Reserved, StringComparison.Ordinal)
         && s_actions.Any(action => rights.Allows(ServiceNames.Queues, action, name));
 
@@ -136,28 +143,11 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
     public async ValueTask CheckAsync(QueueId queue) => Check(await NameAsync(queue).ConfigureAwait(false), GrantText.Consume);
 
     /// <summary>An unknown number is refused: it could become that of a reserved queue before the command is applied.</summary>
-    private async ValueTask<string> NameAsync(QueueId queue) =>
-        await names.FindAsync(queue).ConfigureAwait(false)
+    public async ValueTask<string> NameAsync(QueueId queue) =>
+        await NamesIn(queue.Group).FindAsync(queue).ConfigureAwait(false)
         ?? throw new WetwareException(FailureReason.NotFound, $"there is no queue {queue.Value}");
 
-    /// <summary>Checks a query for changes of keys.</summary>
-    /// <returns>The start of the keys, and the first revision.</returns>
-    /// <exception cref="WetwareException">The session cannot read them, or this is another query.</exception>
-    /// <exception cref="DecodeException">The query is malformed.</exception>
-    public (byte[] Prefix, ulong From) CheckChanges(ReadOnlyMemory<byte> query)
-    {
-        using var message = new MessageReader();
-        message.Open(query);
-        var wire = message.GetRoot<Wire.Query.Reader>();
-        if (wire.Which != Wire.Query.Which.Changes)
-        {
-            throw new WetwareException(FailureReason.Invalid, "only a query for changes can wait for them");
-        }
-
-        var changes = wire.Changes;
-        CheckPrefix(changes.Prefix.Span);
-        return (changes.Prefix.ToArray(), changes.From);
-    }
+    private QueueNames NamesIn(GroupId group) => group == GroupInfo.First ? names : placed;
 
     /// <summary>Checks the access to all keys with a prefix. A grant for one name does not include those that start with it.</summary>
     private void CheckPrefix(ReadOnlySpan<byte> prefix) =>
@@ -178,50 +168,38 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
             _ => null,
         };
 
-    /// <summary>
-    /// Returns what a command does with which queues, the name of the queue that it opens, and the command with the account if it creates
-    /// something.
-    /// </summary>
-    private (HashSet<(QueueId Queue, string Action)> Uses, string? Made, byte[]? Signed) Read(
-        ReadOnlyMemory<byte> command,
-        out string deadLetters
-    )
+    /// <summary>Reads a command, and collects what it does with which queues.</summary>
+    private CheckedCommand Read(GroupId group, ReadOnlyMemory<byte> command, HashSet<(QueueId Queue, string Action)> uses)
     {
-        (var creates, deadLetters) = (false, "");
-        var uses = new HashSet<(QueueId, string)>();
+        var creates = false;
         using var message = new MessageReader();
         message.Open(command);
         var wire = message.GetRoot<Wire.Command.Reader>();
         switch (wire.Which)
         {
             case Wire.Command.Which.CreateQueue:
-                deadLetters = PeerText.Read(wire.CreateQueue.Retention.DeadLetters);
-                return (uses, PeerText.Read(wire.CreateQueue.Name), QueueCodec.ForAccount(command, _account));
+                var (name, deadLetters) = (PeerText.Read(wire.CreateQueue.Name), PeerText.Read(wire.CreateQueue.Retention.DeadLetters));
+                return new(QueueCodec.ForAccount(command, _account)) { Opened = name, DeadLetters = deadLetters };
             case Wire.Command.Which.Lease:
-                uses.Add((new QueueId(wire.Lease.Queue), GrantText.Consume));
+                uses.Add((new QueueId(wire.Lease.Queue) { Group = group }, GrantText.Consume));
                 break;
             case Wire.Command.Which.Transact:
                 foreach (var operation in wire.Transact)
                 {
-                    if (KeyOf(operation) is { } key)
-                    {
-                        CheckKey(key, operation.Which == Wire.Operation.Which.Expect ? GrantText.Read : GrantText.Write);
-                        creates |= operation.Which == Wire.Operation.Which.Put;
-                    }
-                    else
-                    {
-                        uses.Add((new QueueId(operation.Queue), ActionOf(operation.Which)));
-                        CheckHeaders(operation);
-                    }
+                    Read(group, operation, uses);
+                    creates |= operation.Which == Wire.Operation.Which.Put;
                 }
 
                 break;
+            case Wire.Command.Which.Across:
+                return new(command) { Targets = Read(group, wire.Across, uses) };
             case Wire.Command.Which.Purge:
-                uses.Add((new QueueId(wire.Purge.Queue), GrantText.Manage));
+                uses.Add((new QueueId(wire.Purge.Queue) { Group = group }, GrantText.Manage));
                 break;
             case Wire.Command.Which.DeleteQueue:
-                uses.Add((new QueueId(wire.DeleteQueue), GrantText.Manage));
-                break;
+                var deleted = new QueueId(wire.DeleteQueue) { Group = group };
+                uses.Add((deleted, GrantText.Manage));
+                return new(command) { Deleted = deleted };
             case Wire.Command.Which.OpenSession:
                 creates = true;
                 break;
@@ -231,7 +209,43 @@ internal sealed class QueueGate(QueueNames names, SessionRights rights)
                 throw new WetwareException(FailureReason.Invalid, "the command is of an unknown kind");
         }
 
-        return (uses, null, creates ? QueueCodec.ForAccount(command, _account) : null);
+        return new(creates ? QueueCodec.ForAccount(command, _account) : command);
+    }
+
+    /// <returns>The queues in other groups.</returns>
+    private QueueId[] Read(GroupId group, Wire.Command.Across.Reader wire, HashSet<(QueueId Queue, string Action)> uses)
+    {
+        var (operations, groups) = (wire.Operations, wire.Groups);
+        QueueFailures.Require("a transaction's number of operations", operations.Count, ExceededLimit.Of(QueueLimits.OperationsMax));
+        for (var i = 0; i < operations.Count; i++)
+        {
+            var home = i < groups.Count ? new GroupId(groups[i]) : throw new DecodeException("an operation has no group");
+            if (home != group && operations[i].Which != Wire.Operation.Which.Enqueue)
+            {
+                throw new WetwareException(
+                    FailureReason.Invalid,
+                    $"the transaction has leases or keys in groups {group} and {home}, but only messages can go to another group; "
+                        + "create the queues in one group, and use the keys of that group"
+                );
+            }
+
+            Read(home, operations[i], uses);
+        }
+
+        return [.. uses.Select(static use => use.Queue).Where(queue => queue.Group != group)];
+    }
+
+    private void Read(GroupId group, Wire.Operation.Reader operation, HashSet<(QueueId Queue, string Action)> uses)
+    {
+        if (KeyOf(operation) is { } key)
+        {
+            CheckKey(key, operation.Which == Wire.Operation.Which.Expect ? GrantText.Read : GrantText.Write);
+        }
+        else
+        {
+            uses.Add((new QueueId(operation.Queue) { Group = group }, ActionOf(operation.Which)));
+            CheckHeaders(operation);
+        }
     }
 
     /// <summary>The machine does not read headers, so malformed ones would reach every consumer of the message.</summary>

@@ -1,90 +1,169 @@
+using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Sessions;
 using Wetware.Protocol;
+using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
+using Outcome = Wetware.Protocol.Outcome;
 
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>The replicated queues, for clients.</summary>
-/// <param name="proposer">Replicates commands, and answers queries.</param>
-/// <param name="machine">The queues.</param>
+/// <param name="queues">The groups.</param>
+/// <param name="homes">Knows the group of each queue.</param>
+/// <param name="outboxes">Take the messages for other groups.</param>
 /// <param name="gate">Decides which queues can be used.</param>
-/// <param name="ready">Wakes waiting consumers.</param>
-/// <param name="changes">Answers watchers of keys.</param>
-/// <param name="offsets">Wakes waiting readers.</param>
-internal sealed class QueueServer(
-    Proposer proposer,
-    IStateMachine machine,
-    QueueGate gate,
-    ReadyWatch ready,
-    KeyWatch changes,
-    OffsetWatch offsets
-) : QueueService.IServer
+/// <param name="rights">The rights of the session.</param>
+internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxes outboxes, QueueGate gate, SessionRights rights)
+    : QueueService.IServer
 {
-    /// <summary>The longest wait for a message or a change, after which a client has to ask again.</summary>
-    private const uint WaitMillisecondsMax = 60_000;
-
     /// <summary>The longest query, in bytes. It contains at most two keys.</summary>
     private const int QueryBytesMax = 64 << 10;
 
     public async ValueTask ProposeAsync(CallContext<QueueService.ProposeParams.Reader, QueueService.ProposeResults.Builder> call)
     {
-        var sent = call.Params.Command.Memory;
+        var (sent, group) = (call.Params.Command.Memory, GroupOf(call.Params.Group));
         PeerText.Require("a command", sent.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
-        var (command, opened) = await gate.CheckAsync(sent).ConfigureAwait(false);
-        var outcome = await proposer.ProposeAsync(command, call.Cancellation).ConfigureAwait(false);
-        if (opened is not null)
-        {
-            gate.Learn(opened, outcome);
-        }
-
+        var command = await gate.CheckAsync(group, sent).ConfigureAwait(false);
+        var sending = command is { Opened: null, Deleted: null, Targets: null }
+            ? queues.SendAsync(new(group, RequestKind.Command, command.Bytes), call.Cancellation)
+            : SendWithDirectoryAsync(group, command, call.Cancellation);
+        var outcome = await sending.ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
+    }
+
+    public async ValueTask CreateAsync(CallContext<QueueService.CreateParams.Reader, QueueService.CreateResults.Builder> call)
+    {
+        GroupId? wanted = call.Params.Spreads ? null : GroupOf(call.Params.Group);
+        var command = await gate.CheckAsync(GroupInfo.First, Copy(call.Params.Command.Span)).ConfigureAwait(false);
+        var name = command.Opened ?? throw new WetwareException(FailureReason.Invalid, "the command creates no queue");
+        QueueFailures.RequireName(name);
+        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        var (group, reply) = await homes.CreateAsync(command, wanted, call.Cancellation).ConfigureAwait(false);
+        gate.Learn(name, group, reply);
+        call.Results.Group = group.Value;
+        call.Results.SetReply(reply.Span);
+    }
+
+    public async ValueTask LocateAsync(CallContext<QueueService.LocateParams.Reader, QueueService.LocateResults.Builder> call)
+    {
+        var prefix = PeerText.Read(call.Params.Prefix);
+        QueueFailures.RequireName(prefix);
+        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        var all = await homes.ListAsync(prefix).WaitAsync(call.Cancellation).ConfigureAwait(false);
+        var known = all.Where(queue => gate.IsKnown(queue.Name)).ToArray();
+        var list = call.Results.InitHomes(known.Length);
+        for (var i = 0; i < known.Length; i++)
+        {
+            var wire = list[i];
+            wire.SetName(known[i].Name);
+            wire.Group = known[i].Id.Group.Value;
+        }
     }
 
     public async ValueTask QueryAsync(CallContext<QueueService.QueryParams.Reader, QueueService.QueryResults.Builder> call)
     {
-        var query = Copy(call.Params.Query.Span);
-        await gate.CheckQueryAsync(query).ConfigureAwait(false);
-        var answer = await proposer.QueryAsync(query, machine).WaitAsync(call.Cancellation).ConfigureAwait(false);
-        call.Results.SetReply(gate.Filter(answer));
+        var request = new GroupRequest(GroupOf(call.Params.Group), RequestKind.Query, Copy(call.Params.Query.Span));
+        await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
+        var answer = await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false);
+        call.Results.SetReply(gate.Filter(answer.Reply).Span);
     }
 
     public async ValueTask AwaitReadyAsync(CallContext<QueueService.AwaitReadyParams.Reader, QueueService.AwaitReadyResults.Builder> call)
     {
-        var queue = new QueueId(call.Params.Queue);
-        var time = TimeSpan.FromMilliseconds(Math.Min(call.Params.Milliseconds, WaitMillisecondsMax));
-        await gate.CheckAsync(queue).ConfigureAwait(false);
-        proposer.RequireServing();
-        call.Results.Ready = await ready.WaitAsync(queue, time, call.Cancellation).ConfigureAwait(false);
+        var request = new GroupRequest(GroupOf(call.Params.Group), RequestKind.AwaitReady)
+        {
+            Queue = new QueueId(call.Params.Queue),
+            WaitMilliseconds = call.Params.Milliseconds,
+        };
+        call.Results.Ready = await WaitAsync(request, call.Cancellation).ConfigureAwait(false);
     }
 
     public async ValueTask AwaitOffsetAsync(
         CallContext<QueueService.AwaitOffsetParams.Reader, QueueService.AwaitOffsetResults.Builder> call
     )
     {
-        var (queue, offset) = (new QueueId(call.Params.Queue), call.Params.Offset);
-        var time = TimeSpan.FromMilliseconds(Math.Min(call.Params.Milliseconds, WaitMillisecondsMax));
-        await gate.CheckAsync(queue).ConfigureAwait(false);
-        proposer.RequireServing();
-        call.Results.Reached = await offsets.WaitAsync(queue, offset, time, call.Cancellation).ConfigureAwait(false);
+        var request = new GroupRequest(GroupOf(call.Params.Group), RequestKind.AwaitOffset)
+        {
+            Queue = new QueueId(call.Params.Queue),
+            Offset = call.Params.Offset,
+            WaitMilliseconds = call.Params.Milliseconds,
+        };
+        call.Results.Reached = await WaitAsync(request, call.Cancellation).ConfigureAwait(false);
     }
 
     public async ValueTask AwaitChangesAsync(
         CallContext<QueueService.AwaitChangesParams.Reader, QueueService.AwaitChangesResults.Builder> call
     )
     {
-        var query = Copy(call.Params.Query.Span);
-        var time = TimeSpan.FromMilliseconds(Math.Min(call.Params.Milliseconds, WaitMillisecondsMax));
-        var (prefix, from) = gate.CheckChanges(query);
-        proposer.RequireServing();
-        call.Results.SetReply(await changes.WaitAsync(prefix, from, query, time, call.Cancellation).ConfigureAwait(false));
+        var request = new GroupRequest(GroupOf(call.Params.Group), RequestKind.AwaitChanges, Copy(call.Params.Query.Span))
+        {
+            WaitMilliseconds = call.Params.Milliseconds,
+        };
+        await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
+        var answer = await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false);
+        call.Results.SetReply(answer.Reply.Span);
     }
+
+    private static GroupId GroupOf(ulong number) =>
+        number <= GroupInfo.GroupsMax
+            ? new(Math.Max(1, number))
+            : throw new WetwareException(FailureReason.NotFound, $"there is no group {number}");
 
     private static byte[] Copy(ReadOnlySpan<byte> query)
     {
         PeerText.Require("a query", query.Length, ExceededLimit.Of(QueryBytesMax));
         return query.ToArray();
+    }
+
+    private async Task<bool> WaitAsync(GroupRequest request, CancellationToken stop)
+    {
+        await gate.CheckAsync(request.Queue with { Group = request.Group }).ConfigureAwait(false);
+        return !(await queues.SendAsync(request, stop).ConfigureAwait(false)).Reply.IsEmpty;
+    }
+
+    /// <summary>Sends a command that opens or deletes a queue, or publishes to other groups.</summary>
+    private async Task<Outcome> SendWithDirectoryAsync(GroupId group, CheckedCommand command, CancellationToken stop)
+    {
+        if (command.Opened is not null && group != GroupInfo.First)
+        {
+            throw new WetwareException(FailureReason.Invalid, "only the method 'create' opens a queue outside the first group");
+        }
+
+        var (bytes, deleted) = (command.Bytes, (string?)null);
+        try
+        {
+            if (command.Targets is { } targets)
+            {
+                bytes = await outboxes.RedirectAsync(group, bytes, targets, rights.Number, stop).ConfigureAwait(false);
+            }
+            else if (command.DeadLetters.Length > 0)
+            {
+                await homes.RequireDeadLettersInFirstAsync(command, stop).ConfigureAwait(false);
+            }
+            else if (command.Deleted is { } queue && group != GroupInfo.First)
+            {
+                deleted = await gate.NameAsync(queue).ConfigureAwait(false);
+            }
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
+        {
+            return Outcome.Dropped(failure.Message);
+        }
+
+        var outcome = await queues.SendAsync(new(group, RequestKind.Command, bytes), stop).ConfigureAwait(false);
+        if (outcome.Kind == OutcomeKind.Committed && command.Opened is not null)
+        {
+            gate.Learn(command.Opened, group, outcome.Reply);
+        }
+        else if (outcome.Kind == OutcomeKind.Committed && deleted is not null)
+        {
+            // This frees the name. If it fails, the next creation does.
+            await ((Task)homes.FindAsync(deleted, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return outcome;
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Protocol.Queues;
 using Wetware.Queue;
 
 namespace Wetware.Host.Services.Queues;
@@ -12,7 +13,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
     private QueueMachine _machine = new(payloads);
     private long _charged;
 
-    /// <summary>Called on the machine's thread after each command and each replacement of the state. Set before the start.</summary>
+    /// <summary>Called on the machine's thread after each command and each replacement of the state. Set on that thread.</summary>
     public Action<QueueMachine>? Observed { get; set; }
 
     /// <summary>The machine, which is replaced when a snapshot is loaded. Must be used on its thread.</summary>
@@ -42,6 +43,15 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
 
+    /// <summary>Answers a query from the current state. Must be called on the machine's thread.</summary>
+    public QueueAnswer Ask(QueueQuery query)
+    {
+        var (bytes, answer) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        QueueCodec.Encode(query, bytes);
+        _machine.Query(bytes.WrittenSpan, answer);
+        return QueueCodec.DecodeAnswer(answer.WrittenMemory);
+    }
+
     public bool Compact() => _machine.Compact();
 
     public IStateCapture Capture() => new QueueStateCapture(_machine.Capture());
@@ -50,6 +60,13 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
     {
         Charge(0);
         _machine.Dispose();
+    }
+
+    /// <summary>Frees the state. Calls that are still on their way to the machine's thread find an empty one.</summary>
+    public void Clear()
+    {
+        _machine.Dispose();
+        _machine = new QueueMachine();
     }
 
     public void Check(IStoredBytes snapshot)

@@ -38,6 +38,12 @@ internal static class Command
         /// must be purged first.
         /// </summary>
         DeleteQueue = 7,
+
+        /// <summary>
+        /// A transaction that publishes to queues of other placement groups. The machine rejects it. The node of the client turns it into a
+        /// `transact` that publishes to outboxes.
+        /// </summary>
+        Across = 8,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -80,6 +86,12 @@ internal static class Command
         /// must be purged first.
         /// </summary>
         public uint DeleteQueue => _raw.GetUInt32(5);
+
+        /// <summary>
+        /// A transaction that publishes to queues of other placement groups. The machine rejects it. The node of the client turns it into a
+        /// `transact` that publishes to outboxes.
+        /// </summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Across.Reader Across => new(_raw);
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -214,6 +226,24 @@ internal static class Command
                 _raw.SetUInt16(8, 7);
                 _raw.SetUInt32(5, value);
             }
+        }
+
+        /// <summary>
+        /// A transaction that publishes to queues of other placement groups. The machine rejects it. The node of the client turns it into a
+        /// `transact` that publishes to outboxes.
+        /// </summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Across.Builder Across => new(_raw);
+
+        /// <summary>
+        /// A transaction that publishes to queues of other placement groups. The machine rejects it. The node of the client turns it into a
+        /// `transact` that publishes to outboxes.
+        /// </summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Across.Builder InitAcross()
+        {
+            _raw.SetUInt16(8, 8);
+            _raw.ClearPointer(0);
+            _raw.ClearPointer(1);
+            return new(_raw);
         }
 
         /// <summary>
@@ -517,6 +547,101 @@ internal static class Command
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Command.Purge.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
+        }
+    }
+
+    /// <summary>
+    /// A transaction that publishes to queues of other placement groups. The machine rejects it. The node of the client turns it into a
+    /// `transact` that publishes to outboxes.
+    /// </summary>
+    public static class Across
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xb0983ae30bafb932UL;
+
+        /// <summary>Reads Across. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether operations is set.</summary>
+            public bool HasOperations => _raw.HasPointer(0);
+
+            /// <summary>The field operations.</summary>
+            public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Operation.Reader> Operations => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Operation.Reader>>();
+
+            /// <summary>Whether groups is set.</summary>
+            public bool HasGroups => _raw.HasPointer(1);
+
+            /// <summary>The group of each operation.</summary>
+            public global::Wetware.Capnp.ScalarListReader<ulong> Groups => _raw.GetPointer(1).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Across. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether operations is set.</summary>
+            public bool HasOperations => _raw.HasPointer(0);
+
+            /// <summary>The field operations.</summary>
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Operation.Builder> Operations => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Operation.Builder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetOperations(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Operation.Reader> value) => _raw.GetPointer(0).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Operation.Builder> InitOperations(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Operation.Builder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptOperations(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownOperations() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether groups is set.</summary>
+            public bool HasGroups => _raw.HasPointer(1);
+
+            /// <summary>The group of each operation.</summary>
+            public global::Wetware.Capnp.ScalarListBuilder<ulong> Groups => _raw.GetPointer(1).Get<global::Wetware.Capnp.ScalarListBuilder<ulong>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetGroups(global::Wetware.Capnp.ScalarListReader<ulong> value) => _raw.GetPointer(1).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.ScalarListBuilder<ulong> InitGroups(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.ScalarListBuilder<ulong>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptGroups(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownGroups() => _raw.GetPointer(1).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Command.Across.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
@@ -2081,6 +2206,9 @@ internal enum Status : ushort
 
     /// <summary>The value queueSpanFull.</summary>
     QueueSpanFull = 19,
+
+    /// <summary>The value queueElsewhere.</summary>
+    QueueElsewhere = 20,
 }
 
 /// <summary>The struct Reply.</summary>

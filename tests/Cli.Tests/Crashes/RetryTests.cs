@@ -139,7 +139,7 @@ public sealed class RetryTests : IDisposable
                 PeerId.None,
                 TestContext.Current.CancellationToken
             );
-            using var answer = remote.Session.Wire.Queue.Propose(command, TestContext.Current.CancellationToken);
+            using var answer = remote.Session.Wire.Queue.Propose(command, 0, TestContext.Current.CancellationToken);
             var outcome = OutcomeCodec.Read((await answer).Outcome);
             return outcome.Kind == OutcomeKind.Committed ? QueueCodec.DecodeReply(outcome.Reply) : null;
         }

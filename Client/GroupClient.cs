@@ -1,0 +1,130 @@
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Shows, adds and moves placement groups, through any node. Repeating a change has no effect. The cluster completes a change even if its
+/// caller stops waiting. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call.
+/// </summary>
+public sealed class GroupClient
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
+
+    private readonly ISessionSource _source;
+
+    internal GroupClient(ISessionSource source) => _source = source;
+
+    /// <summary>All groups, in the order of their numbers.</summary>
+    public Task<IReadOnlyList<GroupInfo>> ListAsync(CancellationToken cancellationToken = default) =>
+        AskAsync<IReadOnlyList<GroupInfo>>(
+            async admin =>
+            {
+                using var answer = admin.Groups(cancellationToken);
+                var groups = new List<GroupInfo>();
+                foreach (var wire in (await answer.ConfigureAwait(false)).Groups)
+                {
+                    groups.Add(Read(wire));
+                }
+
+                return groups;
+            },
+            cancellationToken
+        );
+
+    /// <summary>
+    /// Adds empty groups until the cluster has a number of them, and waits for them. Existing queues stay where they are.
+    /// </summary>
+    /// <param name="count">The number of groups, with the first one.</param>
+    /// <param name="replicas">The voters of each new group: 3 or 5. It has fewer while the cluster has fewer nodes.</param>
+    /// <param name="timeout">The longest wait for the next group.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task SplitAsync(int count, int replicas, TimeSpan timeout, CancellationToken cancellationToken = default)
+    {
+        await AskAsync(
+                async admin =>
+                {
+                    using var answer = admin.Split(uint.CreateSaturating(count), byte.CreateSaturating(replicas), cancellationToken);
+                    await answer.ConfigureAwait(false);
+                    return true;
+                },
+                cancellationToken
+            )
+            .ConfigureAwait(false);
+        await WaitAsync(static group => group.IsMoving, timeout, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Moves a group with its data to other members while it serves its clients, and keeps it there.</summary>
+    /// <param name="group">Any group except the first one.</param>
+    /// <param name="members">3 or 5 running members. The first one is to lead. With none, the cluster places the group again.</param>
+    /// <param name="timeout">The longest time to wait.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task MoveAsync(
+        GroupId group,
+        IReadOnlyList<NodeId> members,
+        TimeSpan timeout,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(members);
+        await AskAsync(
+                async admin =>
+                {
+                    var request = admin.MoveRequest();
+                    request.Params.Group = group.Value;
+                    var wire = request.Params.InitMembers(members.Count);
+                    for (var i = 0; i < members.Count; i++)
+                    {
+                        wire[i] = members[i].Value;
+                    }
+
+                    using var answer = request.Send(cancellationToken);
+                    await answer.ConfigureAwait(false);
+                    return true;
+                },
+                cancellationToken
+            )
+            .ConfigureAwait(false);
+        await WaitAsync(one => one.Id == group && one.IsPinned && (one.IsMoving || one.Leader != one.Wanted[0]), timeout, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private static GroupInfo Read(Group.Reader wire) =>
+        new()
+        {
+            Id = new GroupId(wire.Id),
+            Leader = new NodeId(wire.Leader),
+            Voters = NodeList.Read(wire.Voters),
+            Wanted = NodeList.Read(wire.Wanted),
+            Down = NodeList.Read(wire.Down),
+            Queues = (int)wire.Queues,
+            IsMoving = wire.IsMoving,
+            IsPinned = wire.IsPinned,
+        };
+
+    private async Task WaitAsync(Func<GroupInfo, bool> isAwaited, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var (since, fewest) = (0L, int.MaxValue);
+        while ((await ListAsync(cancellationToken).ConfigureAwait(false)).Where(isAwaited).ToArray() is [var first, ..] awaited)
+        {
+            if (awaited.Length < fewest)
+            {
+                (since, fewest) = (TimeProvider.System.GetTimestamp(), awaited.Length);
+            }
+            else if (TimeProvider.System.GetElapsedTime(since) > timeout)
+            {
+                throw new WetwareException(
+                    FailureReason.TimedOut,
+                    $"group {first.Id} is not in its place after {timeout.TotalSeconds:0.#} s; the cluster continues, see 'ww group ls'"
+                );
+            }
+
+            await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private Task<T> AskAsync<T>(Func<MemberAdmin.Client, Task<T>> ask, CancellationToken cancellationToken) =>
+        RpcFailures.TranslateAsync(() => _source.AskAsync(services => ask(services.Members), cancellationToken), cancellationToken);
+}

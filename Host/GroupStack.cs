@@ -1,0 +1,163 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
+using Wetware.Host.Net;
+using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Members;
+using Wetware.Host.Services.Queues;
+using Wetware.Queue;
+
+namespace Wetware.Host;
+
+/// <summary>
+/// The queues of all groups as this node reaches them, and the upkeep of their placement. While there is only the first group, it runs no
+/// task and writes nothing.
+/// </summary>
+internal sealed class GroupStack : IAsyncDisposable
+{
+    private readonly ConsensusStack _consensus;
+    private readonly GroupDirectory _directory;
+    private readonly GroupController _controller;
+    private readonly Chore _following;
+    private readonly Chore _placing;
+    private (ulong Keys, ulong Directory) _revisions;
+
+    public GroupStack(
+        WetwareOptions options,
+        ConsensusStack consensus,
+        MembershipStack membership,
+        PeerPool pool,
+        MemberDesk desk,
+        ILogger logger
+    )
+    {
+        var (loop, first) = (consensus.Loop, consensus.Group);
+        var proposer = NewProposer(first, () => consensus.Note);
+        var peers = new GroupPeers(loop, first, pool, node => membership.Find(node, first.Directory));
+        var sites = new GroupSites(first.Directory, () => desk.DescribeAsync(first.Id), options.ReplaceDeadAfter);
+        (_consensus, Commands) = (consensus, new CommandSender(proposer.ProposeAsync, TimeProvider.System));
+        var keys = new ReservedKeys(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: true));
+        _directory = new GroupDirectory(keys, new(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: false)));
+        Router = new GroupRouter(_directory, peers, options.ProposalTimeout);
+        Router.Add(new ReplicaQueues(proposer, consensus.Machine, loop, first, Router, logger));
+        Homes = new QueueHomes(keys, Router, ReadFoundedAsync);
+        Admin = new GroupAdmin(_directory, peers, sites, Homes);
+        Backups = new ClusterBackups(consensus.Backups, _directory, peers, Router);
+        Desk = new GroupDesk(loop, Router, Backups);
+        desk.WhyNeeded = Admin.WhyNeeded;
+        _controller = new GroupController(loop, first, _directory, peers, sites, logger);
+        _following = new Chore("the replicas of groups", TimeSpan.FromMilliseconds(500), FollowAsync, logger);
+        _placing = new Chore("the placement of groups", TimeSpan.FromSeconds(2), PlaceAsync, logger);
+        _ = loop.Post(new RaftEvent(RaftEventKind.Call, first.Id) { Subject = () => Start(Change) });
+
+        Proposer NewProposer(RaftGroup group, Func<string> note) =>
+            new(
+                loop,
+                group,
+                new Forwarder(group, pool, node => membership.Find(node, first.Directory), options.ProposalTimeout),
+                options.ProposalTimeout,
+                note
+            );
+
+        void Change(RaftGroup group, QueueStateMachine? machine)
+        {
+            if (machine is null)
+            {
+                Router.Remove(group.Id);
+                return;
+            }
+
+            var own = NewProposer(group, () => $"group {group.Id} has no leader; see 'ww group ls'");
+            var replica = new ReplicaQueues(own, machine, loop, group, Router, logger);
+            replica.Start();
+            Router.Add(replica);
+        }
+    }
+
+    public GroupRouter Router { get; }
+
+    /// <summary>Carries out commands of the node itself in the first group.</summary>
+    public CommandSender Commands { get; }
+
+    public QueueHomes Homes { get; }
+
+    public GroupAdmin Admin { get; }
+
+    public ClusterBackups Backups { get; }
+
+    public GroupDesk Desk { get; }
+
+    /// <summary>Answers a query of the node itself from the first group.</summary>
+    public Task<byte[]> ReadAsync(ReadOnlyMemory<byte> query, bool isLinear) =>
+        isLinear
+            ? Router.First.Proposer.QueryAsync(query, _consensus.Machine)
+            : Router.First.Proposer.QueryLocalAsync(query, _consensus.Machine);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _following.DisposeAsync().ConfigureAwait(false);
+        await _placing.DisposeAsync().ConfigureAwait(false);
+        Router.Stop();
+    }
+
+    private void Start(Action<RaftGroup, QueueStateMachine?> change)
+    {
+        Router.First.Start();
+        _consensus.Queues.Watch(change);
+        _consensus.Machine.Observed += Observe;
+        Observe(_consensus.Machine.Current);
+    }
+
+    private void Observe(QueueMachine machine)
+    {
+        if (machine.Revision == _revisions.Keys)
+        {
+            return;
+        }
+
+        var before = _revisions.Directory;
+        _revisions = (machine.Revision, machine.RevisionOf(GroupDirectory.Version));
+        if (_revisions.Directory != before)
+        {
+            _following.Wake();
+            _placing.Wake();
+        }
+    }
+
+    private async Task<List<GroupId>> ReadFoundedAsync() =>
+        [.. from place in await _directory.ReadAsync().ConfigureAwait(false) where place.IsFounded select place.Id];
+
+    private async Task<bool> FollowAsync(CancellationToken stop)
+    {
+        var first = _consensus.Group;
+        if (!first.Status.IsReady)
+        {
+            await _directory.ReadAsync(isLinear: false).ConfigureAwait(false);
+            return true;
+        }
+
+        var places = await _directory.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        if (
+            await _consensus
+                .Loop.CallAsync(first.Id, () => places.Count(place => !_consensus.Replicas.Follow(place, first.Directory)))
+                .ConfigureAwait(false) > 0
+        )
+        {
+            _following.Wake();
+        }
+
+        return false;
+    }
+
+    private async Task<bool> PlaceAsync(CancellationToken stop)
+    {
+        if (_consensus.Group.Status is { IsLeader: true, IsReady: true } && await _controller.RunRoundAsync(stop).ConfigureAwait(false))
+        {
+            _placing.Wake();
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,107 @@
+using System.Buffers.Binary;
+using System.Collections.Immutable;
+using Wetware.Core;
+
+namespace Wetware.Host.Placement;
+
+/// <summary>Where a placement group is to be: an entry of the directory in the first group.</summary>
+/// <param name="Id">The group.</param>
+/// <param name="Replicas">The number of voters that it gets if there are enough nodes.</param>
+/// <param name="Wanted">Its voters, the preferred leader first. Invariant: they do not change until it is founded.</param>
+internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeId> Wanted)
+{
+    private const int HeadWords = 5;
+
+    /// <summary>The members that were wanted at some time since the last move ended, and are not any more.</summary>
+    public ImmutableArray<NodeId> Leaving { get; init; } = [];
+
+    /// <summary>The wanted members that were not voters when the last move ended.</summary>
+    public ImmutableArray<NodeId> Coming { get; init; } = [];
+
+    /// <summary>An index of the group's log at which the last move had ended; zero until the group has had a leader.</summary>
+    public LogIndex Settled { get; init; }
+
+    /// <summary>Whether an operator has chosen the members.</summary>
+    public bool IsPinned { get; init; }
+
+    /// <summary>The revision of the entry; zero for a new one.</summary>
+    public ulong Revision { get; init; }
+
+    /// <summary>Whether the group has no leader at the moment. Not stored.</summary>
+    public bool IsStuck { get; init; }
+
+    public bool IsFounded => Settled > LogIndex.Zero;
+
+    public bool IsMoving => !IsFounded || !Leaving.IsEmpty || !Coming.IsEmpty;
+
+    /// <summary>The members that may have a replica, those that have had one for longest first.</summary>
+    public IEnumerable<NodeId> Holders => Wanted.Except(Coming).Concat(Leaving).Concat(Coming);
+
+    /// <summary>Reads the output of <see cref="Encode"/>; null for other bytes.</summary>
+    public static GroupPlace? Decode(ReadOnlySpan<byte> bytes)
+    {
+        var words = new ulong[bytes.Length / sizeof(ulong)];
+        for (var i = 0; i < words.Length; i++)
+        {
+            words[i] = BinaryPrimitives.ReadUInt64LittleEndian(bytes[(i * sizeof(ulong))..]);
+        }
+
+        if (
+            words
+                is not [
+                    > 1
+                    and var id,
+                    var settled,
+                    var flags,
+                    > 0
+                    and <= Raft.Limits.MembersMax
+                    and var wanted,
+                    <= Raft.Limits.MembersMax
+                    and var coming,
+                    ..,
+                ]
+            || (int)(wanted + coming) > words.Length - HeadWords
+        )
+        {
+            return null;
+        }
+
+        ImmutableArray<NodeId> nodes = [.. words.Skip(HeadWords).Select(static word => new NodeId(word))];
+        return new GroupPlace(new GroupId(id), Math.Max(1, (int)(byte)flags), nodes[..(int)wanted])
+        {
+            Settled = new LogIndex(settled),
+            IsPinned = flags > byte.MaxValue,
+            Coming = nodes.Slice((int)wanted, (int)coming),
+            Leaving = nodes[(int)(wanted + coming)..],
+        };
+    }
+
+    public byte[] Encode()
+    {
+        ulong[] head = [Id.Value, Settled.Value, (ulong)Replicas + (IsPinned ? 256UL : 0), (ulong)Wanted.Length, (ulong)Coming.Length];
+        ulong[] words = [.. head, .. Wanted.Concat(Coming).Concat(Leaving).Select(static node => node.Value)];
+        var bytes = new byte[words.Length * sizeof(ulong)];
+        for (var i = 0; i < words.Length; i++)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(i * sizeof(ulong)), words[i]);
+        }
+
+        return bytes;
+    }
+
+    public bool IsAt(NodeId node) => Wanted.Contains(node) || Leaving.Contains(node);
+
+    /// <summary>Starts a move, or gives the current one another goal.</summary>
+    public GroupPlace MoveTo(ImmutableArray<NodeId> wanted)
+    {
+        Invariant.Check(IsFounded && wanted.Length > 0 && wanted.Distinct().Count() == wanted.Length);
+        return this with { Wanted = wanted, Leaving = [.. Holders.Except(wanted)], Coming = [.. wanted.Except(Wanted.Except(Coming))] };
+    }
+
+    /// <summary>Ends a move, because the wanted voters were the only members at an index.</summary>
+    public GroupPlace SettleAt(LogIndex index)
+    {
+        Invariant.Check(index > LogIndex.Zero);
+        return this with { Settled = index, Leaving = [], Coming = [] };
+    }
+}

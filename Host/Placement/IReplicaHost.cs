@@ -1,0 +1,18 @@
+using Wetware.Host.Consensus;
+using Wetware.Raft;
+
+namespace Wetware.Host.Placement;
+
+/// <summary>Provides the replicas of a node with their settings and state machines. Called on the loop.</summary>
+internal interface IReplicaHost
+{
+    /// <summary>Adds the timeouts and a seed to the configuration of a core.</summary>
+    RaftConfig Configure(RaftConfig config);
+
+    /// <summary>Creates a group with an empty state.</summary>
+    /// <param name="create">Creates it from its machine and settings.</param>
+    RaftGroup Open(Func<IStateMachine, GroupSettings, RaftGroup> create);
+
+    /// <summary>Frees the state of a group that has moved away.</summary>
+    void Close(RaftGroup group);
+}

@@ -1,0 +1,232 @@
+using System.Collections.Immutable;
+using Wetware.Core;
+
+namespace Wetware.Host.Placement;
+
+/// <summary>
+/// Chooses the members and leaders of groups, for one round. Its goals, in this order: every group has its replicas, they are in different
+/// zones, nodes have equally many, and nodes lead equally many. Among equal nodes, the one with less traffic gets the next replica. Traffic
+/// alone moves nothing, so the placement comes to rest. It has no clock and no randomness.
+/// </summary>
+internal sealed class Planner
+{
+    /// <summary>
+    /// Replicas that a node receives at the same time. Further moves wait, so that clients keep most of its disk and network.
+    /// </summary>
+    public const int ArrivalsMax = 8;
+
+    private readonly Dictionary<NodeId, Load> _nodes = [];
+    private readonly Dictionary<string, Zone> _zones = new(StringComparer.Ordinal);
+    private readonly IReadOnlyCollection<GroupPlace> _places;
+
+    public Planner(IEnumerable<Site> sites, IReadOnlyCollection<GroupPlace> places)
+    {
+        _places = places;
+        foreach (var site in sites)
+        {
+            _zones.TryAdd(site.Zone, new Zone());
+            _nodes.Add(site.Node, new Load(site, _zones[site.Zone]));
+        }
+
+        foreach (var place in places)
+        {
+            Count(place, 1);
+        }
+
+        foreach (var node in _nodes.Values.Where(static node => node.Site.IsOpen))
+        {
+            node.Zone.Open.Add(node);
+        }
+    }
+
+    /// <summary>Places a new group; null if no node can take it.</summary>
+    public GroupPlace? Add(GroupId id, int replicas)
+    {
+        ImmutableArray<NodeId> members = [];
+        while (members.Length < replicas && Best(members) is { } node)
+        {
+            members = members.Add(node.Site.Node);
+        }
+
+        if (members.IsEmpty)
+        {
+            return null;
+        }
+
+        var place = new GroupPlace(id, replicas, [.. members.OrderBy(member => _nodes[member].Leads)]);
+        Count(place, 1);
+        return place;
+    }
+
+    /// <summary>The entries that change in this round. Nothing moves for balance while a lost replica waits for its turn.</summary>
+    public List<GroupPlace> Plan()
+    {
+        var (changes, isWhole) = (new List<GroupPlace>(), true);
+        foreach (var place in _places)
+        {
+            if (place.IsFounded && Repair(place) is { } wanted)
+            {
+                isWhole = false;
+                Begin(place, wanted, changes);
+            }
+        }
+
+        foreach (var place in isWhole ? _places : [])
+        {
+            if (
+                place is { IsMoving: false, IsPinned: false, IsStuck: false }
+                && AreOpen(place.Wanted)
+                && (Balance(place.Wanted) ?? Lead(place.Wanted)) is { } wanted
+            )
+            {
+                Begin(place, wanted, changes);
+            }
+        }
+
+        return changes;
+    }
+
+    private void Begin(GroupPlace place, ImmutableArray<NodeId> wanted, List<GroupPlace> changes)
+    {
+        if (wanted.Except(place.Wanted).All(node => _nodes[node].Arrivals < ArrivalsMax))
+        {
+            Count(place, -1);
+            changes.Add(place.MoveTo(wanted));
+            Count(changes[^1], 1);
+        }
+    }
+
+    /// <summary>Replaces a lost member, or adds a missing one. A dead member stays while no other node can take its place.</summary>
+    private ImmutableArray<NodeId>? Repair(GroupPlace place)
+    {
+        foreach (var member in place.Wanted)
+        {
+            if (_nodes.TryGetValue(member, out var node) && !node.Site.IsDead)
+            {
+                continue;
+            }
+
+            var others = place.Wanted.Remove(member);
+            if (Best(others) is { } next)
+            {
+                return place.Wanted.Replace(member, next.Site.Node);
+            }
+
+            if (node is null && !others.IsEmpty)
+            {
+                return others;
+            }
+        }
+
+        return place.Wanted.Length < place.Replicas && Best(place.Wanted) is { } added ? place.Wanted.Add(added.Site.Node) : null;
+    }
+
+    private ImmutableArray<NodeId>? Balance(ImmutableArray<NodeId> members)
+    {
+        var (from, to, most) = (NodeId.None, NodeId.None, (Zones: 0, Replicas: 1));
+        foreach (var member in members)
+        {
+            var (node, others) = (_nodes[member], members.Remove(member));
+            var next = Best(others)!;
+            var gain = (Zones: Neighbours(node.Zone, others) - Neighbours(next.Zone, others), Replicas: node.Replicas - next.Replicas);
+            // A node below the mean would get a replica back later.
+            var isLoaded = (long)node.Replicas * node.Zone.Open.Count >= node.Zone.Replicas;
+            if (gain.CompareTo(most) > 0 && (gain.Zones > 0 || isLoaded))
+            {
+                (from, to, most) = (member, next.Site.Node, gain);
+            }
+        }
+
+        return from == NodeId.None ? null : members.Replace(from, to);
+    }
+
+    private ImmutableArray<NodeId>? Lead(ImmutableArray<NodeId> members)
+    {
+        var next = members.MinBy(member => _nodes[member].Leads);
+        return _nodes[next].Leads + 2 <= _nodes[members[0]].Leads ? members.Remove(next).Insert(0, next) : null;
+    }
+
+    /// <summary>The best node for a replica beside some others; null if there is none.</summary>
+    private Load? Best(ImmutableArray<NodeId> others)
+    {
+        var (best, fewest) = ((Load?)null, int.MaxValue);
+        foreach (var zone in _zones.Values)
+        {
+            var neighbours = Neighbours(zone, others);
+            if (neighbours <= fewest && zone.Lightest(others) is { } node && (neighbours < fewest || node.Rank.CompareTo(best!.Rank) < 0))
+            {
+                (best, fewest) = (node, neighbours);
+            }
+        }
+
+        Invariant.Check(best is null or { Site: { IsOpen: true, IsDead: false } });
+        return best;
+    }
+
+    private int Neighbours(Zone zone, ImmutableArray<NodeId> members)
+    {
+        var count = 0;
+        foreach (var member in members)
+        {
+            count += _nodes.TryGetValue(member, out var node) && node.Zone == zone ? 1 : 0;
+        }
+
+        return count;
+    }
+
+    private bool AreOpen(ImmutableArray<NodeId> members) =>
+        members.All(member => _nodes.GetValueOrDefault(member) is { Site.IsOpen: true });
+
+    private void Count(GroupPlace place, int sign)
+    {
+        // A group without a running majority cannot move, and must not keep others from it.
+        var canMove = !place.Coming.IsEmpty && !place.IsStuck;
+        foreach (var member in place.Wanted)
+        {
+            if (!_nodes.TryGetValue(member, out var node))
+            {
+                continue;
+            }
+
+            var isListed = node.Zone.Open.Remove(node);
+            node.Replicas += sign;
+            node.Zone.Replicas += node.Site.IsOpen ? sign : 0;
+            node.Leads += member == place.Wanted[0] ? sign : 0;
+            node.Arrivals += canMove && place.Coming.Contains(member) ? sign : 0;
+            Invariant.Check(node is { Replicas: >= 0, Leads: >= 0, Arrivals: >= 0 });
+            if (isListed)
+            {
+                node.Zone.Open.Add(node);
+            }
+        }
+    }
+
+    private sealed class Load(Site site, Zone zone)
+    {
+        public Site Site => site;
+
+        public Zone Zone => zone;
+
+        public int Replicas { get; set; }
+
+        public int Leads { get; set; }
+
+        public int Arrivals { get; set; }
+
+        /// <summary>The last part shuffles equal nodes. Otherwise, the same few would share all their groups.</summary>
+        public (int, ulong, ulong) Rank => (Replicas, site.Traffic, site.Node.Value * ((2 * (ulong)Replicas) + 1) * 0x9E3779B97F4A7C15);
+    }
+
+    private sealed class Zone
+    {
+        public SortedSet<Load> Open { get; } = new(Comparer<Load>.Create(static (one, other) => one.Rank.CompareTo(other.Rank)));
+
+        /// <summary>The replicas of its open nodes.</summary>
+        public long Replicas { get; set; }
+
+        public Load? Lightest(ImmutableArray<NodeId> except) =>
+            Open.Min is { } first && !except.Contains(first.Site.Node)
+                ? first
+                : Open.FirstOrDefault(node => !except.Contains(node.Site.Node));
+    }
+}

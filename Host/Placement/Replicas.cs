@@ -1,0 +1,173 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Protocol.Members;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Placement;
+
+/// <summary>
+/// Starts, founds and deletes this node's replicas of placement groups, as the directory says. They share the log, the loop and the
+/// connections of the first group. Owned by the loop. It has no clock and never waits, so that it also runs in virtual time.
+/// </summary>
+internal sealed class Replicas(
+    NodeId self,
+    RaftGroups groups,
+    WriteAheadLog log,
+    LogWriter writer,
+    IPeerLinks links,
+    IReplicaHost host,
+    ILogger logger
+)
+{
+    /// <summary>
+    /// Replicas that are founded or deleted at the same time. Each occupies a thread for a few syncs. Others wait for the next call.
+    /// </summary>
+    private const int StoringMax = 16;
+
+    private readonly Dictionary<GroupId, RawNode> _cores = [];
+    private readonly HashSet<GroupId> _storing = [];
+
+    /// <summary>Starts the stored replicas, before the loop starts. So they need no quorum of the first group.</summary>
+    /// <exception cref="StorageException">One is too damaged.</exception>
+    public void StartStored(string folder)
+    {
+        foreach (var stored in log.Groups.Where(static group => group.Id != GroupInfo.First).ToArray())
+        {
+            ConsensusStore.RequireSnapshot(stored, folder);
+            ConsensusStore.Mend(log, stored, folder);
+            if (VacantStorage.IsVacant(stored))
+            {
+                log.Snapshots.Prune(stored);
+            }
+            else
+            {
+                _ = Start(stored);
+            }
+        }
+    }
+
+    /// <summary>Follows an entry of the directory. Must be called by an event.</summary>
+    /// <param name="place">
+    /// The entry, from a linearizable read of this process. An older one could found a group for the second time.
+    /// </param>
+    /// <param name="members">The members of the cluster.</param>
+    /// <returns>Whether nothing remains to do. Otherwise, call it again soon.</returns>
+    public bool Follow(GroupPlace place, MemberDirectory members)
+    {
+        Invariant.Check(place.Id != GroupInfo.First);
+        var core = _cores.GetValueOrDefault(place.Id);
+        if (_storing.Contains(place.Id) || _storing.Count == StoringMax)
+        {
+            return false;
+        }
+
+        if (!place.IsAt(self))
+        {
+            // A later commit means that the group has come back, and the entry is old.
+            return core is null || place.IsMoving || core.HardState.Commit > place.Settled || Delete(place, core);
+        }
+
+        core ??= Start(log.Group(place.Id));
+        if (core.LastIndex == LogIndex.Zero && !place.IsFounded)
+        {
+            Found(place, core, members);
+            return false;
+        }
+
+        // An older copy of the data folder may be from when this node was the only voter.
+        if (core.LastIndex >= place.Settled)
+        {
+            core.LeadAlone();
+        }
+
+        return true;
+    }
+
+    private RawNode Start(GroupLog stored)
+    {
+        var (config, isVacant) = (host.Configure(ConsensusStore.Configure(stored, self, seed: 0)), VacantStorage.IsVacant(stored));
+        var core = new RawNode(
+            isVacant ? config with { Storage = new VacantStorage(stored), Applied = LogIndex.Zero } : config with { WaitsAlone = true }
+        );
+        var group = host.Open(
+            (machine, settings) =>
+            {
+                var placed = settings with { IsPlaced = true, Vacated = isVacant ? stored.StoredLast : LogIndex.Zero };
+                return new RaftGroup(stored.Id, core, machine, new MemberDirectory(), links, writer, placed, logger);
+            }
+        );
+        if (!isVacant && stored.LatestSnapshot is { } snapshot)
+        {
+            writer.ReadSnapshot(stored.Id, snapshot, state => group.Start(snapshot, state));
+        }
+
+        groups.Add(group);
+        _cores.Add(stored.Id, core);
+        return core;
+    }
+
+    /// <summary>All founders start from the same snapshot, so any majority of them can elect a leader.</summary>
+    private void Found(GroupPlace place, RawNode core, MemberDirectory members)
+    {
+        var founders = new MemberDirectory { Histories = members.Histories };
+        foreach (var member in place.Wanted.Select(members.Find).OfType<MemberInfo>())
+        {
+            founders.Set(member);
+        }
+
+        var start = new SnapshotMetadata(new LogIndex(1), new Term(1), ConfState.OfVoters([.. place.Wanted.Order()]));
+        Store(place.Id, start, founders, stored => core.TryFound(stored));
+    }
+
+    private bool Delete(GroupPlace place, RawNode core)
+    {
+        var (group, stored) = (groups.Find(place.Id)!, log.Group(place.Id));
+        if (VacantStorage.IsVacant(stored))
+        {
+            return TryStop(group);
+        }
+
+        // No entry has the term of the mark, so a start does not take it for a snapshot of the old log.
+        Store(place.Id, new SnapshotMetadata(place.Settled.Next, Term.Zero, ConfState.Empty), new MemberDirectory(), mark =>
+        {
+            if (core.HardState.Commit <= place.Settled && TryStop(group))
+            {
+                writer.Replace(stored, mark);
+                Log.ReplicaDeleted(logger, place.Id.Value);
+            }
+            else
+            {
+                log.Snapshots.Drop(place.Id, mark);
+            }
+        });
+        return false;
+    }
+
+    private bool TryStop(RaftGroup group)
+    {
+        if (!group.IsAtRest)
+        {
+            return false;
+        }
+
+        Invariant.Check(_cores.Remove(group.Id));
+        groups.Remove(group);
+        host.Close(group);
+        return true;
+    }
+
+    private void Store(GroupId group, in SnapshotMetadata metadata, MemberDirectory members, Action<Snapshot> then)
+    {
+        Invariant.Check(_storing.Add(group));
+        writer.StoreSnapshot(group, metadata, members.Save, stored =>
+        {
+            _storing.Remove(group);
+            if (stored is not null)
+            {
+                then(stored);
+            }
+        });
+    }
+}

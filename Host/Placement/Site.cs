@@ -1,0 +1,18 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Placement;
+
+/// <summary>A member of the cluster as a place for replicas.</summary>
+/// <param name="Node">The member.</param>
+/// <param name="Zone">Its label "zone"; empty if it has none.</param>
+internal sealed record Site(NodeId Node, string Zone)
+{
+    /// <summary>Whether it answers and wants to vote.</summary>
+    public bool IsOpen { get; init; } = true;
+
+    /// <summary>Whether it has been silent for so long that others take its replicas.</summary>
+    public bool IsDead { get; init; }
+
+    /// <summary>The entries that its replicas have applied lately.</summary>
+    public ulong Traffic { get; init; }
+}

@@ -1,0 +1,142 @@
+using System.Collections.Immutable;
+using Wetware.Core;
+using Wetware.Host.Placement;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Services.Groups;
+
+/// <summary>Shows the groups to operators, and writes their orders into the directory. Safe for concurrent use.</summary>
+internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, GroupSites sites, QueueHomes homes)
+{
+    /// <summary>Attempts to change the directory while others change it. They take longer than a backup needs to open.</summary>
+    private const int AttemptsMax = 300;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    /// <exception cref="WetwareException">The first group has no quorum.</exception>
+    public async Task<List<GroupInfo>> ListAsync(CancellationToken stop)
+    {
+        var places = await directory.ReadAsync().ConfigureAwait(false);
+        var queues = (await homes.ListAllAsync(stop).ConfigureAwait(false)).CountBy(static queue => queue.Id.Group).ToDictionary();
+        var survey = await peers.SurveyAsync(places.SelectMany(static place => place.Holders), stop).ConfigureAwait(false);
+        var (replicas, up) = (survey.ToLookup(static replica => replica.Group), survey.Select(static replica => replica.Node).ToHashSet());
+        return
+        [
+            Describe(GroupInfo.First, []),
+            .. places.Select(place => Describe(place.Id, place.Wanted) with { IsMoving = place.IsMoving, IsPinned = place.IsPinned }),
+        ];
+
+        GroupInfo Describe(GroupId id, ImmutableArray<NodeId> wanted)
+        {
+            var leader = GroupPeers.LeaderAmong(replicas[id]);
+            var voters = (leader ?? replicas[id].MaxBy(static replica => replica.Applied))?.Voters ?? wanted;
+            // A leader that sleeps does not notice the loss of its majority.
+            var isLed = leader is not null && voters.Count(up.Contains) > voters.Length / 2;
+            return new GroupInfo
+            {
+                Id = id,
+                Leader = isLed ? leader!.Node : NodeId.None,
+                Voters = voters,
+                Wanted = wanted,
+                Down = [.. voters.Union(wanted).Where(node => !up.Contains(node))],
+                Queues = queues.GetValueOrDefault(id),
+            };
+        }
+    }
+
+    /// <summary>Adds groups until there are some.</summary>
+    /// <exception cref="WetwareException">The numbers are invalid, or the first group has no quorum.</exception>
+    public Task SplitAsync(uint count, int replicas, CancellationToken stop)
+    {
+        Require(count is > 0 and <= GroupInfo.GroupsMax, $"a cluster has from 1 to {GroupInfo.GroupsMax} groups");
+        Require(replicas is 3 or 5, "a group has 3 or 5 replicas");
+        return ChangeAsync(
+            (places, members) =>
+            {
+                Require(count > places.Count, $"the cluster has {places.Count + 1} groups already, and groups cannot be merged");
+                var planner = new Planner(members, places);
+                var ids = Enumerable
+                    .Range(2, (int)count - 1)
+                    .Select(static id => new GroupId((ulong)id))
+                    .Except(places.Select(static place => place.Id));
+                return
+                [
+                    .. ids.Select(id =>
+                        planner.Add(id, replicas)
+                        ?? throw new WetwareException(FailureReason.Unavailable, "no member is ready for a replica")
+                    ),
+                ];
+            },
+            stop
+        );
+    }
+
+    /// <summary>Pins a group to members, or with none lets the cluster place it.</summary>
+    /// <exception cref="WetwareException">The group or the members do not suit, or the first group has no quorum.</exception>
+    public Task MoveAsync(GroupId group, ImmutableArray<NodeId> wanted, CancellationToken stop)
+    {
+        Require(group != GroupInfo.First, "all members have group 1; 'ww member' changes its voters and its leader");
+        Require(wanted.Length is 0 or 3 or 5 && wanted.Distinct().Count() == wanted.Length, "a group has 3 or 5 different members");
+        return ChangeAsync(
+            (places, members) =>
+            {
+                var place = places.Find(one => one.Id == group)
+                    ?? throw new WetwareException(FailureReason.NotFound, $"there is no group {group}; 'ww group ls' lists them");
+                Require(place.IsFounded, $"group {group} is being founded; try again");
+                foreach (var node in wanted)
+                {
+                    Require(
+                        members.Exists(site => site.Node == node && site.IsOpen),
+                        $"member {node} is not running, or was started without a vote; see 'ww member ls'"
+                    );
+                }
+
+                return
+                [
+                    wanted.IsEmpty
+                        ? place with
+                        {
+                            IsPinned = false,
+                        }
+                        : place.MoveTo(wanted) with
+                        {
+                            IsPinned = true,
+                            Replicas = wanted.Length,
+                        },
+                ];
+            },
+            stop
+        );
+    }
+
+    /// <summary>Why a node that has left the first group must not stop yet; null if it can.</summary>
+    public string? WhyNeeded(NodeId node) =>
+        directory.Places.Values.Count(place => place.IsAt(node)) is > 0 and var count
+            ? $"member {node} has left, but {count} groups still count on it; if it runs, do not stop it while 'ww group ls' shows it"
+            : null;
+
+    private static void Require(bool isValid, string otherwise)
+    {
+        if (!isValid)
+        {
+            throw new WetwareException(FailureReason.Invalid, otherwise);
+        }
+    }
+
+    private async Task ChangeAsync(Func<List<GroupPlace>, List<Site>, List<GroupPlace>> change, CancellationToken stop)
+    {
+        var members = await sites.DescribeAsync(await peers.SurveyAsync([], stop).ConfigureAwait(false)).ConfigureAwait(false);
+        for (var attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            if (await directory.WriteAsync(change(await directory.ReadAsync().ConfigureAwait(false), members), stop).ConfigureAwait(false))
+            {
+                return;
+            }
+
+            await Task.Delay(s_pause, stop).ConfigureAwait(false);
+        }
+
+        throw new WetwareException(FailureReason.Unavailable, "a backup is being opened, or the groups change all the time; try again");
+    }
+}

@@ -1,0 +1,132 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Placement;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Services.Groups;
+
+/// <summary>
+/// Compares the groups with the directory and the members, on the leader of the first group. It plans moves, asks the leaders of groups
+/// for their steps, and records their ends. All that it knows is in the directory, so the next leader continues. One round at a time.
+/// </summary>
+/// <param name="loop">The groups of this node.</param>
+/// <param name="first">The first group.</param>
+/// <param name="directory">The places of the other groups.</param>
+/// <param name="peers">The other members.</param>
+/// <param name="sites">Describes the members as places.</param>
+/// <param name="logger">Learns of moves.</param>
+internal sealed class GroupController(
+    RaftLoop loop,
+    RaftGroup first,
+    GroupDirectory directory,
+    GroupPeers peers,
+    GroupSites sites,
+    ILogger logger
+)
+{
+    private static readonly TimeSpan s_late = TimeSpan.FromMinutes(1);
+
+    private bool _hasWaited;
+    private long _progressAt = TimeProvider.System.GetTimestamp();
+
+    /// <summary>Takes a step with this node's replica. The read proves that it leads, and wakes it if it does not.</summary>
+    /// <returns>The index at which the wanted voters are the only members. Otherwise, zero and the reason.</returns>
+    /// <exception cref="WetwareException">The node has no replica, or the group no leader.</exception>
+    public static async Task<(LogIndex Index, string Note)> SteerAsync(RaftLoop loop, GroupId id, IReadOnlyList<MemberInfo> wanted)
+    {
+        Invariant.Check(id != GroupInfo.First);
+        await loop.ReadAsync(id, GroupPeers.Patience / 3, onLoop: null).ConfigureAwait(false);
+        return await loop.CallAsync(id, () => loop.Find(id)?.Steer(wanted) ?? (LogIndex.Zero, "its replica has moved"))
+            .ConfigureAwait(false);
+    }
+
+    /// <returns>Whether groups are on their way, so that the next round should follow soon.</returns>
+    public async Task<bool> RunRoundAsync(CancellationToken stop)
+    {
+        var places = await directory.ReadAsync().ConfigureAwait(false);
+        var survey = await peers
+            .SurveyAsync(places.SelectMany(static place => place.Leaving.Concat(place.Wanted)), stop)
+            .ConfigureAwait(false);
+        var (replicas, members) = (
+            survey.ToLookup(static replica => replica.Group),
+            await sites.DescribeAsync(survey).ConfigureAwait(false)
+        );
+        places = places.ConvertAll(place => GroupPeers.LeaderAmong(replicas[place.Id]) is null ? place with { IsStuck = true } : place);
+        var changes = new Planner(members, places).Plan();
+        var planned = changes.Select(static place => place.Id).ToHashSet();
+        var astray = places.FindAll(place => !planned.Contains(place.Id) && IsAstray(place, replicas[place.Id]));
+        var steps = await Task.WhenAll(astray.Select(place => StepAsync(place, replicas[place.Id], stop))).ConfigureAwait(false);
+        var settled = astray
+            .Zip(steps)
+            .Where(static step => step.First.IsMoving && step.Second.Index > LogIndex.Zero)
+            .Select(static step => step.First.SettleAt(step.Second.Index))
+            .ToList();
+        if (await directory.WriteAsync(changes.Concat(settled), stop).ConfigureAwait(false))
+        {
+            changes
+                .FindAll(static place => place.IsMoving)
+                .ForEach(place => Log.GroupMoves(logger, place.Id.Value, string.Join(' ', place.Wanted)));
+        }
+
+        var waiting = astray.Zip(steps).Where(static step => step.Second.Index == LogIndex.Zero).ToArray();
+        var isLate = TimeProvider.System.GetElapsedTime(_progressAt) > s_late;
+        if (isLate && waiting.Length > 0 && _hasWaited)
+        {
+            Log.GroupsWait(logger, waiting.Length, waiting[0].First.Id.Value, waiting[0].Second.Note);
+        }
+
+        _progressAt = isLate || waiting.Length == 0 || settled.Count > 0 ? TimeProvider.System.GetTimestamp() : _progressAt;
+        _hasWaited = waiting.Length > 0;
+        return changes.Count + settled.Count + waiting.Length > 0;
+    }
+
+    private static bool IsAstray(GroupPlace place, IEnumerable<GroupStatus> replicas) =>
+        place.IsMoving
+        || GroupPeers.LeaderAmong(replicas) is not { Learners.IsEmpty: true } leader
+        || leader.Voters.Length != place.Wanted.Length
+        || !leader.Voters.All(place.Wanted.Contains)
+        || (leader.Node != place.Wanted[0] && replicas.Any(replica => replica.Node == place.Wanted[0]));
+
+    private async Task<(LogIndex Index, string Note)> StepAsync(GroupPlace place, IEnumerable<GroupStatus> replicas, CancellationToken stop)
+    {
+        var leader = GroupPeers.LeaderAmong(replicas);
+        // Followers that sleep still believe in their leader.
+        if ((leader ?? replicas.FirstOrDefault(static replica => replica.Leader != NodeId.None)) is not { Node: var node })
+        {
+            return (LogIndex.Zero, "it has no leader; see 'ww group ls'");
+        }
+
+        // A founder may have left the cluster. It is a voter already, so its number is enough.
+        MemberInfo[] wanted =
+        [
+            .. place.Wanted.Select(id => first.Directory.Find(id) ?? first.Directory.Members.First() with { Node = id, Addresses = [] }),
+        ];
+        try
+        {
+            return await (
+                node == peers.Self ? SteerAsync(loop, place.Id, wanted) : peers.CallAsync(node, GroupPeers.Patience, AskAsync, stop)
+            ).ConfigureAwait(false);
+        }
+        catch (WetwareException failure)
+        {
+            return (LogIndex.Zero, failure.Message);
+        }
+
+        async Task<(LogIndex Index, string Note)> AskAsync(Protocol.Wire.Consensus.Client remote, CancellationToken limit)
+        {
+            var request = remote.SteerRequest();
+            request.Params.Group = place.Id.Value;
+            var wire = request.Params.InitMembers(wanted.Length);
+            for (var i = 0; i < wanted.Length; i++)
+            {
+                wire.SetData(i, wanted[i].Encode());
+            }
+
+            using var answer = request.Send(limit);
+            var results = await answer.ConfigureAwait(false);
+            return (new LogIndex(results.Index), results.Note.ToString());
+        }
+    }
+}

@@ -1,0 +1,187 @@
+using System.Collections.Concurrent;
+using Wetware.Core;
+using Wetware.Host.Placement;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Services.Groups;
+
+/// <summary>Sends each request to this node's replica of its group, or else to a member that has one. Safe for concurrent use.</summary>
+/// <param name="directory">The places of the groups.</param>
+/// <param name="peers">The other members.</param>
+/// <param name="timeout">How long a query looks for a replica with a leader.</param>
+internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, TimeSpan timeout) : IGroupQueues
+{
+    /// <summary>
+    /// Bytes of requests that wait at other members for a message or a change. They share their connections with Raft, so further ones ask
+    /// once a second.
+    /// </summary>
+    private const long WaitingBytesMax = 4 << 20;
+
+    /// <summary>Bytes that such a request costs besides its query.</summary>
+    private const int WaitBytes = 2 << 10;
+
+    /// <summary>Then the sender of a dropped command learns the reason, and decides whether to try again.</summary>
+    private static readonly TimeSpan s_retriesMax = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
+
+    private readonly ConcurrentDictionary<GroupId, ReplicaQueues> _local = new();
+
+    /// <summary>Which of its holders a group is asked at. It changes after a failure, and is the first again after a move.</summary>
+    private readonly ConcurrentDictionary<GroupId, (ulong Revision, int Turn)> _turns = new();
+    private long _waitingBytes;
+
+    /// <summary>The first group. It must have been added.</summary>
+    public ReplicaQueues First => field ??= _local[GroupInfo.First];
+
+    public void Add(ReplicaQueues replica) => Invariant.Check(_local.TryAdd(replica.Group.Id, replica));
+
+    public void Remove(GroupId group)
+    {
+        Invariant.Check(_local.TryRemove(group, out var replica));
+        replica.Dispose();
+    }
+
+    /// <summary>Ends the timers and deliveries of all replicas.</summary>
+    public void Stop()
+    {
+        foreach (var replica in _local.Values)
+        {
+            replica.Dispose();
+        }
+    }
+
+    public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken) =>
+        request.Group == GroupInfo.First ? First.SendAsync(request, cancellationToken) : RouteAsync(request, cancellationToken);
+
+    /// <summary>Answers a request from this node's replica. It is dropped if another member should be asked.</summary>
+    public async Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop)
+    {
+        if (FindServing(request.Group) is not { } replica)
+        {
+            return Outcome.Dropped($"group {request.Group} has no leader that member {peers.Self} knows; see 'ww group ls'");
+        }
+
+        if (request.Kind == RequestKind.Command)
+        {
+            return await replica.SendAsync(request, stop).ConfigureAwait(false);
+        }
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, replica.Ended, replica.Group.Leadership);
+        try
+        {
+            return await replica.SendAsync(request, limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is WetwareException { Reason: FailureReason.Unavailable } or OperationCanceledException)
+        {
+            stop.ThrowIfCancellationRequested();
+            // A wait has no reason to fail: its caller only has to look again.
+            return request.Kind is RequestKind.AwaitReady or RequestKind.AwaitOffset
+                ? Outcome.Committed(LogIndex.Zero, default)
+                : Outcome.Dropped($"group {request.Group}: {(failure is WetwareException ? failure.Message : "its leader has changed")}");
+        }
+    }
+
+    private ReplicaQueues? FindServing(GroupId group) =>
+        _local.TryGetValue(group, out var replica)
+        && replica.Group is { Refusal: "", Status: var status }
+        && status.Leader != NodeId.None
+        && status.Voters.Contains(status.Node)
+            ? replica
+            : null;
+
+    private async Task<Outcome> RouteAsync(GroupRequest request, CancellationToken stop)
+    {
+        for (var since = TimeProvider.System.GetTimestamp(); ; await Task.Delay(s_pause, stop).ConfigureAwait(false))
+        {
+            // A node that has diverged from its cluster serves none of its groups.
+            First.Proposer.RequireServing();
+            var place = directory.Places.GetValueOrDefault(request.Group) is { IsFounded: true } known
+                ? known
+                : await FindAsync(request.Group).ConfigureAwait(false);
+            var sending =
+                !place.IsFounded ? Task.FromResult(Outcome.Dropped($"group {place.Id} is being founded"))
+                : FindServing(place.Id) is { } own && (own.Group.Status.IsLeader || place.Wanted.Contains(peers.Self))
+                    ? ServeAsync(request, stop)
+                : PassOnAsync(place, request, stop);
+            var outcome = await sending.ConfigureAwait(false);
+            var isLate =
+                TimeProvider.System.GetElapsedTime(since) > (request.Kind == RequestKind.Command ? s_retriesMax : timeout + request.Wait);
+            if (
+                outcome.Kind == OutcomeKind.Committed
+                || (request.Kind == RequestKind.Command && (isLate || outcome.Kind != OutcomeKind.Dropped))
+            )
+            {
+                return outcome;
+            }
+
+            if (isLate)
+            {
+                throw new WetwareException(FailureReason.Unavailable, outcome.Reason);
+            }
+        }
+    }
+
+    private async Task<GroupPlace> FindAsync(GroupId group) =>
+        (await directory.ReadAsync(isLinear: false).ConfigureAwait(false)).Find(place => place.Id == group)
+        ?? (await directory.ReadAsync().ConfigureAwait(false)).Find(place => place.Id == group)
+        ?? throw new WetwareException(FailureReason.NotFound, $"there is no group {group}; 'ww group ls' lists them");
+
+    private async Task<Outcome> PassOnAsync(GroupPlace place, GroupRequest request, CancellationToken stop)
+    {
+        var (holders, turn) = (
+            place.Holders.ToArray(),
+            _turns.TryGetValue(place.Id, out var last) && last.Revision == place.Revision ? last.Turn : 0
+        );
+        var outcome = await (
+            holders[turn] == peers.Self ? ServeAsync(request, stop) : CallAsync(holders[turn], request, stop)
+        ).ConfigureAwait(false);
+        if (outcome.Kind != OutcomeKind.Committed)
+        {
+            _turns[place.Id] = (place.Revision, (turn + 1) % holders.Length);
+        }
+
+        return outcome;
+    }
+
+    private async Task<Outcome> CallAsync(NodeId member, GroupRequest request, CancellationToken stop)
+    {
+        var (isSent, cost) = (false, request.WaitMilliseconds == 0 ? 0 : WaitBytes + request.Bytes.Length);
+        try
+        {
+            if (Interlocked.Add(ref _waitingBytes, cost) > WaitingBytesMax && cost > 0)
+            {
+                await Task.Delay((int)Math.Min(request.WaitMilliseconds, 1_000), stop).ConfigureAwait(false);
+                request = request with { WaitMilliseconds = 0 };
+            }
+
+            var patience = GroupPeers.Patience + request.Wait + TimeSpan.FromSeconds(request.Bytes.Length >> 20);
+            return await peers.CallAsync(member, patience, AskAsync, stop).ConfigureAwait(false);
+        }
+        catch (WetwareException failure)
+        {
+            var reason = $"group {request.Group}: {failure.Message}; see 'ww group ls'";
+            return isSent ? Outcome.Unknown(reason) : Outcome.Dropped(reason);
+        }
+        finally
+        {
+            Invariant.Check(Interlocked.Add(ref _waitingBytes, -cost) >= 0);
+        }
+
+        async Task<Outcome> AskAsync(Protocol.Wire.Consensus.Client remote, CancellationToken limit)
+        {
+            isSent = true;
+            using var answer = remote.Relay(
+                request.Group.Value,
+                (byte)request.Kind,
+                request.Bytes.Span,
+                request.Queue.Value,
+                request.Offset,
+                request.WaitMilliseconds,
+                limit
+            );
+            return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
+        }
+    }
+}

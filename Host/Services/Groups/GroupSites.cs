@@ -1,0 +1,50 @@
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Placement;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Services.Groups;
+
+/// <summary>Describes the members of the cluster for the planner. Safe for concurrent use.</summary>
+/// <param name="members">Their identities.</param>
+/// <param name="describe">Returns their state. Only the leader of the first group knows for how long they have been silent.</param>
+/// <param name="deadAfter">The silence after which other nodes take the replicas of a member.</param>
+internal sealed class GroupSites(MemberDirectory members, Func<Task<IReadOnlyList<MemberStatus>>> describe, TimeSpan deadAfter)
+{
+    private volatile Dictionary<(NodeId, GroupId), LogIndex> _applied = [];
+    private volatile List<Site> _last = [];
+
+    /// <param name="survey">The replicas of the members that answer.</param>
+    public async Task<List<Site>> DescribeAsync(List<GroupStatus> survey)
+    {
+        var (before, replicas) = (_applied, survey.ToLookup(static replica => replica.Node));
+        var (applied, sites) = (new Dictionary<(NodeId, GroupId), LogIndex>(), new List<Site>());
+        foreach (var member in await describe().ConfigureAwait(false))
+        {
+            var traffic = 0UL;
+            foreach (var replica in replicas[member.Node].Where(static replica => replica.Group != GroupInfo.First))
+            {
+                applied[(member.Node, replica.Group)] = replica.Applied;
+                traffic +=
+                    before.TryGetValue((member.Node, replica.Group), out var old) && old < replica.Applied ? replica.Applied - old : 0;
+            }
+
+            // Gossip forgets the zone of a node that is down.
+            var zone = member.Zone.Length > 0 ? member.Zone : _last.Find(site => site.Node == member.Node)?.Zone ?? "";
+            var isDead = member.Silent >= deadAfter;
+            var isUp = replicas.Contains(member.Node);
+            sites.Add(
+                new Site(member.Node, zone)
+                {
+                    IsDead = isDead,
+                    IsOpen = isUp && !isDead && members.Find(member.Node) is { Votes: true },
+                    Traffic = traffic,
+                }
+            );
+        }
+
+        (_applied, _last) = (applied, sites);
+        return sites;
+    }
+}

@@ -1,0 +1,65 @@
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Rpc;
+using Wire = Wetware.Protocol.Wire;
+
+namespace Wetware.Host.Services.Members;
+
+/// <summary>Answers the calls of other members about this node's replicas of placement groups. Safe for concurrent use.</summary>
+internal sealed class GroupDesk(RaftLoop loop, GroupRouter router, ClusterBackups backups)
+{
+    public async ValueTask RelayAsync(PeerId peer, CallContext<Wire.Consensus.RelayParams.Reader, Wire.Consensus.RelayResults.Builder> call)
+    {
+        var wire = call.Params;
+        var (group, kind) = (Require(peer, wire.Group), (RequestKind)wire.Kind);
+        // The loop can read a query after its call was cancelled.
+        var request = new GroupRequest(group, kind, kind == RequestKind.Command ? wire.Bytes.Memory : wire.Bytes.ToArray())
+        {
+            Queue = new QueueId(wire.Queue),
+            Offset = wire.Offset,
+            WaitMilliseconds = wire.Milliseconds,
+        };
+        var outcome = await router.ServeAsync(request, call.Cancellation).ConfigureAwait(false);
+        OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
+    }
+
+    public async ValueTask SteerAsync(PeerId peer, CallContext<Wire.Consensus.SteerParams.Reader, Wire.Consensus.SteerResults.Builder> call)
+    {
+        var (group, wire) = (Require(peer, call.Params.Group), call.Params.Members);
+        var read = Enumerable.Range(0, Math.Min(wire.Count, Consensus.Limits.VotersMax)).Select(i => MemberInfo.Decode(wire[i].Span));
+        var wanted = read.OfType<MemberInfo>()
+            .Where(static member => member.Node != NodeId.None)
+            .DistinctBy(static member => member.Node)
+            .ToArray();
+        if (wanted.Length == 0 || wanted.Length != wire.Count)
+        {
+            throw new WetwareException(FailureReason.Invalid, $"a group has from 1 to {Consensus.Limits.VotersMax} different voters");
+        }
+
+        var (index, note) = await GroupController.SteerAsync(loop, group, wanted).ConfigureAwait(false);
+        call.Results.Index = index.Value;
+        call.Results.SetNote(note);
+    }
+
+    public async ValueTask CopyAsync(PeerId peer, CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call)
+    {
+        var (copy, size, _) = await backups.OpenOwnAsync(Require(peer, call.Params.Group)).ConfigureAwait(false);
+        using (copy)
+        {
+            call.Results.SetBackup(copy);
+            call.Results.Size = size;
+        }
+    }
+
+    /// <exception cref="WetwareException">The caller is not a member, or the number is not that of a placement group.</exception>
+    private GroupId Require(PeerId peer, ulong group) =>
+        !router.First.Group.Directory.Members.Any(member => member.Peer == peer)
+            ? throw new WetwareException(FailureReason.Denied, $"peer {peer} is not a member")
+        : group > GroupInfo.First.Value ? new GroupId(group)
+        : throw new WetwareException(FailureReason.Invalid, $"group {group} is not a placement group");
+}

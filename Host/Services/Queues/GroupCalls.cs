@@ -1,0 +1,51 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues;
+
+/// <summary>Commands and queries of the cluster itself. The commands have no session, so it must be safe to repeat them.</summary>
+internal static class GroupCalls
+{
+    /// <exception cref="WetwareException">The command was not committed, or its outcome is unknown.</exception>
+    public static Task<QueueReply> ExecuteAsync(this IGroupQueues queues, QueueCommand command, CancellationToken stop) =>
+        queues.ExecuteAsync(command.Group, Encode(command), stop);
+
+    /// <exception cref="WetwareException">The command was not committed, or its outcome is unknown.</exception>
+    public static async Task<QueueReply> ExecuteAsync(
+        this IGroupQueues queues,
+        GroupId group,
+        ReadOnlyMemory<byte> command,
+        CancellationToken stop
+    ) =>
+        QueueCodec.DecodeReply(
+            ReplyOf(group, await queues.SendAsync(new(group, RequestKind.Command, command), stop).ConfigureAwait(false))
+        );
+
+    /// <exception cref="WetwareException">The group has not answered.</exception>
+    public static async Task<QueueAnswer> AskAsync(this IGroupQueues queues, QueueQuery query, CancellationToken stop)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(query, bytes);
+        var outcome = await queues.SendAsync(new(query.Queue.Group, RequestKind.Query, bytes.WrittenMemory), stop).ConfigureAwait(false);
+        return QueueCodec.DecodeAnswer(ReplyOf(query.Queue.Group, outcome));
+    }
+
+    public static ReadOnlyMemory<byte> Encode(QueueCommand command)
+    {
+        Invariant.Check(!command.IsAcross);
+        var bytes = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(command, session: 0, sequence: 0, bytes);
+        return bytes.WrittenMemory;
+    }
+
+    /// <exception cref="WetwareException">There is no reply.</exception>
+    public static ReadOnlyMemory<byte> ReplyOf(GroupId group, in Outcome outcome) =>
+        outcome.Kind == OutcomeKind.Committed
+            ? outcome.Reply
+            : throw new WetwareException(
+                outcome.Kind == OutcomeKind.Refused ? FailureReason.Storage : FailureReason.Unavailable,
+                $"group {group}: {outcome.Reason}"
+            );
+}

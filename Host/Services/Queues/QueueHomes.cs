@@ -1,0 +1,194 @@
+using System.Buffers.Binary;
+using Wetware.Core;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues;
+
+/// <summary>
+/// Says in which group each queue is. A queue outside the first group has a key there, and can be used only through it. The machine
+/// creates no queue whose name has such a key, so names are unique in the cluster. Safe for concurrent use.
+/// </summary>
+/// <param name="keys">The keys of the directory.</param>
+/// <param name="queues">The groups.</param>
+/// <param name="founded">Returns the other groups that can take queues.</param>
+internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Task<List<GroupId>>> founded)
+{
+    /// <summary>Queues outside the first group. One answer lists all of them. Creating another one fails.</summary>
+    private const int PlacedQueuesMax = 16_384;
+
+    private const string Prefix = "queues/";
+
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The value of a key.</summary>
+    public static byte[] Encode(QueueId queue)
+    {
+        var value = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(value, (queue.Group.Value << 32) | queue.Value);
+        return value;
+    }
+
+    /// <summary>Reads the value of a key.</summary>
+    public static QueueId Decode(ReadOnlySpan<byte> value) =>
+        BinaryPrimitives.TryReadUInt64LittleEndian(value, out var both) ? new((uint)both) { Group = new GroupId(both >> 32) } : default;
+
+    /// <summary>The names and numbers of the queues outside the first group, the oldest first.</summary>
+    public async Task<IReadOnlyList<QueueInfo>> ListAsync(string prefix = "") =>
+        [
+            .. from key in await keys.ListAsync(Prefix + prefix).ConfigureAwait(false)
+            orderby key.Revision
+            select new QueueInfo(Decode(key.Value.Span), key.Key[Prefix.Length..], default, default),
+        ];
+
+    /// <summary>The same with the queues of clients in the first group.</summary>
+    public async Task<List<QueueInfo>> ListAllAsync(CancellationToken stop)
+    {
+        var first = (await queues.AskAsync(QueueQuery.Queues, stop).ConfigureAwait(false)).Queues;
+        return
+        [
+            .. first.Where(static queue => !queue.Name.StartsWith(GrantText.Reserved, StringComparison.Ordinal)),
+            .. await ListAsync().ConfigureAwait(false),
+        ];
+    }
+
+    /// <summary>Creates a queue in the wanted group, or in any with null, unless it exists somewhere.</summary>
+    /// <returns>Its group, and the reply of that group.</returns>
+    /// <exception cref="WetwareException">The group does not exist, does not suit, or has not answered for long.</exception>
+    public async Task<(GroupId Group, ReadOnlyMemory<byte> Reply)> CreateAsync(
+        CheckedCommand create,
+        GroupId? wanted,
+        CancellationToken stop
+    )
+    {
+        Invariant.Check(create.Opened is not null);
+        var (since, failed, trouble) = (TimeProvider.System.GetTimestamp(), new HashSet<GroupId>(), "a backup is being opened");
+        while (TimeProvider.System.GetElapsedTime(since) < s_patience)
+        {
+            var group = GroupInfo.First;
+            try
+            {
+                group = await FindAsync(create.Opened, stop).ConfigureAwait(false)
+                    ?? await ChooseAsync(create, wanted, failed, stop).ConfigureAwait(false);
+                var reply = GroupCalls.ReplyOf(
+                    group,
+                    await queues.SendAsync(new(group, RequestKind.Command, create.Bytes), stop).ConfigureAwait(false)
+                );
+                var status = QueueCodec.DecodeReply(reply).Status;
+                var needsKey = group != GroupInfo.First && status is QueueStatus.Ok or QueueStatus.QueueDiffers;
+                if (needsKey ? await EnterAsync(create.Opened, group, stop).ConfigureAwait(false) : status != QueueStatus.QueueElsewhere)
+                {
+                    return (group, reply);
+                }
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
+            {
+                failed.Add(group);
+                trouble = failure.Message;
+            }
+
+            await Task.Delay(s_pause, stop).ConfigureAwait(false);
+        }
+
+        throw new WetwareException(
+            FailureReason.Unavailable,
+            $"waited {s_patience.TotalSeconds:0} s to create queue '{create.Opened}': {trouble}"
+        );
+    }
+
+    /// <summary>The group of a queue; null if there is no such queue. Removes the key of a deleted one.</summary>
+    public async Task<GroupId?> FindAsync(string name, CancellationToken stop)
+    {
+        var isFirst = (await queues.AskAsync(QueueQuery.Find(name), stop).ConfigureAwait(false)).Queue is not null;
+        if (await keys.GetAsync(Prefix + name).ConfigureAwait(false) is { } entry)
+        {
+            var (id, key) = (Decode(entry.Value.Span), keys.Key(entry.Key));
+            // Asked again, because the queue in the first group may have been deleted before the key was written.
+            isFirst = isFirst && (await queues.AskAsync(QueueQuery.Find(name), stop).ConfigureAwait(false)).Queue is not null;
+            if (!isFirst && (await queues.AskAsync(QueueQuery.Stats(id), stop).ConfigureAwait(false)).Status == QueueStatus.Ok)
+            {
+                return id.Group;
+            }
+
+            await keys.CommitAsync([QueueOperation.Expect(key, entry.Revision), QueueOperation.Delete(key)], stop).ConfigureAwait(false);
+        }
+
+        return isFirst ? GroupInfo.First : null;
+    }
+
+    /// <summary>Checks a command for the first group that names a queue for dead letters.</summary>
+    /// <exception cref="WetwareException">It would create a queue whose dead letters cannot move.</exception>
+    public async Task RequireDeadLettersInFirstAsync(CheckedCommand create, CancellationToken stop)
+    {
+        if (
+            await keys.GetAsync(Prefix + create.DeadLetters).ConfigureAwait(false) is not null
+            && await FindAsync(create.Opened!, stop).ConfigureAwait(false) is null
+        )
+        {
+            _ = await ChooseAsync(create, GroupInfo.First, [], stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<GroupId> ChooseAsync(CheckedCommand create, GroupId? wanted, HashSet<GroupId> failed, CancellationToken stop)
+    {
+        if (create.DeadLetters.Length > 0)
+        {
+            var home = await FindAsync(create.DeadLetters, stop).ConfigureAwait(false) ?? GroupInfo.First;
+            wanted =
+                (wanted ?? home) == home
+                    ? home
+                    : throw new WetwareException(
+                        FailureReason.Invalid,
+                        $"dead letters stay in their group, and group {wanted} has no queue '{create.DeadLetters}'; put both in one"
+                    );
+        }
+
+        var all = await ListAllAsync(stop).ConfigureAwait(false);
+        var (homes, stem) = (all.ToLookup(static queue => queue.Id.Group), create.Opened![..(create.Opened!.LastIndexOf('#') + 1)]);
+        // Partitions of one queue keep away from each other.
+        var group = wanted
+            ?? (await founded().ConfigureAwait(false))
+                .Append(GroupInfo.First)
+                .MinBy(one =>
+                    (
+                        failed.Contains(one),
+                        homes[one].Count(queue => queue.Name.StartsWith(stem, StringComparison.Ordinal)),
+                        homes[one].Count()
+                    )
+                );
+        var limit = ExceededLimit.Of(PlacedQueuesMax);
+        return group == GroupInfo.First || all.Count - homes[GroupInfo.First].Count() < PlacedQueuesMax
+            ? group
+            : throw new WetwareException(FailureReason.Exhausted, $"no room for queue '{create.Opened}' ({limit})") { Limit = limit };
+    }
+
+    /// <summary>Gives a queue its key. If another group got the name first, deletes the queue, which no client could use.</summary>
+    private async Task<bool> EnterAsync(string name, GroupId group, CancellationToken stop)
+    {
+        if ((await queues.AskAsync(QueueQuery.Find(name).In(group), stop).ConfigureAwait(false)).Queue is not { Id: var id })
+        {
+            return false;
+        }
+
+        var (key, value) = (keys.Key(Prefix + name), Encode(id with { Group = group }));
+        Invariant.Check(key.AsSpan().StartsWith(QueueLimits.HomeKeys));
+        if (await keys.GetAsync(Prefix + name).ConfigureAwait(false) is null)
+        {
+            await keys.CommitAsync(
+                    [QueueOperation.Expect(Outbox.Hold, 0), QueueOperation.Expect(key, 0), QueueOperation.Put(key, value)],
+                    stop
+                )
+                .ConfigureAwait(false);
+        }
+
+        var home = await FindAsync(name, stop).ConfigureAwait(false);
+        if (home is not null && home != group)
+        {
+            await queues.ExecuteAsync(QueueCommand.DeleteQueue(id).In(group), stop).ConfigureAwait(false);
+        }
+
+        return home == group;
+    }
+}

@@ -1,0 +1,75 @@
+using System.Collections.Concurrent;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Placement;
+using Wetware.Queue;
+using Wetware.Raft;
+
+namespace Wetware.Host.Services.Queues;
+
+/// <summary>The queue machines of this node, one for each replica. They share the memory for payloads.</summary>
+internal sealed class QueueReplicas : IReplicaHost, IDisposable
+{
+    /// <summary>Ticks without a request after which a group sleeps: two seconds at the default tick. Waking it takes no time.</summary>
+    private const int QuiesceTicks = 40;
+
+    private readonly ConcurrentDictionary<GroupId, (RaftGroup Group, QueueStateMachine Machine)> _placed = new();
+    private readonly PayloadOptions _payloads;
+    private readonly Func<RaftConfig, RaftConfig> _configure;
+    private readonly Func<GroupSettings> _settings;
+    private Action<RaftGroup, QueueStateMachine?>? _changed;
+    private int _count = 1;
+
+    public QueueReplicas(PayloadOptions payloads, Func<RaftConfig, RaftConfig> configure, Func<GroupSettings> settings)
+    {
+        (_payloads, _configure, _settings) = (payloads with { Sharers = () => Volatile.Read(ref _count) }, configure, settings);
+        First = new QueueStateMachine(_payloads);
+    }
+
+    /// <summary>The machine of the first group.</summary>
+    public QueueStateMachine First { get; }
+
+    /// <summary>All machines. Safe for concurrent use.</summary>
+    public IEnumerable<QueueStateMachine> Machines => _placed.Values.Select(static one => one.Machine).Prepend(First);
+
+    /// <summary>
+    /// Reports each replica of a placement group with its machine, and later with null at its end. Must be called on the loop.
+    /// </summary>
+    public void Watch(Action<RaftGroup, QueueStateMachine?> changed)
+    {
+        Invariant.Check(_changed is null);
+        _changed = changed;
+        foreach (var (group, machine) in _placed.Values)
+        {
+            changed(group, machine);
+        }
+    }
+
+    public RaftConfig Configure(RaftConfig config) => _configure(config);
+
+    public RaftGroup Open(Func<IStateMachine, GroupSettings, RaftGroup> create)
+    {
+        _count++;
+        var machine = new QueueStateMachine(_payloads);
+        var group = create(machine, _settings() with { QuiesceTicks = QuiesceTicks });
+        Invariant.Check(_placed.TryAdd(group.Id, (group, machine)));
+        _changed?.Invoke(group, machine);
+        return group;
+    }
+
+    public void Close(RaftGroup group)
+    {
+        Invariant.Check(_placed.TryRemove(group.Id, out var replica));
+        _count--;
+        _changed?.Invoke(group, null);
+        replica.Machine.Clear();
+    }
+
+    public void Dispose()
+    {
+        foreach (var machine in Machines)
+        {
+            machine.Dispose();
+        }
+    }
+}

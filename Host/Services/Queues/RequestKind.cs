@@ -1,0 +1,11 @@
+namespace Wetware.Host.Services.Queues;
+
+/// <summary>The kinds of <see cref="GroupRequest"/>. The values are the numbers of the methods of <c>QueueService</c>.</summary>
+internal enum RequestKind : byte
+{
+    Command = 0,
+    Query = 1,
+    AwaitReady = 2,
+    AwaitChanges = 3,
+    AwaitOffset = 4,
+}

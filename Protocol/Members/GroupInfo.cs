@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using Wetware.Core;
+
+namespace Wetware.Protocol.Members;
+
+/// <summary>A Raft group of the cluster with its queues and keys, as its members report it.</summary>
+public sealed record GroupInfo
+{
+    /// <summary>Groups of a cluster. Each takes memory on its members, also while it sleeps.</summary>
+    public const int GroupsMax = 4_096;
+
+    /// <summary>The group that every cluster has. All members have a replica. It stores where the other groups are.</summary>
+    public static GroupId First => new(1);
+
+    /// <summary>Its number.</summary>
+    public required GroupId Id { get; init; }
+
+    /// <summary>The leader; <see cref="NodeId.None"/> if no member says that it leads.</summary>
+    public NodeId Leader { get; init; }
+
+    /// <summary>The voters.</summary>
+    public ImmutableArray<NodeId> Voters { get; init; } = [];
+
+    /// <summary>The voters that it is to have. The first one is to lead. Empty for the first group.</summary>
+    public ImmutableArray<NodeId> Wanted { get; init; } = [];
+
+    /// <summary>The voters and wanted voters that did not answer.</summary>
+    public ImmutableArray<NodeId> Down { get; init; } = [];
+
+    /// <summary>The number of its queues, without those of the cluster itself.</summary>
+    public int Queues { get; init; }
+
+    /// <summary>Whether it is being founded, or its members are being changed.</summary>
+    public bool IsMoving { get; init; }
+
+    /// <summary>Whether an operator has chosen its members. Then only the loss of one moves it.</summary>
+    public bool IsPinned { get; init; }
+}

@@ -1,0 +1,41 @@
+using System.CommandLine;
+using Wetware.Fuzz.Raft.Placed;
+using Wetware.Tooling;
+
+namespace Wetware.Fuzz;
+
+/// <summary>Runs simulated clusters whose placement groups move.</summary>
+internal static class GroupArea
+{
+    private const long Steps = 100_000;
+
+    public static Command Command()
+    {
+        var (seed, runs) = (new SeedOption(), new CountOption("--runs", 200, $"The number of runs with {Steps} events each."));
+        var command = new Command("groups", "Placement groups that move while clients publish across them and nodes fail.") { seed, runs };
+        command.SetAction(parsed => Run(seed.Of(parsed), (ulong)parsed.GetValue(runs)));
+        return command;
+    }
+
+    private static int Run(ulong seed, ulong runs)
+    {
+        Console.WriteLine($"fuzz groups --seed {seed} --runs {runs}");
+        var (moves, messages) = (0L, 0L);
+        for (var run = 0UL; run < runs; run++)
+        {
+            var world = new PlacedWorld(seed + run);
+            if (world.Run(Steps) is { } failure)
+            {
+                Console.WriteLine(
+                    $"FAILED: {failure}\nreplay: dotnet run -c Release --project fuzz -- groups --seed {seed + run} --runs 1"
+                );
+                return 1;
+            }
+
+            (moves, messages) = (moves + world.Moves, messages + world.Messages);
+        }
+
+        Console.WriteLine($"{moves} moves; {messages} messages across groups, each once and in order");
+        return 0;
+    }
+}

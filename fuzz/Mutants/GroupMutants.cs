@@ -1,0 +1,23 @@
+namespace Wetware.Fuzz.Mutants;
+
+/// <summary>Bugs in outboxes and in the moves of placement groups, which <c>fuzz groups</c> must find.</summary>
+internal static class GroupMutants
+{
+    private const string Outbox = "Host/Services/Queues/Outbox.cs";
+    private const string Replicas = "Host/Placement/Replicas.cs";
+
+    public static readonly Mutant[] All =
+    [
+        Bug("outbox-delivered-twice", Outbox, "QueueOperation.Expect(Cursor, revision).In(Target.Group),", ""),
+        Bug("outbox-purged-too-far", Outbox, "QueueCommand.Purge(Id, next)", "QueueCommand.Purge(Id, next + 1)"),
+        Bug("partition-moved-with-two-leaders", Replicas, "&& !place.IsFounded", "&& log.Group(place.Id).StoredLast == LogIndex.Zero"),
+        Bug(
+            "deleted-replica-votes",
+            "Host/Consensus/GroupSettings.cs",
+            "message.Type is MessageType.MsgVote or MessageType.MsgPreVote ||",
+            ""
+        ),
+    ];
+
+    private static Mutant Bug(string name, string file, string before, string after) => new(name, file, before, after) { IsPlaced = true };
+}

@@ -1,0 +1,170 @@
+using System.Text;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Backup;
+using Wetware.Host.Tests.Stories;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Tests.Groups;
+
+/// <summary>Queues and keys in several placement groups, on real nodes.</summary>
+public sealed class GroupTests
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
+    private static readonly WetwareOptions s_options = WetwareOptions.Default with { FoundAfter = TimeSpan.Zero };
+
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Names_are_unique_and_rights_hold_in_all_groups()
+    {
+        await using var cluster = await StartAsync(1);
+        var (session, queues) = (cluster.Nodes[0].Session, cluster.Nodes[0].Session.Queues);
+        var rivals = await Task.WhenAll(OpenAsync(session, "one", 1), OpenAsync(session, "one", 2), OpenAsync(session, "one", 3));
+        Assert.Equal(Assert.Single(rivals.Select(static queue => queue.Id).Distinct()), Assert.Single(await queues.ListAsync(Limit)).Id);
+        await queues.DeleteAsync("one", Limit);
+        var (one, secret) = (await OpenAsync(session, "one", 2), await OpenAsync(session, "secret", 3));
+        Assert.Equal(one.Id, (await queues.OpenAsync("one", default, Limit)).Id);
+        var parts = await queues.OpenPartitionedAsync("parts", 3, default, Limit);
+        Assert.Equal([1UL, 2, 3], parts.Partitions.Select(static part => part.Group.Value).Order().ToArray());
+        Assert.Equal(3, (await queues.FindPartitionedAsync("parts", Limit)).Partitions.Count);
+        await FailsAsync(FailureReason.NotFound, () => OpenAsync(session, "lost", 4));
+        await FailsAsync(FailureReason.Invalid, () => queues.OpenAsync("dying", new() { DeadLetters = "one" }, Limit));
+
+        await using var client = await WetwareClient.ConnectAsync(
+            [cluster.Nodes[0].Addresses[0].ToString()],
+            WetwareClientOptions.Default,
+            Limit
+        );
+        var few = await client.OpenSessionAsync(["queues=one"], Limit);
+        Assert.Equal("one", Assert.Single(await few.Queues.ListAsync(Limit)).Name);
+        await FailsAsync(FailureReason.Denied, () =>
+            few.Queues.Transaction().Publish(one, default).Publish(secret, default).CommitAsync(Limit).AsTask()
+        );
+        await FailsAsync(FailureReason.Denied, () => few.Keys.In(one.Group).PutAsync("other", default, default, Limit));
+        await Assert.ThrowsAnyAsync<WetwareException>(() => session.Keys.In(one.Group).PutAsync("ww/groups/hold", default, default, Limit));
+    }
+
+    [Fact]
+    public async Task A_full_queue_delays_only_its_own_messages_and_they_survive_a_backup()
+    {
+        await using var cluster = await StartAsync(1);
+        var session = cluster.Nodes[0].Session;
+        var (input, free) = (await OpenAsync(session, "in", 2), await OpenAsync(session, "free", 3));
+        var narrow = await OpenAsync(session, "narrow", 3, new(MessagesMax: 1) { BytesMax = 10 });
+        await input.PublishAsync("x"u8.ToArray(), default, Limit);
+        await using (var lease = await input.ConsumeAsync(null, Limit).FirstAsync(Limit))
+        {
+            await FailsAsync(FailureReason.Invalid, () =>
+                session.Queues.Transaction().Ack(lease).Put("k", default).CommitAsync(Limit).AsTask()
+            );
+            var all = session.Queues.Transaction(input.Group).Publish(narrow, new byte[11]).Ack(lease).Put("k", default);
+            all.Publish(narrow, "a"u8.ToArray())
+                .Publish(narrow, "b"u8.ToArray())
+                .Publish(narrow, "c"u8.ToArray())
+                .Publish(free, "d"u8.ToArray());
+            Assert.All(await all.CommitAsync(Limit), static result => Assert.Equal(PublishOutcome.Forwarded, result.Outcome));
+        }
+
+        Assert.Equal("da", await TakeAsync(session, "free", 1) + await TakeAsync(session, "narrow", 1));
+        await using var restored = await RestoreAsync(session, cluster.Folder);
+        Assert.Equal("bc", await TakeAsync(restored.Session, "narrow", 2));
+        Assert.Equal("bc", await TakeAsync(session, "narrow", 2));
+        Assert.NotNull(await restored.Session.Keys.In(input.Group).GetAsync("k", Limit));
+        Assert.Null(await restored.Session.Keys.GetAsync("k", Limit));
+    }
+
+    [Fact]
+    public async Task A_group_leaves_a_node_and_returns_and_is_recovered_from_another_one()
+    {
+        await using var cluster = await StartAsync(4);
+        var (first, ids) = (cluster.Nodes[0], cluster.Nodes.Select(static node => node.Groups[0].Node).ToArray());
+        var queue = await OpenAsync(first.Session, "jobs", 2);
+        foreach (var members in new[] { ids[1..], ids[..3], ids[1..] })
+        {
+            var publishing = queue.PublishAsync("m"u8.ToArray(), default, Limit).AsTask();
+            await first.Session.Groups.MoveAsync(queue.Group, members, s_patience, Limit);
+            await publishing;
+            for (
+                var changed = first.GroupsChanged;
+                first.Consensus.Loop.Find(queue.Group) is null == members.Contains(ids[0]);
+                changed = first.GroupsChanged
+            )
+            {
+                await changed.WaitAsync(s_patience, Limit);
+            }
+        }
+
+        Assert.Equal("m", await TakeAsync(first.Session, "jobs", 1));
+        await using (var restored = await RestoreAsync(first.Session, cluster.Folder))
+        {
+            Assert.Equal(2UL, (await restored.Session.Queues.DescribeAsync("jobs", Limit)).Stats.Open);
+        }
+
+        await Task.WhenAll(cluster.Nodes.Select(static node => node.StopAsync(Limit)));
+        using (var recovery = ClusterRecovery.Open(Path.Combine(cluster.Folder, "0"), null, s_options.Namespace))
+        {
+            recovery.Include(Path.Combine(cluster.Folder, "1"));
+            recovery.Include(Path.Combine(cluster.Folder, "2"));
+            Assert.DoesNotContain(queue.Group, recovery.Missing);
+            recovery.Run();
+        }
+
+        await using var recovered = await WetwareNode.StartAsync(
+            s_options with
+            {
+                DataFolder = Path.Combine(cluster.Folder, "0"),
+            },
+            null,
+            Limit
+        );
+        await recovered.WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
+        Assert.Equal("mm", await TakeAsync(recovered.Session, "jobs", 2));
+    }
+
+    private static async Task<LocalCluster> StartAsync(int nodes)
+    {
+        var cluster = await LocalCluster.StartAsync(nodes, s_options);
+        await Task.WhenAll(cluster.Nodes.Select(static node => node.WhenReadyAsync(Limit))).WaitAsync(s_patience, Limit);
+        await cluster.Nodes[0].Session.Groups.SplitAsync(3, 3, s_patience, Limit);
+        return cluster;
+    }
+
+    private static Task<MessageQueue> OpenAsync(WetwareSession session, string name, ulong group, QueueOptions options = default) =>
+        session.Queues.Placed(QueuePlacement.In(new GroupId(group))).OpenAsync(name, options, Limit);
+
+    private static async Task FailsAsync(FailureReason reason, Func<Task> call) =>
+        Assert.Equal(reason, (await Assert.ThrowsAnyAsync<WetwareException>(call)).Reason);
+
+    private static async Task<string> TakeAsync(WetwareSession session, string name, int count)
+    {
+        using var limit = new CancellationTokenSource(s_patience);
+        var (queue, taken) = (await session.Queues.FindAsync(name, Limit), "");
+        await foreach (var lease in queue.ConsumeAsync(new() { Prefetch = 1 }, limit.Token).Take(count))
+        {
+            taken += Encoding.UTF8.GetString(lease.Payload.Span);
+            await lease.AckAsync(Limit);
+        }
+
+        return taken;
+    }
+
+    private static async Task<WetwareNode> RestoreAsync(WetwareSession session, string folder)
+    {
+        var (file, options) = (Path.Combine(folder, "backup"), s_options with { DataFolder = Path.Combine(folder, "restored") });
+        using var backup = await session.OpenBackupAsync(0, Limit);
+        var bytes = await backup.ReadAsync(0, (int)backup.Bytes, Limit);
+        await File.WriteAllBytesAsync(file, bytes, Limit);
+        Assert.Equal(3, Verifier.Verify(file).Found.Count);
+        using (var whole = Raft.Log.SnapshotFile.Open(file))
+        {
+            await File.WriteAllBytesAsync(file + ".cut", bytes[..(int)whole.Groups[0].FileBytes], Limit);
+            Assert.Contains("it was cut", Assert.Single(Verifier.Verify(file + ".cut").Problems), StringComparison.Ordinal);
+        }
+
+        Restorer.Restore(file, options);
+        var node = await WetwareNode.StartAsync(options, null, Limit);
+        await node.WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
+        return node;
+    }
+}
