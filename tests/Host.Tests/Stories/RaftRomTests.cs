@@ -1,3 +1,6 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Text;
 using Wetware.Client;
 using Wetware.Fuzz.Linearizability;
 using Wetware.Host.Services.Processes;
@@ -21,7 +24,33 @@ public class RaftRomTests
             Roms.Load("raft-simulation"),
             new ProcessRequest($"{Property.Seed()}", "10") { Error = error }
         );
-        Assert.True((await process.WaitAsync()).ExitCode == 0, System.Text.Encoding.UTF8.GetString(error.ToArray()));
+        Assert.True((await process.WaitAsync()).ExitCode == 0, Encoding.UTF8.GetString(error.ToArray()));
+    }
+
+    [Fact]
+    public async Task Its_consensus_passes_the_scenario_files_of_the_nodes_own()
+    {
+        var folder = Conformance.Shared("conformance/raft");
+        var files = Directory
+            .GetFiles(folder, "*.txt", SearchOption.AllDirectories)
+            .Select(path => $"\f{path}\n{File.ReadAllText(path)}")
+            .ToList();
+        using var archive = new TarReader(
+            new GZipStream(File.OpenRead(Path.Combine(folder, "generated.tar.gz")), CompressionMode.Decompress)
+        );
+        while (await archive.GetNextEntryAsync() is { } entry)
+        {
+            files.AddRange(entry.DataStream is { } text ? [$"\f{entry.Name}\n{await new StreamReader(text).ReadToEndAsync()}"] : []);
+        }
+
+        await using var host = new ProcessHost(Roms.On("wasmtime"));
+        using var output = new MemoryStream();
+        var request = new ProcessRequest { Input = new MemoryStream(Encoding.UTF8.GetBytes(string.Concat(files))), Output = output };
+        using var process = await host.Processes.StartAsync(Roms.Load("raft-simulation"), request);
+        await process.WaitAsync();
+        var lines = Encoding.UTF8.GetString(output.ToArray()).TrimEnd().Split('\n');
+        Assert.All(lines, static line => Assert.Matches(": [1-9][0-9]* cases match$", line));
+        Assert.Equal(files.Count, lines.Length);
     }
 
     [Theory]

@@ -6,10 +6,12 @@
 #[path = "../cluster.rs"]
 mod cluster;
 mod consensus;
+mod store;
 #[path = "../ww.rs"]
 mod ww;
 
-use consensus::{Message, Raft, Role};
+use consensus::{Raft, Role};
+use store::Store;
 use std::time::{Duration, Instant, UNIX_EPOCH};
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 use ww::{Call, Cap, Error, Result, View};
@@ -22,7 +24,7 @@ const CALLS_MAX: usize = 256;
 const CLIENTS: usize = usize::MAX;
 
 struct Member {
-    raft: Raft,
+    store: Store,
     uses_topics: bool,
     links: Vec<Cap>,
     response: Cap,
@@ -35,34 +37,35 @@ struct Member {
 impl Member {
     fn take(&mut self, received: View) -> Result<()> {
         let request = received.view(0);
-        if let Some(message) = Message::decode(&request.data(2)) { return Ok(self.raft.step(message)); }
+        if self.store.receive(&request.data(2)).is_some() { return Ok(()); }
         let (command, client) = request.cap(1).map_or_else(|| (received.data(0), self.response.clone()), |client| (request.data(0), client));
         if command == b"status" {
-            let Raft { role, term, commit, state, .. } = &self.raft;
-            return self.reply(&client, &format!("ok {:?} term {} commit {} keys {}", role, term, commit, state.len()).to_lowercase());
+            let Store { raft: Raft { role, term, log, .. }, state, .. } = &self.store;
+            return self.reply(&client, &format!("ok {:?} term {} commit {} keys {}", role, term, log.commit, state.len()).to_lowercase());
         }
-        if command.len() > consensus::BATCH_BYTES { return self.reply(&client, "a command has at most 8 KiB"); }
-        match self.raft.propose(&command) {
-            Some(index) => Ok(drop(self.proposals.insert(index, (self.raft.term, client)))),
+        if command.len() > store::BATCH_BYTES { return self.reply(&client, "a command has at most 8 KiB"); }
+        match self.store.propose(&command) {
+            Some(index) => Ok(drop(self.proposals.insert(index, (self.store.raft.term, client)))),
             None => self.reply(&client, "retry at the leader"),
         }
     }
 
     fn flush(&mut self) -> Result<()> {
-        for (to, message) in std::mem::take(&mut self.raft.outbox) {
-            let (link, bytes) = (&self.links[to], message.encode());
+        self.store.work();
+        for (to, bytes) in std::mem::take(&mut self.store.outbox) {
+            let link = &self.links[to];
             let call = match self.uses_topics {
                 true => cluster::publish(link, &bytes),
                 false => cluster::send(link, |value| drop(value.init(0, 0, 3).set_data(2, &bytes))),
             };
             self.post(to, call)?;
         }
-        for (index, term, reply) in std::mem::take(&mut self.raft.applied) {
+        for (index, term, reply) in std::mem::take(&mut self.store.applied) {
             if let Some((proposed, client)) = self.proposals.remove(&index) {
                 self.reply(&client, if proposed == term { &reply } else { "retry at the leader" })?;
             }
         }
-        if self.raft.role != Role::Leader {
+        if self.store.raft.role != Role::Leader {
             for (_, client) in std::mem::take(&mut self.proposals).values() { self.reply(client, "unknown outcome: the leader has changed")?; }
         }
         Ok(())
@@ -83,12 +86,12 @@ fn run(uses_topics: bool, group: &str, id: usize, anchors: &[&str]) -> Result<()
     let channel = |of: usize, name| session.load(&format!("{}/{}", anchors[of], name))?.ok_or_else(|| Error(format!("no channel {}", name)));
     let link = |of| if uses_topics { session.topic(&format!("raft/{}/{}", group, of)) } else { channel(of, "request") };
     let (requests, response, links) = (channel(id, "request")?, channel(id, "response")?, (0..anchors.len()).map(link).collect::<Result<_>>()?);
-    let raft = Raft::new(id, anchors.len(), COMPACT_AFTER, UNIX_EPOCH.elapsed().unwrap_or_default().as_nanos() as u64);
-    let mut member = Member { raft, uses_topics, links, response, proposals: BTreeMap::new(), calls: BTreeMap::new() };
+    let store = Store::new(id, anchors.len(), COMPACT_AFTER, UNIX_EPOCH.elapsed().unwrap_or_default().as_nanos() as u64);
+    let mut member = Member { store, uses_topics, links, response, proposals: BTreeMap::new(), calls: BTreeMap::new() };
     let heard = Rc::new(RefCell::new(vec![]));
     if uses_topics {
         let heard = heard.clone();
-        cluster::subscribe(&member.links[id], move |bytes| heard.borrow_mut().extend(Message::decode(&bytes))).post()?;
+        cluster::subscribe(&member.links[id], move |bytes| heard.borrow_mut().push(bytes)).post()?;
     }
     let (mut receiving, mut ticked) = (cluster::receive(&requests).post()?, Instant::now());
     loop {
@@ -98,11 +101,11 @@ fn run(uses_topics: bool, group: &str, id: usize, anchors: &[&str]) -> Result<()
                 member.take(received?.results())?;
             }
             Some((call, _)) => drop(member.calls.remove(&call)),
-            None => heard.take().into_iter().for_each(|message| member.raft.step(message)),
+            None => heard.take().into_iter().for_each(|bytes| drop(member.store.receive(&bytes))),
         }
         if ticked.elapsed() >= TICK {
             ticked = Instant::now();
-            member.raft.tick();
+            member.store.raft.tick();
         }
         member.flush()?;
     }
