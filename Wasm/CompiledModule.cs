@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Wasm.Binary;
 using Wetware.Wasm.Compile;
 using Wetware.Wasm.Runtime;
@@ -11,6 +12,9 @@ namespace Wetware.Wasm;
 /// </summary>
 public sealed class CompiledModule : IModule
 {
+    // A preparation cannot be stopped within a function, so it leaves larger ones to their first call.
+    private const int PreparedIlBytesMax = 512 << 10;
+
     private readonly ModuleCode _code;
     private readonly Lazy<MemoryImage?> _image;
 
@@ -55,8 +59,9 @@ public sealed class CompiledModule : IModule
         options ??= CompileOptions.Default;
         options.Limits.Validate();
         var deadline = new Deadline(options.Limits.CompileTimeMax, options.Cancellation);
-        var definition = ModuleDecoder.Decode(bytes, options.Limits);
-        ModuleValidator.Validate(definition, options.Limits, deadline);
+        var limits = options.Limits with { Version3 = options.Version3 };
+        var definition = ModuleDecoder.Decode(bytes, limits);
+        ModuleValidator.Validate(definition, limits, deadline);
         var code = ModuleCompiler.Compile(definition, options, deadline);
 
         // Machine code is about four times the size of WebAssembly code, and the emitter's metadata has about the same size.
@@ -70,6 +75,21 @@ public sealed class CompiledModule : IModule
         limits ??= ModuleLimits.Default;
         limits.Validate();
         ModuleValidator.Validate(ModuleDecoder.Decode(bytes, limits), limits, new Deadline(limits.CompileTimeMax));
+    }
+
+    /// <summary>Makes the JIT compile the functions now, instead of at their first calls. Instances can run meanwhile.</summary>
+    /// <exception cref="ModuleException">It exceeds <see cref="ModuleLimits.CompileTimeMax"/>. The module still works.</exception>
+    public void Prepare()
+    {
+        var deadline = new Deadline(Options.Limits.CompileTimeMax);
+        foreach (var method in _code.Type.GetMethods().Where(static method => method.IsStatic))
+        {
+            deadline.Check(0);
+            if (method.GetMethodBody()!.GetILAsByteArray()!.Length <= PreparedIlBytesMax)
+            {
+                RuntimeHelpers.PrepareMethod(method.MethodHandle);
+            }
+        }
     }
 
     /// <inheritdoc/>

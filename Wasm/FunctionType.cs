@@ -28,7 +28,7 @@ public sealed class FunctionType : IEquatable<FunctionType>
 
     /// <summary>
     /// A number that is equal for equal types. Invariant: only equal types share a key that is not negative, so an indirect call compares
-    /// one number. Longer types have the key -1 and are compared type by type.
+    /// one number. Longer types, and those with exceptions, have the key -1 and are compared type by type.
     /// </summary>
     internal long Key { get; }
 
@@ -51,7 +51,7 @@ public sealed class FunctionType : IEquatable<FunctionType>
 
     private static long KeyOf(ValType[] parameters, ValType[] results)
     {
-        if (parameters.Length + results.Length + 1 > SlotsInKey)
+        if (parameters.Length + results.Length + 1 > SlotsInKey || parameters.Contains(ValType.ExnRef) || results.Contains(ValType.ExnRef))
         {
             return -1;
         }

@@ -57,7 +57,7 @@ public sealed unsafe class Global
         }
 
         Invariant.Check(_home.Length > 0);
-        if (Type.Type is ValType.FuncRef or ValType.ExternRef)
+        if (Type.Type is ValType.FuncRef or ValType.ExternRef or ValType.ExnRef)
         {
             Reference = value.AsExtern();
         }
@@ -75,7 +75,6 @@ public sealed unsafe class Global
             ValType.F32 => Value.FromF32Bits(Unsafe.ReadUnaligned<uint>(Slot)),
             ValType.F64 => Value.FromF64Bits(Unsafe.ReadUnaligned<ulong>(Slot)),
             ValType.V128 => Value.From(Unsafe.ReadUnaligned<Vector128<byte>>(Slot)),
-            ValType.FuncRef => Value.From((FuncRef?)Reference),
-            _ => Value.FromExtern(Reference),
+            _ => Value.FromReference(Reference, Type.Type),
         };
 }

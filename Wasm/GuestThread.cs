@@ -38,6 +38,19 @@ public static unsafe class GuestThread
         return _floor == 0 ? StoreOptions.ForeignStackBytesMax : (long)&here - (long)_floor - (HeadroomBytes / 2);
     }
 
+    /// <summary>Gives back the pages of the stack that earlier calls have touched below the caller.</summary>
+    internal static void TrimStack()
+    {
+        // The calls to the system need less than this below the current frame.
+        const int MarginBytes = 2 << 10;
+        byte here;
+        var end = ((nuint)(&here) - MarginBytes) & ~((nuint)Environment.SystemPageSize - 1);
+        if (_floor != 0 && end > _floor + HeadroomBytes)
+        {
+            HostThread.Discard(end - StartBytes, StartBytes);
+        }
+    }
+
     /// <summary>The lowest address at which a guest's frame may start on this thread.</summary>
     internal static nuint Limit(int stackBytes)
     {

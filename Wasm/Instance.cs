@@ -32,8 +32,8 @@ public sealed class Instance : IInstance
     /// <summary>The instantiated module.</summary>
     public CompiledModule Module { get; }
 
-    /// <summary>Its memory; null if it has none.</summary>
-    public Memory? Memory => _context.Memory;
+    /// <summary>Its export "memory", or else its first memory; null if it has none.</summary>
+    public Memory? Memory => _context.Memories.Length > 0 ? _context.Memories[Module.Definition.HostMemory] : null;
 
     /// <inheritdoc/>
     public long MemoryBytes => Memory?.Length ?? 0;
@@ -74,7 +74,8 @@ public sealed class Instance : IInstance
                 {
                     ExternKind.Function => Function((int)export.Index),
                     ExternKind.Table => _context.Tables[export.Index],
-                    ExternKind.Memory => _context.Memory!,
+                    ExternKind.Memory => _context.Memories[export.Index],
+                    ExternKind.Tag => _context.Tags[export.Index],
                     _ => Globals[export.Index],
                 };
                 _exports[name] = item;
@@ -162,7 +163,8 @@ public sealed class Instance : IInstance
             Op.F32Const => Value.FromF32Bits((uint)expression.Bits),
             Op.F64Const => Value.FromF64Bits(expression.Bits),
             Op.V128Const => Value.From(Vector128.Create(expression.Bits, expression.HighBits).AsByte()),
-            Op.RefNull => expression.Type == ValType.FuncRef ? Value.From(null) : Value.FromExtern(null),
+            Op.RefNull => Value.FromReference(null, expression.Type),
+            -1 => Calculate(expression.Steps!),
             Op.RefFunc => Value.From(Function((int)expression.Index)),
             _ => Globals[expression.Index].Value,
         };
@@ -175,5 +177,25 @@ public sealed class Instance : IInstance
         {
             values[i] = items[i].Opcode == Op.RefFunc ? Function((int)items[i].Index) : Evaluate(items[i]).AsExtern();
         }
+    }
+
+    private Value Calculate(List<ConstantExpression> steps)
+    {
+        var stack = new Stack<long>();
+        foreach (var step in steps)
+        {
+            stack.Push(
+                step.Opcode switch
+                {
+                    Op.I32Add or Op.I64Add => stack.Pop() + stack.Pop(),
+                    Op.I32Sub or Op.I64Sub => -stack.Pop() + stack.Pop(),
+                    Op.I32Mul or Op.I64Mul => stack.Pop() * stack.Pop(),
+                    _ => Evaluate(step).AsI64(),
+                }
+            );
+        }
+
+        Core.Invariant.Check(stack.Count == 1 && steps[^1].IsArithmetic);
+        return steps[^1].Opcode < Op.I64Add ? Value.From((int)stack.Pop()) : Value.From(stack.Pop());
     }
 }

@@ -1,6 +1,6 @@
 namespace Wetware.Wasm;
 
-/// <summary>Compiles WebAssembly 2.0 with tail calls to IL. It needs no native library.</summary>
+/// <summary>Compiles WebAssembly 2.0 with tail calls, exceptions, multiple memories and extended constants to IL.</summary>
 public sealed class ManagedEngine : IEngine
 {
     /// <inheritdoc/>

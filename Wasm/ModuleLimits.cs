@@ -11,6 +11,12 @@ public sealed record ModuleLimits
     /// <summary>Pages of 64 KiB in the 32-bit address space, which is the maximum of the format.</summary>
     public const uint MemoryPagesCeiling = 65_536;
 
+    /// <summary>Memories of a module. Each reserves up to 4 GiB of addresses.</summary>
+    internal const int MemoriesMax = 8;
+
+    /// <summary>Values of an exception in the managed engine. They are on the heap, and each local can keep an exception.</summary>
+    internal const int TagParametersMax = 16;
+
     /// <summary>The default limits.</summary>
     public static ModuleLimits Default { get; } = new();
 
@@ -29,7 +35,7 @@ public sealed record ModuleLimits
     /// <summary>Exports of a module, of all kinds.</summary>
     public int ExportsMax { get; init; } = 100_000;
 
-    /// <summary>Globals of a module, including imports. Each takes 16 bytes per instance.</summary>
+    /// <summary>Globals of a module, including imports, and as many tags. Each takes 16 bytes per instance.</summary>
     public int GlobalsMax { get; init; } = 100_000;
 
     /// <summary>Tables of a module, including imports.</summary>
@@ -69,6 +75,9 @@ public sealed record ModuleLimits
 
     /// <summary>Bytes of memory of a compiler that has a process of its own. Beyond them, the process is killed.</summary>
     public long CompileBytesMax { get; init; } = 2L << 30;
+
+    /// <summary>Tells the decoder <see cref="CompileOptions.Version3"/>.</summary>
+    internal bool Version3 { get; init; } = true;
 
     internal void Validate()
     {

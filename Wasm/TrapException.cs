@@ -44,6 +44,9 @@ public sealed class TrapException : Exception
         internal init => _frames = value;
     }
 
+    /// <summary>The exception of a guest that it carries; null for a real trap, which no guest can catch.</summary>
+    internal Thrown? Thrown { get; init; }
+
     /// <summary>The stack trace. If the JIT replaced the last call by a jump, it lacks the frame of the function itself.</summary>
     private List<string> Trace()
     {

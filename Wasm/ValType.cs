@@ -23,4 +23,7 @@ public enum ValType : byte
 
     /// <summary>A reference to an object of the host, or null.</summary>
     ExternRef = 0x6f,
+
+    /// <summary>A reference to a caught exception, or null.</summary>
+    ExnRef = 0x69,
 }

@@ -39,6 +39,8 @@ public readonly struct Value
     /// <summary>A reference to an object of the host, or null.</summary>
     public static Value FromExtern(object? value) => new(ValType.ExternRef, default, value);
 
+    internal static Value FromReference(object? value, ValType type) => new(type, default, value);
+
     /// <summary>Creates an f32 from its bits. A conversion to float could change a signalling NaN.</summary>
     public static Value FromF32Bits(uint bits) => new(ValType.F32, Vector128.CreateScalar((ulong)bits), null);
 

@@ -5,8 +5,11 @@ using Wetware.Wasmtime.Interop;
 namespace Wetware.Wasmtime;
 
 /// <summary>What Wasmtime fixes for a whole native engine. A process uses few settings, and keeps one engine for each.</summary>
-internal sealed record EngineSettings(bool Fuel, bool Version3, int StackBytes)
+internal sealed record EngineSettings(bool Fuel, bool Version3, int StackBytes, int PooledInstances = 0)
 {
+    // Elements of a pooled table, for which each slot reserves addresses. Large programs have about 50,000.
+    private const int PooledTableElements = 1 << 20;
+
     private static readonly ConcurrentDictionary<EngineSettings, Lazy<nint>> s_engines = new();
 
     public nint Engine => s_engines.GetOrAdd(this, static settings => new Lazy<nint>(settings.Create)).Value;
@@ -31,6 +34,18 @@ internal sealed record EngineSettings(bool Fuel, bool Version3, int StackBytes)
         EngineApi.SetMultiMemory(config, Version3);
         EngineApi.SetRelaxedSimd(config, Version3);
         EngineApi.SetDeterministicSimd(config, true);
+        if (PooledInstances > 0)
+        {
+            using var pool = new Owned(EngineApi.NewPool(), EngineApi.DeletePool);
+            EngineApi.SetPoolInstances(pool.Pointer, PooledInstances);
+            EngineApi.SetPoolMemories(pool.Pointer, PooledInstances);
+            EngineApi.SetPoolTables(pool.Pointer, PooledInstances);
+            EngineApi.SetPoolHeaps(pool.Pointer, PooledInstances);
+            EngineApi.SetPoolStacks(pool.Pointer, 0);
+            EngineApi.SetPoolElements(pool.Pointer, PooledTableElements);
+            EngineApi.SetPool(config, pool.Pointer);
+        }
+
         var engine = EngineApi.New(config);
         Invariant.Check(engine != 0);
         return engine;

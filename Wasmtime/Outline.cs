@@ -6,9 +6,6 @@ namespace Wetware.Wasmtime;
 /// <summary>How many memories and tables a module defines. Wasmtime limits each alone, so a store's limit is divided among them.</summary>
 internal readonly record struct Outline(int Memories, int Tables)
 {
-    /// <summary>Memories of a module. Each reserves more than 4 GiB of addresses.</summary>
-    private const int MemoriesMax = 8;
-
     /// <summary>Reads the head of each section, and checks the limits that bound the work of the compiler.</summary>
     public static Outline Of(ReadOnlySpan<byte> bytes, ModuleLimits limits)
     {
@@ -30,8 +27,8 @@ internal readonly record struct Outline(int Memories, int Tables)
                 2 => Count(ref section, nameof(limits.ImportsMax), limits.ImportsMax),
                 3 or 10 => Count(ref section, nameof(limits.FunctionsMax), limits.FunctionsMax),
                 4 => Count(ref section, nameof(limits.TablesMax), limits.TablesMax),
-                5 => Count(ref section, nameof(MemoriesMax), MemoriesMax),
-                6 => Count(ref section, nameof(limits.GlobalsMax), limits.GlobalsMax),
+                5 => Count(ref section, nameof(ModuleLimits.MemoriesMax), ModuleLimits.MemoriesMax),
+                6 or 13 => Count(ref section, nameof(limits.GlobalsMax), limits.GlobalsMax),
                 7 => Count(ref section, nameof(limits.ExportsMax), limits.ExportsMax),
                 9 or 11 => Count(ref section, nameof(limits.SegmentsMax), limits.SegmentsMax),
                 _ => 0,

@@ -19,6 +19,16 @@ public sealed class WasmtimeEngine : IEngine
     /// </summary>
     public bool CompilesInProcess { get; init; }
 
+    /// <summary>
+    /// The size of Wasmtime's pool of instances, up to 4,096; 0 for none. A pool makes new instances faster. It refuses more live ones, and
+    /// modules with several memories or tables. Each slot reserves 4 GiB of addresses for the life of the process.
+    /// </summary>
+    public int PooledInstances
+    {
+        get;
+        init => field = value is >= 0 and <= 4_096 ? value : throw new ArgumentOutOfRangeException(nameof(value));
+    }
+
     /// <inheritdoc/>
     public string? Load() =>
         !Library.IsLoaded.Value ? $"its native library does not load on {RuntimeInformation.RuntimeIdentifier}"
@@ -27,5 +37,5 @@ public sealed class WasmtimeEngine : IEngine
 
     /// <inheritdoc/>
     public IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null) =>
-        new WasmtimeModule(bytes.Span, options ?? CompileOptions.Default, CompilesInProcess);
+        new WasmtimeModule(bytes.Span, options ?? CompileOptions.Default, this);
 }

@@ -79,11 +79,11 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
         }
     }
 
-    public void Start(nint linker, nint module)
+    public void Start(nint prepared)
     {
         nint trap = 0;
         var outer = Enter();
-        var error = StoreApi.Instantiate(linker, _context, module, out _instance, ref trap);
+        var error = StoreApi.Instantiate(prepared, _context, out _instance, ref trap);
         if (Leave(outer, error, trap) is { } refusal)
         {
             throw new LinkException(refusal);

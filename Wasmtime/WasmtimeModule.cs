@@ -18,11 +18,11 @@ internal sealed unsafe class WasmtimeModule : IModule
     // By the size of the stack, which belongs to a native engine.
     private readonly Dictionary<int, Linked> _linked = [];
 
-    public WasmtimeModule(ReadOnlySpan<byte> bytes, CompileOptions options, bool isInProcess)
+    public WasmtimeModule(ReadOnlySpan<byte> bytes, CompileOptions options, WasmtimeEngine engine)
     {
         _outline = Outline.Of(bytes, options.Limits);
-        _settings = new EngineSettings(options.Fuel, options.Version3, StoreOptions.Default.StackBytes);
-        var module = Compiler.Modules.Compile(bytes, _settings, options, isInProcess);
+        _settings = new EngineSettings(options.Fuel, options.Version3, StoreOptions.Default.StackBytes, engine.PooledInstances);
+        var module = Compiler.Modules.Compile(bytes, _settings, options, engine.CompilesInProcess);
         ModuleApi.ImageRange(module, out var start, out var end);
         Invariant.Check(start <= end);
         SizeBytes = end - start + OverheadBytes;
@@ -42,10 +42,15 @@ internal sealed unsafe class WasmtimeModule : IModule
         var functions = _signatures.Imports.ConvertAll(import => Resolve(import, imports));
         var wanted = store.Options.StackBytes;
         var linked = WithStack(GuestThread.Room() >= wanted ? wanted : Math.Min(wanted, StoreOptions.ForeignStackBytesMax));
+        if (linked.Prepared.IsInvalid)
+        {
+            throw new LinkException("incompatible import type: one name is imported with two types");
+        }
+
         store.Admit();
         var instance = new WasmtimeInstance(store, linked.Settings, _outline, _signatures, functions);
         store.Own(instance);
-        instance.Start(linked.Linker.Pointer, linked.Module.Pointer);
+        instance.Start(linked.Prepared.Pointer);
         GC.KeepAlive(linked);
         return instance;
     }
@@ -89,7 +94,12 @@ internal sealed unsafe class WasmtimeModule : IModule
         }
 
         ModuleApi.DeleteImports(ref imports);
-        return new Linked(settings, new Owned(module, Delete), new Owned(linker, ModuleApi.DeleteLinker));
+
+        // It fails for imports that the host cannot offer. An instantiation reports that.
+        nint prepared = 0;
+        _ = Faults.Message(ModuleApi.Prepare(linker, module, ref prepared));
+        ModuleApi.DeleteLinker(linker);
+        return new Linked(settings, new Owned(module, Delete), new Owned(prepared, ModuleApi.DeletePrepared));
 
         void Delete(nint unused)
         {
@@ -116,5 +126,5 @@ internal sealed unsafe class WasmtimeModule : IModule
         }
     }
 
-    private sealed record Linked(EngineSettings Settings, Owned Module, Owned Linker);
+    private sealed record Linked(EngineSettings Settings, Owned Module, Owned Prepared);
 }

@@ -22,6 +22,9 @@ internal ref struct ByteReader
         _start = start;
     }
 
+    /// <summary>Whether the types of WebAssembly 3.0 are known.</summary>
+    public bool Version3 { get; init; }
+
     public readonly bool AtEnd => _at == _bytes.Length;
 
     public readonly int Remaining => _bytes.Length - _at;
@@ -54,7 +57,9 @@ internal ref struct ByteReader
     public ByteReader Sub(uint count)
     {
         var start = Offset;
-        return count <= (uint)Remaining ? new ByteReader(Take(count), start) : throw Malformed("length out of bounds: unexpected end");
+        return count <= (uint)Remaining
+            ? new ByteReader(Take(count), start) { Version3 = Version3 }
+            : throw Malformed("length out of bounds: unexpected end");
     }
 
     public uint FixedU32() => BinaryPrimitives.ReadUInt32LittleEndian(Take(sizeof(uint)));

@@ -1,7 +1,10 @@
 namespace Wetware.Wasm.Binary;
 
-/// <summary>
-/// The single instruction of a constant expression, and its offset. The opcode is -1 if the expression is empty or has several
-/// instructions.
-/// </summary>
-internal readonly record struct ConstantExpression(int Opcode, ulong Bits, ulong HighBits, uint Index, ValType Type, int Offset);
+/// <summary>The single instruction of a constant expression, and its offset.</summary>
+internal readonly record struct ConstantExpression(int Opcode, ulong Bits, ulong HighBits, uint Index, ValType Type, int Offset)
+{
+    /// <summary>The instructions, if there are none or several. Then the opcode is -1.</summary>
+    public List<ConstantExpression>? Steps { get; init; }
+
+    public bool IsArithmetic => Opcode is (>= Op.I32Add and <= Op.I32Mul) or (>= Op.I64Add and <= Op.I64Mul);
+}

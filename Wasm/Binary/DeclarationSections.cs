@@ -25,13 +25,13 @@ internal static class DeclarationSections
         var count = section.Count(limits.ImportsMax, nameof(ModuleLimits.ImportsMax));
         for (var i = 0; i < count; i++)
         {
-            Import(module, ref section);
+            Import(module, ref section, limits);
         }
 
         module.ImportedFunctions = module.Functions.Count;
         module.ImportedGlobals = module.Globals.Count;
         module.ImportedTables = module.Tables.Count;
-        module.ImportsMemory = module.Memories.Count > 0;
+        module.ImportedMemories = module.Memories.Count;
     }
 
     public static uint Functions(ModuleDefinition module, ref ByteReader section, ModuleLimits limits)
@@ -84,12 +84,23 @@ internal static class DeclarationSections
         {
             var at = section.Offset;
             var name = section.Name();
-            var kind = Kind(ref section, "malformed export kind");
+            var kind = Kind(ref section, limits, "malformed export kind");
             module.Exports.Add(new ModuleExport(name, kind, section.U32(), at));
         }
     }
 
-    private static void Import(ModuleDefinition module, ref ByteReader section)
+    public static void Tags(ModuleDefinition module, ref ByteReader section, ModuleLimits limits)
+    {
+        var count = section.Count(limits.GlobalsMax, nameof(ModuleLimits.GlobalsMax));
+        for (var i = 0; i < count; i++)
+        {
+            module.Tags.Add(Tag(ref section));
+        }
+    }
+
+    private static uint Tag(ref ByteReader section) => section.U8() == 0 ? section.U32() : throw section.Malformed("malformed tag");
+
+    private static void Import(ModuleDefinition module, ref ByteReader section, ModuleLimits limits)
     {
         var at = section.Offset;
         var from = section.Name();
@@ -98,7 +109,7 @@ internal static class DeclarationSections
         TableType table = default;
         SizeRange memory = default;
         GlobalType global = default;
-        var kind = Kind(ref section, "malformed import kind");
+        var kind = Kind(ref section, limits, "malformed import kind");
         switch (kind)
         {
             case ExternKind.Function:
@@ -113,6 +124,9 @@ internal static class DeclarationSections
                 memory = ModuleDecoder.Range(ref section);
                 module.Memories.Add(memory);
                 break;
+            case ExternKind.Tag:
+                module.Tags.Add(type = Tag(ref section));
+                break;
             default:
                 global = ModuleDecoder.Global(ref section);
                 module.Globals.Add(global);
@@ -122,8 +136,10 @@ internal static class DeclarationSections
         module.Imports.Add(new ModuleImport(from, name, kind, type, table, memory, global, at));
     }
 
-    private static ExternKind Kind(ref ByteReader section, string fault) =>
-        section.Peek() <= (byte)ExternKind.Global ? (ExternKind)section.U8() : throw section.Malformed(fault);
+    private static ExternKind Kind(ref ByteReader section, ModuleLimits limits, string fault) =>
+        section.Peek() <= (byte)(limits.Version3 ? ExternKind.Tag : ExternKind.Global)
+            ? (ExternKind)section.U8()
+            : throw section.Malformed(fault);
 
     private static ValType[] ValueTypes(ref ByteReader section, ModuleLimits limits)
     {

@@ -12,7 +12,7 @@ internal struct Instruction
     /// <summary>The first index. For a memory access, the exponent of the alignment; for a select, the number of types.</summary>
     public uint Index;
 
-    /// <summary>The second index. For a lane access, the lane.</summary>
+    /// <summary>The second index: a lane, the source of a copy, or the comparison that the compiler fuses with a select.</summary>
     public uint Second;
 
     /// <summary>
@@ -25,6 +25,12 @@ internal struct Instruction
 
     /// <summary>The labels of a br_table, the default last; null for other instructions.</summary>
     public uint[]? Labels;
+
+    /// <summary>The clauses of a try_table.</summary>
+    public CatchClause[]? Catches;
+
+    /// <summary>The memory that it reads or writes.</summary>
+    public uint Memory;
 
     /// <summary>The type in a ref.null or a typed select.</summary>
     public ValType Type;

@@ -3,12 +3,14 @@ namespace Wetware.Wasm.Binary;
 /// <summary>Decodes instructions one after another. It reads their immediates without checking their meaning.</summary>
 internal ref struct InstructionReader
 {
+    private const uint NamesMemory = 0x40;
+
     private readonly ModuleLimits _limits;
     private ByteReader _reader;
 
     public InstructionReader(ByteReader reader, ModuleLimits limits)
     {
-        _reader = reader;
+        _reader = reader with { Version3 = limits.Version3 };
         _limits = limits;
     }
 
@@ -46,11 +48,16 @@ internal ref struct InstructionReader
     {
         switch (instruction.Opcode)
         {
+            case Op.ThrowRef when _limits.Version3:
             case Op.Unreachable or Op.Nop or Op.Else or Op.End or Op.Return or Op.Drop or Op.Select or Op.RefIsNull:
                 break;
             case Op.Block or Op.Loop or Op.If:
                 instruction.Bits = (ulong)BlockType();
                 break;
+            case Op.TryTable when _limits.Version3:
+                TryTable(ref instruction);
+                break;
+            case Op.Throw when _limits.Version3:
             case Op.Br or Op.BrIf or Op.Call or Op.ReturnCall or Op.RefFunc or (>= Op.LocalGet and <= Op.TableSet):
                 instruction.Index = _reader.U32();
                 break;
@@ -78,7 +85,7 @@ internal ref struct InstructionReader
         switch (instruction.Opcode)
         {
             case Op.MemorySize or Op.MemoryGrow:
-                ZeroByte();
+                instruction.Memory = MemoryIndex();
                 break;
             case Op.I32Const:
                 instruction.Bits = (uint)_reader.S32();
@@ -106,17 +113,17 @@ internal ref struct InstructionReader
                 break;
             case Op.MemoryInit:
                 instruction.Index = _reader.U32();
-                ZeroByte();
+                instruction.Memory = MemoryIndex();
                 break;
             case Op.DataDrop or Op.ElemDrop or Op.TableGrow or Op.TableSize or Op.TableFill:
                 instruction.Index = _reader.U32();
                 break;
             case Op.MemoryCopy:
-                ZeroByte();
-                ZeroByte();
+                instruction.Memory = MemoryIndex();
+                instruction.Second = MemoryIndex();
                 break;
             case Op.MemoryFill:
-                ZeroByte();
+                instruction.Memory = MemoryIndex();
                 break;
             case Op.TableInit or Op.TableCopy:
                 instruction.Index = _reader.U32();
@@ -165,6 +172,11 @@ internal ref struct InstructionReader
     private void MemoryArgument(ref Instruction instruction)
     {
         instruction.Index = _reader.U32();
+        if (_limits.Version3 && (instruction.Index & NamesMemory) != 0)
+        {
+            (instruction.Index, instruction.Memory) = (instruction.Index ^ NamesMemory, _reader.U32());
+        }
+
         if (instruction.Index >= 32)
         {
             throw _reader.Malformed("malformed memop flags");
@@ -173,11 +185,19 @@ internal ref struct InstructionReader
         instruction.Bits = _reader.U32();
     }
 
-    private void ZeroByte()
+    private uint MemoryIndex() =>
+        _limits.Version3 ? _reader.U32()
+        : _reader.U8() == 0 ? 0u
+        : throw _reader.Malformed("zero byte expected");
+
+    private void TryTable(ref Instruction instruction)
     {
-        if (_reader.U8() != 0)
+        instruction.Bits = (ulong)BlockType();
+        instruction.Catches = new CatchClause[_reader.Count(_limits.BranchTargetsMax, nameof(ModuleLimits.BranchTargetsMax))];
+        foreach (ref var clause in instruction.Catches.AsSpan())
         {
-            throw _reader.Malformed("zero byte expected");
+            var kind = _reader.Peek() < 4 ? _reader.U8() : throw _reader.Malformed("malformed catch clause");
+            clause = new CatchClause(kind < 2 ? _reader.U32() : null, (kind & 1) != 0, _reader.U32());
         }
     }
 
@@ -190,7 +210,7 @@ internal ref struct InstructionReader
             return -0x40;
         }
 
-        if (ModuleDecoder.IsValueType(next))
+        if (ModuleDecoder.IsValueType(_reader))
         {
             return -_reader.U8();
         }

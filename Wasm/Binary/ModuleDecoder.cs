@@ -6,12 +6,12 @@ internal static class ModuleDecoder
     private const uint Magic = 0x6d736100;
     private const uint Version = 1;
 
-    // The order of the sections. The data count section, number 12, is between the elements and the code.
-    private static readonly int[] Rank = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 10];
+    // The order of the sections. The data count, number 12, precedes the code. The tags, number 13, precede the globals.
+    private static readonly int[] Rank = [0, 1, 2, 3, 4, 5, 7, 8, 9, 10, 12, 13, 11, 6];
 
     public static ModuleDefinition Decode(ReadOnlyMemory<byte> bytes, ModuleLimits limits)
     {
-        var reader = new ByteReader(bytes.Span, 0);
+        var reader = new ByteReader(bytes.Span, 0) { Version3 = limits.Version3 };
         if (bytes.Length > limits.ModuleBytesMax)
         {
             throw reader.Limit(nameof(ModuleLimits.ModuleBytesMax), limits.ModuleBytesMax);
@@ -25,7 +25,7 @@ internal static class ModuleDecoder
         {
             var at = reader.Offset;
             var id = reader.U8();
-            if (id >= Rank.Length)
+            if (id >= Rank.Length - (limits.Version3 ? 0 : 1))
             {
                 throw new ModuleException(ModuleFault.Malformed, at, "malformed section id");
             }
@@ -49,20 +49,13 @@ internal static class ModuleDecoder
         return module;
     }
 
-    public static bool IsValueType(byte code) =>
-        code is (>= (byte)ValType.V128 and <= (byte)ValType.I32) or (byte)ValType.FuncRef or (byte)ValType.ExternRef;
+    public static bool IsValueType(in ByteReader next) => (ValType)next.Peek() is >= ValType.V128 and <= ValType.I32 || IsReference(next);
 
-    public static ValType ValueType(ref ByteReader reader)
-    {
-        var code = reader.Peek();
-        return IsValueType(code) ? (ValType)reader.U8() : throw reader.Malformed("malformed value type");
-    }
+    public static ValType ValueType(ref ByteReader reader) =>
+        IsValueType(reader) ? (ValType)reader.U8() : throw reader.Malformed("malformed value type");
 
-    public static ValType ReferenceType(ref ByteReader reader)
-    {
-        var type = (ValType)reader.Peek();
-        return type is ValType.FuncRef or ValType.ExternRef ? (ValType)reader.U8() : throw reader.Malformed("malformed reference type");
-    }
+    public static ValType ReferenceType(ref ByteReader reader) =>
+        IsReference(reader) ? (ValType)reader.U8() : throw reader.Malformed("malformed reference type");
 
     public static SizeRange Range(ref ByteReader reader)
     {
@@ -105,6 +98,9 @@ internal static class ModuleDecoder
             );
         }
     }
+
+    private static bool IsReference(in ByteReader next) =>
+        (ValType)next.Peek() is ValType.FuncRef or ValType.ExternRef || (next.Version3 && (ValType)next.Peek() == ValType.ExnRef);
 
     private static void Section(
         ModuleDefinition module,
@@ -152,6 +148,9 @@ internal static class ModuleDecoder
                 break;
             case 11:
                 SegmentSections.Data(module, ref section, bytes, limits);
+                break;
+            case 13:
+                DeclarationSections.Tags(module, ref section, limits);
                 break;
             default:
                 module.DataCount = section.U32();

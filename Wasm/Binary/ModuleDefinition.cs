@@ -39,7 +39,13 @@ internal sealed class ModuleDefinition
 
     public int ImportedTables { get; set; }
 
-    public bool ImportsMemory { get; set; }
+    public int ImportedMemories { get; set; }
+
+    /// <summary>The memory that the host sees: the export "memory", or else the first one. Set by the validation.</summary>
+    public int HostMemory { get; set; }
+
+    /// <summary>The type index of every tag: imported ones first.</summary>
+    public List<uint> Tags { get; } = [];
 
     /// <summary>
     /// The functions to which references are allowed: those in exports, globals and element segments. Set by the validation.
@@ -47,6 +53,8 @@ internal sealed class ModuleDefinition
     public HashSet<uint> DeclaredReferences { get; } = [];
 
     public FunctionType TypeOf(uint function) => Types[(int)Functions[(int)function]];
+
+    public FunctionType TypeOfTag(uint tag) => Types[(int)Tags[(int)tag]];
 
     public string NameOf(int function) => FunctionNames.TryGetValue((uint)function, out var name) ? name : $"function {function}";
 }

@@ -12,6 +12,8 @@ internal static class Op
     public const int Loop = 0x03;
     public const int If = 0x04;
     public const int Else = 0x05;
+    public const int Throw = 0x08;
+    public const int ThrowRef = 0x0a;
     public const int End = 0x0b;
     public const int Br = 0x0c;
     public const int BrIf = 0x0d;
@@ -24,6 +26,7 @@ internal static class Op
     public const int Drop = 0x1a;
     public const int Select = 0x1b;
     public const int SelectTyped = 0x1c;
+    public const int TryTable = 0x1f;
     public const int LocalGet = 0x20;
     public const int LocalSet = 0x21;
     public const int LocalTee = 0x22;
@@ -47,9 +50,12 @@ internal static class Op
     public const int F64Const = 0x44;
     public const int FirstNumeric = 0x45;
     public const int I32Eqz = 0x45;
+    public const int I32LtS = 0x48;
+    public const int I32GeU = 0x4f;
     public const int I64Eqz = 0x50;
     public const int I32Add = 0x6a;
     public const int I32Sub = 0x6b;
+    public const int I32Mul = 0x6c;
     public const int I32And = 0x71;
     public const int I32Xor = 0x73;
     public const int I32ShrU = 0x76;
@@ -57,6 +63,7 @@ internal static class Op
     public const int I32Rotr = 0x78;
     public const int I64Add = 0x7c;
     public const int I64Sub = 0x7d;
+    public const int I64Mul = 0x7e;
     public const int I64And = 0x83;
     public const int I64Xor = 0x85;
     public const int I64ShrU = 0x88;

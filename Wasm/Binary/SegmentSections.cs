@@ -3,6 +3,9 @@ namespace Wetware.Wasm.Binary;
 /// <summary>Reads the sections with content: elements, code and data.</summary>
 internal static class SegmentSections
 {
+    // Instructions of a constant expression. Linkers write three, and each takes 50 bytes here.
+    private const int StepsMax = 32;
+
     public static void Elements(ModuleDefinition module, ref ByteReader section, ModuleLimits limits)
     {
         var count = section.Count(limits.SegmentsMax, nameof(ModuleLimits.SegmentsMax));
@@ -73,30 +76,21 @@ internal static class SegmentSections
     {
         var at = section.Offset;
         var reader = new InstructionReader(section, limits);
-        var found = default(ConstantExpression);
-        for (var count = 0; ; count++)
+        var steps = new List<ConstantExpression>(1);
+        while (reader.Next() is { Opcode: not Op.End } next)
         {
-            var instruction = reader.Next();
-            if (instruction.Opcode == Op.End)
+            var step = new ConstantExpression(next.Opcode, next.Bits, next.HighBits, next.Index, next.Type, next.Offset);
+            var isValue = step.Opcode is (>= Op.I32Const and <= Op.F64Const) or Op.V128Const or Op.RefNull or Op.RefFunc or Op.GlobalGet;
+            if (!isValue && !(step.IsArithmetic && limits.Version3))
             {
-                section = reader.Rest;
-                return count == 1 ? found : new ConstantExpression(-1, 0, 0, 0, default, at);
+                throw new ModuleException(ModuleFault.Invalid, step.Offset, "constant expression required");
             }
 
-            if (instruction.Opcode is not ((>= Op.I32Const and <= Op.F64Const) or Op.V128Const or Op.RefNull or Op.RefFunc or Op.GlobalGet))
-            {
-                throw new ModuleException(ModuleFault.Invalid, instruction.Offset, "constant expression required");
-            }
-
-            found = new ConstantExpression(
-                instruction.Opcode,
-                instruction.Bits,
-                instruction.HighBits,
-                instruction.Index,
-                instruction.Type,
-                instruction.Offset
-            );
+            steps.Add(steps.Count < StepsMax ? step : throw section.Limit(nameof(StepsMax), StepsMax));
         }
+
+        section = reader.Rest;
+        return steps is [{ IsArithmetic: false } only] ? only : new ConstantExpression(-1, 0, 0, 0, default, at) { Steps = steps };
     }
 
     private static ElementSegment Element(ref ByteReader section, ModuleLimits limits)
@@ -128,6 +122,10 @@ internal static class SegmentSections
                 (flags & 4) != 0
                     ? Constant(ref section, limits)
                     : new ConstantExpression(Op.RefFunc, 0, 0, section.U32(), ValType.FuncRef, section.Offset);
+            if (items[i].Steps is not null)
+            {
+                throw new ModuleException(ModuleFault.Invalid, items[i].Offset, "type mismatch: an element has one instruction");
+            }
         }
 
         return new ElementSegment(mode, type, table, start, items, at);

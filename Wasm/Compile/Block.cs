@@ -5,7 +5,7 @@ namespace Wetware.Wasm.Compile;
 /// <summary>An open block at compile time.</summary>
 internal sealed class Block(int opcode, FunctionType type, int height, Label target)
 {
-    /// <summary>block, loop, if or else.</summary>
+    /// <summary>block, loop, if, else or try_table.</summary>
     public int Opcode { get; set; } = opcode;
 
     public FunctionType Type { get; } = type;

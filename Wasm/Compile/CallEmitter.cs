@@ -11,6 +11,7 @@ namespace Wetware.Wasm.Compile;
 internal sealed class CallEmitter(
     ModuleDefinition module,
     MethodBuilder[] methods,
+    CatchStubs stubs,
     FunctionFrame frame,
     OperandStack stack,
     MemoryEmitter memory,
@@ -22,10 +23,29 @@ internal sealed class CallEmitter(
 
     private ILGenerator Il => frame.Il;
 
-    public void Call(in Instruction instruction)
+    /// <param name="instruction">The call.</param>
+    /// <param name="handler">Where the function goes on if the callee throws; null if it ends.</param>
+    public void Call(in Instruction instruction, Label? handler)
     {
         var type = Prepare(instruction);
-        Invoke(instruction, type);
+        if (handler is null)
+        {
+            Invoke(instruction, type);
+            PushResults(type);
+            return;
+        }
+
+        LoadCode(instruction);
+        frame.Context();
+        Il.Emit(OpCodes.Call, stubs.Of(type));
+        PushResults(type);
+        stack.Slots.SpillFrom(0);
+        frame.ContextField(nameof(InstanceContext.Thrown));
+        Il.Emit(OpCodes.Brtrue, handler.Value);
+    }
+
+    private void PushResults(FunctionType type)
+    {
         var results = type.Results;
         if (results.Length == 1)
         {
@@ -187,14 +207,25 @@ internal sealed class CallEmitter(
             return;
         }
 
-        Il.Emit(OpCodes.Ldloc, _callee!);
-        Il.Emit(OpCodes.Ldfld, typeof(FuncRef).GetField(nameof(FuncRef.Code), BindingFlags.Instance | BindingFlags.NonPublic)!);
+        LoadCode(instruction);
         if (tail)
         {
             Il.Emit(OpCodes.Tailcall);
         }
 
         Il.EmitCalli(OpCodes.Calli, CallingConventions.Standard, Results.IlType(type), Results.IlParameters(type), null);
+    }
+
+    private void LoadCode(in Instruction instruction)
+    {
+        if (instruction.Opcode == Op.Call && !IsImport(instruction))
+        {
+            Il.Emit(OpCodes.Ldftn, methods[instruction.Index]);
+            return;
+        }
+
+        Il.Emit(OpCodes.Ldloc, _callee!);
+        Il.Emit(OpCodes.Ldfld, typeof(FuncRef).GetField(nameof(FuncRef.Code), BindingFlags.Instance | BindingFlags.NonPublic)!);
     }
 
     private bool IsImport(in Instruction instruction) =>

@@ -10,7 +10,8 @@ internal sealed class ControlEmitter(
     OperandStack stack,
     MemoryEmitter memory,
     CallEmitter calls,
-    StopEmitter stops
+    StopEmitter stops,
+    ExceptionEmitter exceptions
 )
 {
     private readonly List<Block> _blocks = [];
@@ -41,9 +42,13 @@ internal sealed class ControlEmitter(
                 stops.Throw(Methods.Unreachable, instruction.Offset);
                 IsReachable = false;
                 break;
+            case Op.Throw or Op.ThrowRef:
+                exceptions.Throw(instruction);
+                IsReachable = false;
+                break;
             case Op.Nop:
                 break;
-            case Op.Block or Op.Loop or Op.If:
+            case Op.Block or Op.Loop or Op.If or Op.TryTable:
                 Open(instruction);
                 break;
             case Op.Else:
@@ -79,7 +84,7 @@ internal sealed class ControlEmitter(
     {
         switch (instruction.Opcode)
         {
-            case Op.Block or Op.Loop or Op.If:
+            case Op.Block or Op.Loop or Op.If or Op.TryTable:
                 _dead++;
                 break;
             case Op.Else when _dead == 0:
@@ -116,6 +121,11 @@ internal sealed class ControlEmitter(
         else
         {
             stack.Slots.SlotTop(parameters);
+        }
+
+        if (instruction.Catches is { } catches)
+        {
+            exceptions.Open(catches, depth => BranchWithCopies(Label(depth)));
         }
 
         var block = new Block(instruction.Opcode, type, stack.Count - parameters, Il.DefineLabel())
@@ -189,6 +199,11 @@ internal sealed class ControlEmitter(
             IsReachable = true;
         }
 
+        if (block.Opcode == Op.TryTable)
+        {
+            exceptions.Close();
+        }
+
         if (block.Opcode != Op.Loop)
         {
             Il.MarkLabel(block.Target);
@@ -251,17 +266,20 @@ internal sealed class ControlEmitter(
 
         var stay = Il.DefineLabel();
         Il.Emit(OpCodes.Brfalse, stay);
+        BranchWithCopies(block);
+        Il.MarkLabel(stay);
+    }
+
+    private void BranchWithCopies(Block block)
+    {
         if (IsReturn(block))
         {
             calls.ReturnCopy();
-        }
-        else
-        {
-            stack.Slots.CopyTop(arity, block.Height);
-            Jump(block);
+            return;
         }
 
-        Il.MarkLabel(stay);
+        stack.Slots.CopyTop(block.LabelTypes.Length, block.Height);
+        Jump(block);
     }
 
     /// <summary>
@@ -326,14 +344,7 @@ internal sealed class ControlEmitter(
         foreach (var (block, landing) in landings)
         {
             Il.MarkLabel(landing);
-            if (IsReturn(block))
-            {
-                calls.ReturnCopy();
-                continue;
-            }
-
-            stack.Slots.CopyTop(arity, block.Height);
-            Jump(block);
+            BranchWithCopies(block);
         }
     }
 }

@@ -7,7 +7,7 @@ namespace Wetware.Wasm.Compile;
 /// Compiles functions one after another. It reads their instructions and passes each to the emitter for its kind. Unreachable code is
 /// skipped.
 /// </summary>
-internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions options, MethodBuilder[] methods)
+internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions options, MethodBuilder[] methods, CatchStubs stubs)
 {
     // RyuJIT compiles larger methods without optimisation (its DEFAULT_MIN_OPTS limits for code size and block count).
     private const int OptimisedIlBytesMax = 60_000;
@@ -26,7 +26,7 @@ internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions o
         var type = module.TypeOf((uint)index);
         var frame = new FunctionFrame(il, type, definition.Locals);
         var facts = FunctionFacts.Of(definition, options);
-        var emitter = new FunctionEmitter(module, _facts, facts, methods, frame, index, type);
+        var emitter = new FunctionEmitter(module, _facts, facts, methods, stubs, frame, index, type);
         method.InitLocals = definition.Locals.Length > ZeroedLocalsMax;
         if (!method.InitLocals)
         {
@@ -37,7 +37,9 @@ internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions o
         var reader = new InstructionReader(new ByteReader(definition.Code.Span, definition.Offset), options.Limits);
         while (!reader.AtEnd)
         {
-            emitter.Step(reader.Next());
+            var next = reader.Next();
+            var isFused = next.Opcode is >= Op.I32LtS and <= Op.I32GeU && reader.Rest.Peek() == Op.Select;
+            emitter.Step(isFused ? reader.Next() with { Second = (uint)next.Opcode } : next);
         }
 
         emitter.Finish(definition.Offset);

@@ -17,6 +17,7 @@ internal sealed class FunctionEmitter
     private readonly PlainEmitter _plain;
     private readonly StopEmitter _stops;
     private readonly ControlEmitter _control;
+    private readonly ExceptionEmitter _exceptions;
     private int _run;
 
     public FunctionEmitter(
@@ -24,6 +25,7 @@ internal sealed class FunctionEmitter
         ModuleFacts moduleFacts,
         FunctionFacts facts,
         MethodBuilder[] methods,
+        CatchStubs stubs,
         FunctionFrame frame,
         int function,
         FunctionType type
@@ -34,11 +36,12 @@ internal sealed class FunctionEmitter
         _type = type;
         _function = function;
         _stack = new OperandStack(frame);
-        _memory = new MemoryEmitter(frame, _stack, moduleFacts, facts);
-        _calls = new CallEmitter(module, methods, frame, _stack, _memory, function, type);
+        _memory = new MemoryEmitter(frame, _stack, moduleFacts, facts, function);
+        _calls = new CallEmitter(module, methods, stubs, frame, _stack, _memory, function, type);
         _plain = new PlainEmitter(module, frame, _stack, _memory, function);
         _stops = new StopEmitter(frame, function);
-        _control = new ControlEmitter(module, frame, _stack, _memory, _calls, _stops);
+        _exceptions = new ExceptionEmitter(module, frame, _stack, _memory, function);
+        _control = new ControlEmitter(module, frame, _stack, _memory, _calls, _stops, _exceptions);
     }
 
     public void Begin(int offset, bool isLarge)
@@ -87,9 +90,9 @@ internal sealed class FunctionEmitter
         switch (instruction.Opcode)
         {
             case Op.Call or Op.CallIndirect:
-                _calls.Call(instruction);
+                _calls.Call(instruction, _exceptions.Handler);
                 break;
-            case <= Op.ReturnCallIndirect:
+            case <= Op.ReturnCallIndirect or Op.TryTable:
                 _control.Emit(instruction);
                 break;
             case >= Op.LocalGet and <= Op.LocalTee:

@@ -39,9 +39,11 @@ internal sealed record FunctionFacts(bool Calls, bool Loops, bool UsesMemory, In
     /// <summary>Whether a run of instructions ends after this one, so that the next one has its own cost.</summary>
     public static bool EndsRun(int opcode) =>
         opcode
-            is Op.Block
-                or Op.Loop
+            is Op.Loop
                 or Op.If
+                or Op.TryTable
+                or Op.Throw
+                or Op.ThrowRef
                 or Op.Else
                 or Op.End
                 or Op.Br

@@ -56,7 +56,7 @@ internal static class InvokerEmitter
                 Results.Load(il, type.Results[i], i, () => il.Emit(OpCodes.Ldarg_0));
             }
 
-            il.Emit(OpCodes.Call, Pack(type.Results[i]));
+            Pack(il, type.Results[i]);
             il.Emit(OpCodes.Stelem, typeof(Value));
         }
     }
@@ -75,8 +75,15 @@ internal static class InvokerEmitter
             }
         )!;
 
-    private static MethodInfo Pack(ValType type) =>
-        type == ValType.ExternRef
-            ? typeof(Value).GetMethod(nameof(Value.FromExtern))!
-            : typeof(Value).GetMethod(nameof(Value.From), [Results.IlType(type)])!;
+    private static void Pack(ILGenerator il, ValType type)
+    {
+        if (Results.IlType(type).IsValueType)
+        {
+            il.Emit(OpCodes.Call, Methods.Of(typeof(Value), nameof(Value.From), Results.IlType(type)));
+            return;
+        }
+
+        il.Emit(OpCodes.Ldc_I4, (int)type);
+        il.Emit(OpCodes.Call, Methods.Of(typeof(Value), nameof(Value.FromReference)));
+    }
 }

@@ -10,7 +10,7 @@ namespace Wetware.Wasm.Compile;
 /// overflow. Otherwise add.ovf.un throws. This keeps the check inside the expression. A branch would end the basic block, take time in the
 /// JIT, and could exceed the size up to which it optimises. The sum is not used, so the access need not wait for it.
 /// </summary>
-internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, ModuleFacts module, FunctionFacts facts)
+internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, ModuleFacts module, FunctionFacts facts, int function)
 {
     // The width in bytes of each plain access, from i32.load on.
     private static ReadOnlySpan<byte> Widths => [4, 8, 4, 8, 1, 1, 2, 2, 1, 1, 2, 2, 4, 4, 4, 8, 4, 8, 1, 2, 1, 2, 4];
@@ -85,7 +85,7 @@ internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, Mod
     {
         var opcode = instruction.Opcode - Op.I32Load;
         var type = InstructionValidator.AccessType(instruction.Opcode);
-        LoadAddress(instruction.Bits, Widths[opcode]);
+        LoadAddress(instruction, Widths[opcode]);
         Unaligned(Widths[opcode]);
         Il.Emit(Loads[opcode]);
         if (type == ValType.I64 && Widths[opcode] < sizeof(long))
@@ -100,7 +100,7 @@ internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, Mod
     {
         var value = stack[0].Pending == Pending.Disguise ? stack.TakePending() : stack.Take();
         var width = Widths[instruction.Opcode - Op.I32Load];
-        LoadAddress(instruction.Bits, width);
+        LoadAddress(instruction, width);
         stack.Emit(value);
         Unaligned(width);
         Il.Emit(Stores[instruction.Opcode - Op.I32Store]);
@@ -109,7 +109,27 @@ internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, Mod
     /// <summary>
     /// Takes the address on top of the stack, checks an access of <paramref name="width"/> bytes, and puts a pointer on the IL stack.
     /// </summary>
-    public void LoadAddress(ulong offset, int width)
+    public void LoadAddress(in Instruction instruction, int width)
+    {
+        if (instruction.Memory == 0)
+        {
+            LoadAddress(instruction.Bits, width);
+            return;
+        }
+
+        stack.Emit(stack.Take());
+        Il.Emit(OpCodes.Conv_U8);
+        frame.Long((long)instruction.Bits);
+        Il.Emit(OpCodes.Add);
+        frame.Int(width);
+        frame.Int((int)instruction.Memory);
+        frame.Context();
+        frame.Int(function);
+        frame.Int(instruction.Offset);
+        Il.Emit(OpCodes.Call, Methods.Of(typeof(BulkMemory), nameof(BulkMemory.At)));
+    }
+
+    private void LoadAddress(ulong offset, int width)
     {
         // FunctionFacts has found this access too, so the function has loaded the address of its memory.
         Core.Invariant.Check(_base is not null && _bias is not null);

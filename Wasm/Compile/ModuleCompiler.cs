@@ -40,7 +40,7 @@ internal sealed class ModuleCompiler
         }
 
         var unoptimised = new List<int>();
-        var compiler = new FunctionCompiler(_module, _options, _methods);
+        var compiler = new FunctionCompiler(_module, _options, _methods, new CatchStubs(_type));
         for (var i = 0; i < _module.Bodies.Count; i++)
         {
             deadline.Check(_module.Bodies[i].Offset);

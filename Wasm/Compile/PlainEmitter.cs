@@ -68,6 +68,9 @@ internal sealed class PlainEmitter
             case Op.Drop:
                 _stack.Drop();
                 break;
+            case Op.Select when instruction.Second != 0:
+                SelectBy(instruction with { Opcode = (int)instruction.Second });
+                break;
             case Op.Select or Op.SelectTyped:
                 Select();
                 break;
@@ -86,12 +89,14 @@ internal sealed class PlainEmitter
                 CallHelper(typeof(BulkTable), nameof(BulkTable.Set), instruction, sited: true);
                 break;
             case Op.MemorySize:
+                _frame.Int((int)instruction.Memory);
                 _frame.Context();
                 Il.Emit(OpCodes.Call, Methods.MemorySize);
                 _stack.Push(ValType.I32);
                 break;
             case Op.MemoryGrow:
                 _stack.Load(1);
+                _frame.Int((int)instruction.Memory);
                 _frame.Context();
                 Il.Emit(OpCodes.Call, Methods.MemoryGrow);
                 _stack.Push(ValType.I32);
@@ -101,6 +106,31 @@ internal sealed class PlainEmitter
                 Reference(instruction);
                 break;
         }
+    }
+
+    private void SelectBy(in Instruction comparison)
+    {
+        if (_stack[2].Type != ValType.I32)
+        {
+            _numbers.Emit(comparison);
+            Select();
+            return;
+        }
+
+        // The order is lt, gt, le, ge, each signed and unsigned. The last two negate gt and lt.
+        var (kind, unsigned) = Math.DivRem(comparison.Opcode - Op.I32LtS, 2);
+        Core.Invariant.Check(kind is >= 0 and < 4);
+        var (right, left) = (_stack.Take(), _stack.Take());
+        var widen = unsigned == 0 ? OpCodes.Conv_I8 : OpCodes.Conv_U8;
+        _stack.Load(2);
+        _stack.Emit(kind is 1 or 2 ? right : left);
+        Il.Emit(widen);
+        _stack.Emit(kind is 1 or 2 ? left : right);
+        Il.Emit(widen);
+        Il.Emit(OpCodes.Sub);
+        var name = kind < 2 ? nameof(Arithmetic.SelectIfNegative) : nameof(Arithmetic.SelectUnlessNegative);
+        Il.Emit(OpCodes.Call, Methods.Of(typeof(Arithmetic), name));
+        _stack.Push(ValType.I32);
     }
 
     private void Select()
@@ -156,7 +186,7 @@ internal sealed class PlainEmitter
         var type = _module.Globals[index].Type;
         var set = instruction.Opcode == Op.GlobalSet;
         var value = set ? _stack.Take() : default;
-        if (type is ValType.FuncRef or ValType.ExternRef)
+        if (type is ValType.FuncRef or ValType.ExternRef or ValType.ExnRef)
         {
             _frame.ContextField(nameof(InstanceContext.ReferenceGlobals));
             _frame.Int(index);
@@ -215,16 +245,23 @@ internal sealed class PlainEmitter
             case Op.MemoryInit:
                 _stack.Load(3);
                 _frame.Int((int)instruction.Index);
+                _frame.Int((int)instruction.Memory);
                 CallHelper(typeof(BulkMemory), nameof(BulkMemory.Init), instruction, sited: true);
                 break;
             case Op.DataDrop:
                 _frame.Int((int)instruction.Index);
                 CallHelper(typeof(BulkMemory), nameof(BulkMemory.Drop), instruction, sited: false);
                 break;
-            case Op.MemoryCopy or Op.MemoryFill:
+            case Op.MemoryCopy:
                 _stack.Load(3);
-                var name = instruction.Opcode == Op.MemoryCopy ? nameof(BulkMemory.Copy) : nameof(BulkMemory.Fill);
-                CallHelper(typeof(BulkMemory), name, instruction, sited: true);
+                _frame.Int((int)instruction.Memory);
+                _frame.Int((int)instruction.Second);
+                CallHelper(typeof(BulkMemory), nameof(BulkMemory.Copy), instruction, sited: true);
+                break;
+            case Op.MemoryFill:
+                _stack.Load(3);
+                _frame.Int((int)instruction.Memory);
+                CallHelper(typeof(BulkMemory), nameof(BulkMemory.Fill), instruction, sited: true);
                 break;
             default:
                 BulkOfTable(instruction);

@@ -54,14 +54,14 @@ internal sealed class VectorEmitter(FunctionFrame frame, OperandStack stack, Mem
         switch (instruction.Opcode)
         {
             case Op.V128Load:
-                memory.LoadAddress(instruction.Bits, 16);
+                memory.LoadAddress(instruction, 16);
                 memory.Unaligned(16);
                 Il.Emit(OpCodes.Ldobj, typeof(Vector128<byte>));
                 stack.Push(ValType.V128);
                 break;
             case Op.V128Store:
                 var value = stack.Take();
-                memory.LoadAddress(instruction.Bits, 16);
+                memory.LoadAddress(instruction, 16);
                 stack.Emit(value);
                 memory.Unaligned(16);
                 Il.Emit(OpCodes.Stobj, typeof(Vector128<byte>));
@@ -111,7 +111,7 @@ internal sealed class VectorEmitter(FunctionFrame frame, OperandStack stack, Mem
 
     private void LoadScalar(in Instruction instruction, int exponent, MethodInfo then)
     {
-        memory.LoadAddress(instruction.Bits, 1 << exponent);
+        memory.LoadAddress(instruction, 1 << exponent);
         memory.Unaligned(1 << exponent);
         Il.Emit(ScalarLoads[exponent]);
         Il.Emit(OpCodes.Call, then);
@@ -121,7 +121,7 @@ internal sealed class VectorEmitter(FunctionFrame frame, OperandStack stack, Mem
     private void LoadLane(in Instruction instruction, int exponent)
     {
         var vector = stack.Take();
-        memory.LoadAddress(instruction.Bits, 1 << exponent);
+        memory.LoadAddress(instruction, 1 << exponent);
         memory.Unaligned(1 << exponent);
         Il.Emit(ScalarLoads[exponent]);
         var loaded = frame.Temporary(exponent == 3 ? ValType.I64 : ValType.I32);
@@ -136,7 +136,7 @@ internal sealed class VectorEmitter(FunctionFrame frame, OperandStack stack, Mem
     private void StoreLane(in Instruction instruction, int exponent)
     {
         var vector = stack.Take();
-        memory.LoadAddress(instruction.Bits, 1 << exponent);
+        memory.LoadAddress(instruction, 1 << exponent);
         stack.Emit(vector);
         frame.Int((int)instruction.Second);
         Il.Emit(OpCodes.Call, ExtractLane[exponent]);

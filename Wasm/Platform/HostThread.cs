@@ -8,6 +8,7 @@ internal static unsafe partial class HostThread
 {
     private const int ThreadClockLinux = 3;
     private const int ThreadClockMac = 16;
+    private const int DontNeed = 4;
 
     /// <summary>How long the thread has used a processor. On Windows, this is the wall clock.</summary>
     public static TimeSpan ProcessorTime
@@ -33,6 +34,13 @@ internal static unsafe partial class HostThread
 
         _ = Nice(niceness);
     }
+
+    /// <summary>On Linux, releases whole pages whose content is no longer needed.</summary>
+    public static void Discard(nuint address, nuint bytes) => _ = OperatingSystem.IsLinux() && Advise(address, bytes, DontNeed) == 0;
+
+    [LibraryImport("libc", EntryPoint = "madvise")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Advise(nuint address, nuint bytes, int advice);
 
     [LibraryImport("libc", EntryPoint = "nice")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -11,12 +11,12 @@ internal static class Arithmetic
     {
         if (b == 0)
         {
-            Trap.Throw(TrapKind.IntegerDivideByZero, context, function, offset);
+            throw Trap.Make(TrapKind.IntegerDivideByZero, context, function, offset);
         }
 
         if (b == -1 && a == int.MinValue)
         {
-            Trap.Throw(TrapKind.IntegerOverflow, context, function, offset);
+            throw Trap.Make(TrapKind.IntegerOverflow, context, function, offset);
         }
 
         return a / b;
@@ -27,7 +27,7 @@ internal static class Arithmetic
     {
         if (b == 0)
         {
-            Trap.Throw(TrapKind.IntegerDivideByZero, context, function, offset);
+            throw Trap.Make(TrapKind.IntegerDivideByZero, context, function, offset);
         }
 
         return a / b;
@@ -38,7 +38,7 @@ internal static class Arithmetic
     {
         if (b == 0)
         {
-            Trap.Throw(TrapKind.IntegerDivideByZero, context, function, offset);
+            throw Trap.Make(TrapKind.IntegerDivideByZero, context, function, offset);
         }
 
         return b == -1 ? 0 : a % b;
@@ -49,7 +49,7 @@ internal static class Arithmetic
     {
         if (b == 0)
         {
-            Trap.Throw(TrapKind.IntegerDivideByZero, context, function, offset);
+            throw Trap.Make(TrapKind.IntegerDivideByZero, context, function, offset);
         }
 
         return a % b;
@@ -60,12 +60,12 @@ internal static class Arithmetic
     {
         if (b == 0)
         {
-            Trap.Throw(TrapKind.IntegerDivideByZero, context, function, offset);
+            throw Trap.Make(TrapKind.IntegerDivideByZero, context, function, offset);
         }
 
         if (b == -1 && a == long.MinValue)
         {
-            Trap.Throw(TrapKind.IntegerOverflow, context, function, offset);
+            throw Trap.Make(TrapKind.IntegerOverflow, context, function, offset);
         }
 
         return a / b;
@@ -76,7 +76,7 @@ internal static class Arithmetic
     {
         if (b == 0)
         {
-            Trap.Throw(TrapKind.IntegerDivideByZero, context, function, offset);
+            throw Trap.Make(TrapKind.IntegerDivideByZero, context, function, offset);
         }
 
         return a / b;
@@ -87,7 +87,7 @@ internal static class Arithmetic
     {
         if (b == 0)
         {
-            Trap.Throw(TrapKind.IntegerDivideByZero, context, function, offset);
+            throw Trap.Make(TrapKind.IntegerDivideByZero, context, function, offset);
         }
 
         return b == -1 ? 0 : a % b;
@@ -98,7 +98,7 @@ internal static class Arithmetic
     {
         if (b == 0)
         {
-            Trap.Throw(TrapKind.IntegerDivideByZero, context, function, offset);
+            throw Trap.Make(TrapKind.IntegerDivideByZero, context, function, offset);
         }
 
         return a % b;
@@ -134,6 +134,17 @@ internal static class Arithmetic
         return (first & mask) | (second & ~mask);
     }
 
+    /// <summary>Selects by the sign of a difference of widened numbers. Its mask takes half the operations of a comparison's.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int SelectIfNegative(int first, int second, long difference)
+    {
+        var mask = (int)(difference >> 63);
+        return (first & mask) | (second & ~mask);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int SelectUnlessNegative(int first, int second, long difference) => SelectIfNegative(second, first, difference);
+
     /// <summary>Selects by <c>value == 0</c>. If the value is one bit, it is the condition itself.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SelectIfZero(int first, int second, int value) => Select(second, first, value);
@@ -162,7 +173,7 @@ internal static class Arithmetic
         if ((fuel.Left -= cost) < 0)
         {
             fuel.Left = 0;
-            Trap.Throw(TrapKind.FuelExhausted, context, function, offset);
+            throw Trap.Make(TrapKind.FuelExhausted, context, function, offset);
         }
     }
 
@@ -181,18 +192,18 @@ internal static class Arithmetic
     {
         if ((uint)index >= (uint)elements.Length)
         {
-            Trap.Throw(TrapKind.UndefinedElement, context, function, offset);
+            throw Trap.Make(TrapKind.UndefinedElement, context, function, offset);
         }
 
         var callee = Unsafe.As<FuncRef>(elements[index]);
         if (callee is null)
         {
-            Trap.Throw(TrapKind.UninitializedElement, context, function, offset);
+            throw Trap.Make(TrapKind.UninitializedElement, context, function, offset);
         }
 
         if (callee.Key != key)
         {
-            Trap.Throw(TrapKind.IndirectCallTypeMismatch, context, function, offset);
+            throw Trap.Make(TrapKind.IndirectCallTypeMismatch, context, function, offset);
         }
 
         return callee;
@@ -205,7 +216,7 @@ internal static class Arithmetic
         var callee = Callee(elements, index, -1, context, function, offset);
         if (!callee.Type.Equals(context.Instance!.Module.Definition.Types[type]))
         {
-            Trap.Throw(TrapKind.IndirectCallTypeMismatch, context, function, offset);
+            throw Trap.Make(TrapKind.IndirectCallTypeMismatch, context, function, offset);
         }
 
         return callee;

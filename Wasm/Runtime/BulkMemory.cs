@@ -6,17 +6,16 @@ internal static unsafe class BulkMemory
     // At 5 GB/s, a part takes 1 ms. Stopping a guest may take 10 ms.
     private const uint PieceBytes = 4 << 20;
 
-    public static int Size(InstanceContext context) => (int)context.Memory!.Pages;
+    public static int Size(int memory, InstanceContext context) => (int)context.Memories[memory].Pages;
 
-    public static int Grow(uint delta, InstanceContext context) => context.Memory!.Grow(delta);
+    public static int Grow(uint delta, int memory, InstanceContext context) => context.Memories[memory].Grow(delta);
 
-    public static void Init(uint to, uint from, uint count, int segment, InstanceContext context, int function, int offset)
+    public static void Init(uint to, uint from, uint count, int segment, int memory, InstanceContext context, int function, int offset)
     {
         var source = context.Instance!.DataSegment(segment).Span;
-        if ((ulong)from + count > (ulong)source.Length || !context.Memory!.TrySpan(to, count, out var target))
+        if ((ulong)from + count > (ulong)source.Length || !context.Memories[memory].TrySpan(to, count, out var target))
         {
-            Trap.Throw(TrapKind.MemoryOutOfBounds, context, function, offset);
-            return;
+            throw Trap.Make(TrapKind.MemoryOutOfBounds, context, function, offset);
         }
 
         Arithmetic.BurnBulk(context, count, function, offset);
@@ -25,11 +24,10 @@ internal static unsafe class BulkMemory
 
     public static void Drop(int segment, InstanceContext context) => context.Instance!.DropData(segment);
 
-    public static void Fill(uint to, int value, uint count, InstanceContext context, int function, int offset)
+    public static void Fill(uint to, int value, uint count, int memory, InstanceContext context, int function, int offset)
     {
-        Check(to, count, context, function, offset);
+        var at = At(to, count, memory, context, function, offset);
         Arithmetic.BurnBulk(context, count, function, offset);
-        var at = context.MemoryBase + to;
         while (count > PieceBytes)
         {
             new Span<byte>(at, (int)PieceBytes).Fill((byte)value);
@@ -41,13 +39,11 @@ internal static unsafe class BulkMemory
         new Span<byte>(at, (int)count).Fill((byte)value);
     }
 
-    public static void Copy(uint to, uint from, uint count, InstanceContext context, int function, int offset)
+    public static void Copy(uint to, uint from, uint count, int memory, int origin, InstanceContext context, int function, int offset)
     {
-        Check(to, count, context, function, offset);
-        Check(from, count, context, function, offset);
+        var target = At(to, count, memory, context, function, offset);
+        var source = At(from, count, origin, context, function, offset);
         Arithmetic.BurnBulk(context, count, function, offset);
-        var target = context.MemoryBase + to;
-        var source = context.MemoryBase + from;
         if (to <= from)
         {
             for (; count > PieceBytes; count -= PieceBytes, target += PieceBytes, source += PieceBytes)
@@ -69,13 +65,11 @@ internal static unsafe class BulkMemory
         Buffer.MemoryCopy(source, target, count, count);
     }
 
-    private static void Check(uint start, uint count, InstanceContext context, int function, int offset)
-    {
-        if ((ulong)start + count > (ulong)context.Memory!.Length)
-        {
-            Trap.Throw(TrapKind.MemoryOutOfBounds, context, function, offset);
-        }
-    }
+    /// <summary>Checks a range, and returns its address. Loads and stores use it for all memories but the first.</summary>
+    public static byte* At(ulong start, uint count, int memory, InstanceContext context, int function, int offset) =>
+        context.Memories[memory] is var target && start + count <= (ulong)target.Length
+            ? target.Base + start
+            : throw Trap.Make(TrapKind.MemoryOutOfBounds, context, function, offset);
 
     private static void Pause(InstanceContext context, int function, int offset)
     {

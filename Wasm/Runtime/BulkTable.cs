@@ -8,7 +8,7 @@ internal static class BulkTable
         var elements = context.Tables[table].Elements;
         if ((uint)index >= (uint)elements.Length)
         {
-            Trap.Throw(TrapKind.TableOutOfBounds, context, function, offset);
+            throw Trap.Make(TrapKind.TableOutOfBounds, context, function, offset);
         }
 
         return elements[index];
@@ -19,7 +19,7 @@ internal static class BulkTable
         var elements = context.Tables[table].Elements;
         if ((uint)index >= (uint)elements.Length)
         {
-            Trap.Throw(TrapKind.TableOutOfBounds, context, function, offset);
+            throw Trap.Make(TrapKind.TableOutOfBounds, context, function, offset);
         }
 
         elements[index] = value;
@@ -63,7 +63,7 @@ internal static class BulkTable
     {
         if ((ulong)start + count > (ulong)elements.Length)
         {
-            Trap.Throw(TrapKind.TableOutOfBounds, context, function, offset);
+            throw Trap.Make(TrapKind.TableOutOfBounds, context, function, offset);
         }
 
         return elements.AsSpan((int)start, (int)count);

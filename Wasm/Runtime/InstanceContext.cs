@@ -61,8 +61,13 @@ internal unsafe class InstanceContext
     /// <summary>Zero, hidden for the same reason; see docs/decisions/0402.</summary>
     public long Zero;
 
-    /// <summary>The memory behind <see cref="MemoryBase"/>.</summary>
-    public Memory? Memory;
+    /// <summary>All memories. The first one is behind <see cref="MemoryBase"/>.</summary>
+    public Memory[] Memories = [];
+
+    public Tag[] Tags = [];
+
+    /// <summary>The exception for which the running function seeks a handler. Invariant: null whenever guest code runs.</summary>
+    public Thrown? Thrown;
 
     /// <summary>Keeps the targets of <see cref="Globals"/> and <see cref="GlobalSlots"/> alive.</summary>
     public (byte[] Slots, nint[] Addresses) Pinned;

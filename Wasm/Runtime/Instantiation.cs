@@ -18,6 +18,8 @@ internal static unsafe class Instantiation
         context.Instance = instance;
         context.Tables = new Table[definition.Tables.Count];
         context.Imports = new FuncRef[definition.ImportedFunctions];
+        context.Memories = new Memory[definition.Memories.Count];
+        context.Tags = [.. definition.Tags.Select(type => new Tag(definition.Types[(int)type]))];
         Resolve(instance, imports, globals);
         var hasData = Own(store, module, context);
         Globals(instance, globals);
@@ -40,7 +42,7 @@ internal static unsafe class Instantiation
 
     private static void Resolve(Instance instance, Imports imports, Global[] globals)
     {
-        var (functions, tables, numbers) = (0, 0, 0);
+        var (functions, tables, numbers, memories, tags) = (0, 0, 0, 0, 0);
         var context = instance.Context;
         foreach (var import in instance.Module.Definition.Imports)
         {
@@ -61,11 +63,15 @@ internal static unsafe class Instantiation
                     );
                     break;
                 case ExternKind.Memory:
-                    context.Memory = Matches(
+                    context.Memories[memories++] = Matches(
                         item is Memory memory && memory.Size.Satisfies(memory.Pages, import.Memory),
                         import,
                         (item as Memory)!
                     );
+                    break;
+                case ExternKind.Tag:
+                    context.Tags[tags] = Matches(item is Tag tag && tag.Type.Equals(context.Tags[tags].Type), import, (item as Tag)!);
+                    tags++;
                     break;
                 default:
                     globals[numbers++] = Matches(item is Global global && global.Type == import.Global, import, (item as Global)!);
@@ -120,10 +126,11 @@ internal static unsafe class Instantiation
             context.Tables[i] = new Table(type, share);
         }
 
-        if (definition.Memories.Count > 0 && !definition.ImportsMemory)
+        for (var i = definition.ImportedMemories; i < definition.Memories.Count; i++)
         {
-            var size = definition.Memories[0];
-            if (size.Minimum > store.Options.MemoryPagesMax)
+            var size = definition.Memories[i];
+            var share = store.Options.MemoryPagesMax / (uint)(definition.Memories.Count - definition.ImportedMemories);
+            if (size.Minimum > share)
             {
                 throw new LinkException(
                     $"a memory of {size.Minimum} pages: more than {nameof(StoreOptions.MemoryPagesMax)} = "
@@ -131,17 +138,17 @@ internal static unsafe class Instantiation
                 );
             }
 
-            context.Memory = new Memory(size, store.Options.MemoryPagesMax);
-            store.Own(context.Memory);
+            context.Memories[i] = new Memory(size, share);
+            store.Own(context.Memories[i]);
             if (module.Image is { } image)
             {
-                context.Memory.Place(image);
+                context.Memories[i].Place(image);
                 hasData = true;
             }
         }
 
-        Core.Invariant.Check((context.Memory is null) == (definition.Memories.Count == 0));
-        context.Memory?.Attach(context);
+        Core.Invariant.Check(!hasData || context.Memories.Length == 1);
+        context.Memories.FirstOrDefault()?.Attach(context);
         return hasData;
     }
 
@@ -204,7 +211,7 @@ internal static unsafe class Instantiation
             if (segment.Mode == SegmentMode.Active)
             {
                 var start = (uint)instance.Evaluate(segment.Start).AsI32();
-                BulkMemory.Init(start, 0, (uint)segment.Bytes.Length, i, instance.Context, -1, segment.Offset);
+                BulkMemory.Init(start, 0, (uint)segment.Bytes.Length, i, (int)segment.Memory, instance.Context, -1, segment.Offset);
             }
         }
     }

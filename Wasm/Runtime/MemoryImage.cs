@@ -37,7 +37,7 @@ internal sealed unsafe partial class MemoryImage : CriticalFinalizerObject
     /// </summary>
     public static MemoryImage? Of(ModuleDefinition module)
     {
-        if (!OperatingSystem.IsLinux() || module.Memories.Count == 0 || module.ImportsMemory || End(module) is not { } end)
+        if (!OperatingSystem.IsLinux() || module.Memories.Count != 1 || module.ImportedMemories > 0 || End(module) is not { } end)
         {
             return null;
         }

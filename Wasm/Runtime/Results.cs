@@ -40,7 +40,7 @@ internal static class Results
     public static void Store(ILGenerator il, ValType type, int index, Action value)
     {
         il.Emit(OpCodes.Ldarg_0);
-        if (type is ValType.FuncRef or ValType.ExternRef)
+        if (type is ValType.FuncRef or ValType.ExternRef or ValType.ExnRef)
         {
             il.Emit(OpCodes.Ldfld, typeof(InstanceContext).GetField(nameof(InstanceContext.ReferenceResults))!);
             il.Emit(OpCodes.Ldc_I4, index);
@@ -58,7 +58,7 @@ internal static class Results
     public static void Load(ILGenerator il, ValType type, int index, Action context)
     {
         context();
-        if (type is ValType.FuncRef or ValType.ExternRef)
+        if (type is ValType.FuncRef or ValType.ExternRef or ValType.ExnRef)
         {
             il.Emit(OpCodes.Ldfld, typeof(InstanceContext).GetField(nameof(InstanceContext.ReferenceResults))!);
             il.Emit(OpCodes.Ldc_I4, index);

@@ -1,19 +1,13 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
 /// The methods that emitted code calls to trap. They take the running instance, the function's index and the instruction's offset. Each
-/// throws, and is never inlined, so that its callers stay small.
+/// returns the exception. The caller throws it, so that the JIT knows the path as cold and saves no registers for it.
 /// </summary>
 internal static class Trap
 {
-    [DoesNotReturn]
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    public static void Throw(TrapKind kind, InstanceContext context, int function, int offset) =>
-        throw Make(kind, context, function, offset);
-
     /// <summary>For <c>unreachable</c>. The block in emitted code ends with a throw.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static Exception Unreachable(InstanceContext context, int function, int offset) =>
@@ -32,6 +26,7 @@ internal static class Trap
         return Make(reason == 0 ? TrapKind.CallStackExhausted : (TrapKind)(reason - 1), context, function, offset);
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static TrapException Make(TrapKind kind, InstanceContext? context, int function, int offset) =>
         new(kind, function, context?.Instance?.Module.NameOf(function) ?? $"function {function}", offset);
 }

@@ -86,5 +86,5 @@ internal static class Truncation
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void Refuse(double a, InstanceContext context, int function, int offset) =>
-        Trap.Throw(double.IsNaN(a) ? TrapKind.InvalidConversionToInteger : TrapKind.IntegerOverflow, context, function, offset);
+        throw Trap.Make(double.IsNaN(a) ? TrapKind.InvalidConversionToInteger : TrapKind.IntegerOverflow, context, function, offset);
 }

@@ -68,7 +68,7 @@ internal sealed class FunctionValidator
         {
             depth += reader.Next().Opcode switch
             {
-                Op.Block or Op.Loop or Op.If => 1,
+                Op.Block or Op.Loop or Op.If or Op.TryTable => 1,
                 Op.End => -1,
                 _ => 0,
             };
@@ -79,7 +79,7 @@ internal sealed class FunctionValidator
     {
         switch (instruction.Opcode)
         {
-            case <= Op.ReturnCallIndirect:
+            case <= Op.ReturnCallIndirect or Op.TryTable:
                 Control(instruction);
                 break;
             case >= Op.LocalGet and <= Op.GlobalSet:
@@ -98,9 +98,13 @@ internal sealed class FunctionValidator
             case Op.Unreachable:
                 _stack.BecomeUnreachable();
                 break;
+            case Op.Throw or Op.ThrowRef:
+                _stack.Pop(instruction.Opcode == Op.Throw ? Tag(instruction.Index) : [ValType.ExnRef]);
+                _stack.BecomeUnreachable();
+                break;
             case Op.Nop:
                 break;
-            case Op.Block or Op.Loop or Op.If:
+            case Op.Block or Op.Loop or Op.If or Op.TryTable:
                 Open(instruction);
                 break;
             case Op.Else:
@@ -138,8 +142,30 @@ internal sealed class FunctionValidator
             _stack.Pop(ValType.I32);
         }
 
+        foreach (var clause in instruction.Catches ?? [])
+        {
+            Catch(clause);
+        }
+
         _stack.Pop(type.Parameters);
         _stack.Enter(instruction.Opcode, type);
+    }
+
+    private ReadOnlySpan<ValType> Tag(uint tag) =>
+        tag < (uint)_module.Tags.Count ? _module.TypeOfTag(tag).Parameters : throw _stack.Invalid($"unknown tag {tag}");
+
+    private void Catch(CatchClause clause)
+    {
+        var values = clause.Tag is { } tag ? Tag(tag) : [];
+        ValType[] passed = clause.PassesReference ? [.. values, ValType.ExnRef] : [.. values];
+        if (!_stack.Label(clause.Label).SequenceEqual(passed))
+        {
+            throw _stack.Invalid("type mismatch: a catch clause passes other values than its label takes");
+        }
+
+        // They count as operands, because the compiler puts them on the stack.
+        _stack.Push(passed);
+        _stack.Pop(passed);
     }
 
     private void Else()

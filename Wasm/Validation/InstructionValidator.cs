@@ -109,7 +109,7 @@ internal sealed class InstructionValidator(ModuleDefinition module, TypeStack st
                 stack.Push(instruction.Type);
                 break;
             case Op.RefIsNull:
-                if (stack.Pop() is not (ValType.FuncRef or ValType.ExternRef or TypeStack.Unknown))
+                if (stack.Pop() is not (ValType.FuncRef or ValType.ExternRef or ValType.ExnRef or TypeStack.Unknown))
                 {
                     throw stack.Invalid("type mismatch: a reference is required");
                 }
@@ -138,7 +138,10 @@ internal sealed class InstructionValidator(ModuleDefinition module, TypeStack st
         stack.Pop(ValType.I32);
         var first = stack.Pop();
         var second = stack.Pop();
-        if (first is ValType.FuncRef or ValType.ExternRef || second is ValType.FuncRef or ValType.ExternRef)
+        if (
+            first is ValType.FuncRef or ValType.ExternRef or ValType.ExnRef
+            || second is ValType.FuncRef or ValType.ExternRef or ValType.ExnRef
+        )
         {
             throw stack.Invalid("type mismatch: a select of references must state its type");
         }
@@ -164,9 +167,9 @@ internal sealed class InstructionValidator(ModuleDefinition module, TypeStack st
         stack.Push(instruction.Type);
     }
 
-    private void Memory()
+    private void Memory(uint index)
     {
-        if (module.Memories.Count == 0)
+        if (index >= (uint)module.Memories.Count)
         {
             throw stack.Invalid("unknown memory");
         }
@@ -174,7 +177,7 @@ internal sealed class InstructionValidator(ModuleDefinition module, TypeStack st
 
     private void Aligned(in Instruction instruction, int natural)
     {
-        Memory();
+        Memory(instruction.Memory);
         if (instruction.Index > natural)
         {
             throw stack.Invalid("alignment must not be larger than natural");
@@ -185,7 +188,7 @@ internal sealed class InstructionValidator(ModuleDefinition module, TypeStack st
     {
         if (instruction.Opcode >= Op.MemorySize)
         {
-            Memory();
+            Memory(instruction.Memory);
             if (instruction.Opcode == Op.MemoryGrow)
             {
                 stack.Pop(ValType.I32);
@@ -214,7 +217,7 @@ internal sealed class InstructionValidator(ModuleDefinition module, TypeStack st
         switch (instruction.Opcode)
         {
             case Op.MemoryInit:
-                Memory();
+                Memory(instruction.Memory);
                 DataSegment(instruction.Index);
                 PopThree();
                 break;
@@ -222,7 +225,7 @@ internal sealed class InstructionValidator(ModuleDefinition module, TypeStack st
                 DataSegment(instruction.Index);
                 break;
             case Op.MemoryCopy or Op.MemoryFill:
-                Memory();
+                Memory(Math.Max(instruction.Memory, instruction.Second));
                 PopThree();
                 break;
             case Op.TableInit:

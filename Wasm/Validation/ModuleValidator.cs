@@ -12,9 +12,10 @@ internal static class ModuleValidator
         Counts(module, limits);
         Functions(module);
         Sizes(module);
-        Globals(module);
+        Tags(module);
+        Globals(module, limits);
         Exports(module);
-        Segments(module);
+        Segments(module, limits.Version3 ? module.Globals.Count : module.ImportedGlobals);
         Start(module);
         var functions = new FunctionValidator(module, limits);
         for (var i = 0; i < module.Bodies.Count; i++)
@@ -31,7 +32,8 @@ internal static class ModuleValidator
         Within(module.Functions.Count, limits.FunctionsMax, nameof(ModuleLimits.FunctionsMax));
         Within(module.Globals.Count, limits.GlobalsMax, nameof(ModuleLimits.GlobalsMax));
         Within(module.Tables.Count, limits.TablesMax, nameof(ModuleLimits.TablesMax));
-        if (module.Memories.Count > 1)
+        Within(module.Memories.Count, ModuleLimits.MemoriesMax, nameof(ModuleLimits.MemoriesMax));
+        if (module.Memories.Count > 1 && !limits.Version3)
         {
             throw Invalid(0, "multiple memories");
         }
@@ -47,7 +49,7 @@ internal static class ModuleValidator
 
     private static void Functions(ModuleDefinition module)
     {
-        foreach (var type in module.Functions)
+        foreach (var type in module.Functions.Concat(module.Tags))
         {
             if (type >= (uint)module.Types.Count)
             {
@@ -82,11 +84,30 @@ internal static class ModuleValidator
         }
     }
 
-    private static void Globals(ModuleDefinition module)
+    private static void Tags(ModuleDefinition module)
     {
-        foreach (var global in module.OwnGlobals)
+        var types = module.Tags.ConvertAll(type => module.Types[(int)type]);
+        if (types.Exists(static type => type.Results.Length > 0))
         {
-            Constant(module, global.Initial, global.Type.Type);
+            throw Invalid(0, "non-empty tag result type");
+        }
+
+        // Tables and chains of exceptions would let a guest fill the heap of the host.
+        types.ForEach(static type => Within(type.Parameters.Length, ModuleLimits.TagParametersMax, nameof(ModuleLimits.TagParametersMax)));
+        if (
+            types.Exists(static type => type.Parameters.Contains(ValType.ExnRef))
+            || module.Tables.Exists(static table => table.Element == ValType.ExnRef)
+        )
+        {
+            throw new ModuleException(ModuleFault.LimitExceeded, 0, "the managed engine keeps no exceptions in tables or in exceptions");
+        }
+    }
+
+    private static void Globals(ModuleDefinition module, ModuleLimits limits)
+    {
+        foreach (var (before, global) in module.OwnGlobals.Index())
+        {
+            Constant(module, global.Initial, global.Type.Type, module.ImportedGlobals + (limits.Version3 ? before : 0));
         }
     }
 
@@ -100,6 +121,7 @@ internal static class ModuleValidator
                 ExternKind.Function => (module.Functions.Count, "function"),
                 ExternKind.Table => (module.Tables.Count, "table"),
                 ExternKind.Memory => (module.Memories.Count, "memory"),
+                ExternKind.Tag => (module.Tags.Count, "tag"),
                 _ => (module.Globals.Count, "global"),
             };
             if (export.Index >= (uint)count)
@@ -116,16 +138,20 @@ internal static class ModuleValidator
             {
                 module.DeclaredReferences.Add(export.Index);
             }
+            else if (export is { Kind: ExternKind.Memory, Name: "memory" })
+            {
+                module.HostMemory = (int)export.Index;
+            }
         }
     }
 
-    private static void Segments(ModuleDefinition module)
+    private static void Segments(ModuleDefinition module, int globals)
     {
         foreach (var element in module.Elements)
         {
             foreach (var item in element.Items)
             {
-                Constant(module, item, element.Type);
+                Constant(module, item, element.Type, globals);
             }
 
             if (element.Mode == SegmentMode.Active)
@@ -140,7 +166,7 @@ internal static class ModuleValidator
                     throw Invalid(element.Offset, "type mismatch: table and segment have different reference types");
                 }
 
-                Constant(module, element.Start, ValType.I32);
+                Constant(module, element.Start, ValType.I32, globals);
             }
         }
 
@@ -153,7 +179,7 @@ internal static class ModuleValidator
                     throw Invalid(data.Offset, $"unknown memory {data.Memory}");
                 }
 
-                Constant(module, data.Start, ValType.I32);
+                Constant(module, data.Start, ValType.I32, globals);
             }
         }
     }
@@ -177,23 +203,31 @@ internal static class ModuleValidator
         }
     }
 
-    private static void Constant(ModuleDefinition module, in ConstantExpression expression, ValType wanted)
+    private static void Constant(ModuleDefinition module, in ConstantExpression expression, ValType wanted, int globals)
     {
-        if (expression.Opcode == -1)
-        {
-            throw Invalid(expression.Offset, "type mismatch: a constant expression must have one instruction");
-        }
-
-        if (TypeOf(module, expression) != wanted)
+        if (TypeOf(module, expression, globals) != wanted)
         {
             throw Invalid(expression.Offset, $"type mismatch: a constant of type {wanted} is required");
         }
     }
 
-    private static ValType TypeOf(ModuleDefinition module, in ConstantExpression expression)
+    /// <summary>Arithmetic never changes a type, so all steps must have the same one.</summary>
+    private static ValType TypeOf(ModuleDefinition module, List<ConstantExpression> steps, int globals)
+    {
+        var (types, depth) = (steps.Select(step => TypeOf(module, step, globals)).Distinct().ToArray(), 0);
+        return steps.TrueForAll(step => (depth += step.IsArithmetic ? -1 : 1) > 0) && depth == 1 && types is [var type]
+            ? type
+            : TypeStack.Unknown;
+    }
+
+    private static ValType TypeOf(ModuleDefinition module, in ConstantExpression expression, int globals)
     {
         switch (expression.Opcode)
         {
+            case -1:
+                return TypeOf(module, expression.Steps!, globals);
+            case >= Op.I32Add and <= Op.I64Mul:
+                return expression.Opcode < Op.I64Add ? ValType.I32 : ValType.I64;
             case Op.V128Const:
                 return ValType.V128;
             case Op.RefNull:
@@ -207,8 +241,8 @@ internal static class ModuleValidator
                 module.DeclaredReferences.Add(expression.Index);
                 return ValType.FuncRef;
             case Op.GlobalGet:
-                // Constant expressions can only use imported globals, and only immutable ones are constant.
-                if (expression.Index >= (uint)module.ImportedGlobals)
+                // Constant expressions can only use the first globals, and only immutable ones are constant.
+                if (expression.Index >= (uint)globals)
                 {
                     throw Invalid(expression.Offset, $"unknown global {expression.Index}");
                 }

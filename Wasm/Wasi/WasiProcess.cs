@@ -87,6 +87,9 @@ public sealed class WasiProcess : IDisposable
     public static uint Run(IInstance instance)
     {
         ArgumentNullException.ThrowIfNull(instance);
+
+        // An instantiation needs more stack than most programs, and thousands of these may wait.
+        GuestThread.TrimStack();
         try
         {
             instance.Call("_start");

@@ -52,4 +52,31 @@ internal static partial class EngineApi
 
     [LibraryImport(Library.Name, EntryPoint = "wasmtime_engine_increment_epoch")]
     public static partial void IncrementEpoch(nint engine);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_pooling_allocation_config_new")]
+    public static partial nint NewPool();
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_pooling_allocation_config_delete")]
+    public static partial void DeletePool(nint pool);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_pooling_allocation_config_total_core_instances_set")]
+    public static partial void SetPoolInstances(nint pool, int count);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_pooling_allocation_config_total_memories_set")]
+    public static partial void SetPoolMemories(nint pool, int count);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_pooling_allocation_config_total_tables_set")]
+    public static partial void SetPoolTables(nint pool, int count);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_pooling_allocation_config_total_gc_heaps_set")]
+    public static partial void SetPoolHeaps(nint pool, int count);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_pooling_allocation_config_total_stacks_set")]
+    public static partial void SetPoolStacks(nint pool, int count);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_pooling_allocation_config_table_elements_set")]
+    public static partial void SetPoolElements(nint pool, nint count);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_pooling_allocation_strategy_set")]
+    public static partial void SetPool(nint config, nint pool);
 }

@@ -93,4 +93,10 @@ internal static unsafe partial class ModuleApi
 
     [LibraryImport(Library.Name, EntryPoint = "wasmtime_linker_delete")]
     public static partial void DeleteLinker(nint linker);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_linker_instantiate_pre")]
+    public static partial nint Prepare(nint linker, nint module, ref nint prepared);
+
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_instance_pre_delete")]
+    public static partial void DeletePrepared(nint prepared);
 }

@@ -34,8 +34,8 @@ internal static unsafe partial class StoreApi
     [LibraryImport(Library.Name, EntryPoint = "wasmtime_context_get_fuel")]
     public static partial nint GetFuel(nint context, out long fuel);
 
-    [LibraryImport(Library.Name, EntryPoint = "wasmtime_linker_instantiate")]
-    public static partial nint Instantiate(nint linker, nint context, nint module, out StoreItem instance, ref nint trap);
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_instance_pre_instantiate")]
+    public static partial nint Instantiate(nint prepared, nint context, out StoreItem instance, ref nint trap);
 
     [LibraryImport(Library.Name, EntryPoint = "wasmtime_instance_export_get", StringMarshalling = StringMarshalling.Utf8)]
     [return: MarshalAs(UnmanagedType.U1)]

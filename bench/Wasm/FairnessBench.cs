@@ -9,7 +9,7 @@ namespace Wetware.Bench.Wasm;
 internal static class FairnessBench
 {
     // Its _start is an endless loop.
-    private static readonly byte[] s_spin = Convert.FromHexString(
+    public static readonly byte[] Spin = Convert.FromHexString(
         "0061736d0100000001040160000003020100070a01065f737461727400000a0901070003400c000b0b"
     );
 
@@ -33,9 +33,10 @@ internal static class FairnessBench
         await using var client = await WetwareClient.ConnectAsync([$"{node.Addresses[0]}"], WetwareClientOptions.Default);
         var programs = client.Session.Processes;
         var all = Math.Min(Environment.ProcessorCount, WetwareOptions.Default.Processes.SessionCountMax);
-        foreach (var count in new[] { 0, all, 0, all })
+        foreach (var count in new[] { 0, all, 0, all, 0, all })
         {
-            var spinning = await Task.WhenAll(Enumerable.Range(0, count).Select(_ => programs.StartAsync(s_spin, new ProcessRequest())));
+            var spinning = await Task.WhenAll(Enumerable.Range(0, count).Select(_ => programs.StartAsync(Spin, new ProcessRequest())));
+            await Task.Delay(Math.Min(calls, 300));
             var times = new double[calls];
             for (var i = 0; i < calls; i++)
             {

@@ -1,11 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Wasm;
-using Wetware.Wasmtime;
 
 namespace Wetware.Bench.Wasm;
 
-/// <summary>Runs kernels that clang compiled, in both engines and V8 in turn, and natively. Fails if a result is wrong.</summary>
+/// <summary>Runs kernels that clang compiled, in the managed engine and V8 in turn, and natively. Fails if a result is wrong.</summary>
 internal static class KernelBench
 {
     private const int Turns = 4;
@@ -21,22 +20,19 @@ internal static class KernelBench
         }
 
         var ours = new Dictionary<string, double>();
-        var wasmtime = new Dictionary<string, double>();
         var theirs = new Dictionary<string, double>();
         var failed = 0;
         for (var turn = 0; turn < (smoke ? 1 : Turns); turn++)
         {
             // Compiles again for each turn, because the position of the code in memory affects the time by a few per cent.
-            failed += Ours(new ManagedEngine(), module, smoke ? 1 : Rounds, ours);
+            failed += Ours(module, smoke ? 1 : Rounds, ours);
             if (!smoke)
             {
-                failed += Ours(new WasmtimeEngine(), module, Rounds, wasmtime);
                 Best(theirs, NodeRun.Kernels(module, Rounds));
             }
         }
 
         Compare(ours, "V8", theirs);
-        Compare(ours, "Wasmtime", wasmtime);
         if (!smoke && NativeRun.Kernels(Turns * Rounds).TryGetValue(Hash, out var native))
         {
             var argument = Array.Find(Kernels.All, static kernel => kernel.Name == Hash).Argument;
@@ -52,11 +48,11 @@ internal static class KernelBench
         return failed == 0 ? 0 : 1;
     }
 
-    private static int Ours(IEngine engine, byte[] module, int rounds, Dictionary<string, double> best)
+    private static int Ours(byte[] module, int rounds, Dictionary<string, double> best)
     {
         var failed = 0;
         using var store = new Store(new StoreOptions { MemoryPagesMax = 4096 });
-        var instance = engine.Compile(module).Instantiate(store, new Imports());
+        var instance = CompiledModule.Compile(module).Instantiate(store, new Imports());
         foreach (var (name, argument, expected) in Kernels.All)
         {
             var kernel = Kernels.Bind(instance, name);

@@ -22,6 +22,15 @@ internal static class RealModules
             )
         );
 
+    /// <summary>The twenty kernels of kernels.c.</summary>
+    public static byte[]? Kernels()
+    {
+        using var text = new StreamReader(typeof(RealModules).Assembly.GetManifestResourceStream("kernels.c")!);
+        return Build("c", text.ReadToEnd(), static (source, output) =>
+            ("clang", ["--target=wasm32-wasi", "-O2", "-nostartfiles", "-Wl,--no-entry", "-Wl,--strip-all", "-o", output, source])
+        );
+    }
+
     /// <summary>About 2 MB: the Go program that the tests run, with the whole runtime of Go 1.23 for WASI.</summary>
     public static byte[] Go()
     {

@@ -60,14 +60,32 @@ internal static class StartBench
         Console.WriteLine(Stopwatch.GetElapsedTime(start).TotalMilliseconds.ToString(CultureInfo.InvariantCulture));
         if (module.Imports.Any(static import => import.Module == WasiProcess.ModuleName))
         {
-            start = Stopwatch.GetTimestamp();
-            using var store = new Store();
-            using var wasi = new WasiProcess(new WasiOptions());
-            _ = WasiProcess.Run(Instance.Create(store, module, wasi.Define(new Imports())));
-            Console.WriteLine(Stopwatch.GetElapsedTime(start).TotalMilliseconds.ToString(CultureInfo.InvariantCulture));
+            Console.WriteLine(RunOnce(module).ToString(CultureInfo.InvariantCulture));
         }
 
         return 0;
+    }
+
+    /// <summary>The first run of a program on the managed engine, in a process that has run other programs.</summary>
+    public static void FirstRuns(byte[] bytes)
+    {
+        _ = RunOnce(CompiledModule.Compile(bytes));
+        var (lazy, helped, prepared) = (CompiledModule.Compile(bytes), CompiledModule.Compile(bytes), CompiledModule.Compile(bytes));
+        Console.Write($"  managed, first run (goal 250): {RunOnce(lazy):0} ms, ");
+        var helpers = Task.Run(helped.Prepare);
+        Console.Write($"{RunOnce(helped):0} ms during a preparation, ");
+        prepared.Prepare();
+        helpers.Wait();
+        Console.WriteLine($"{RunOnce(prepared):0} ms after it");
+    }
+
+    private static double RunOnce(CompiledModule module)
+    {
+        var start = Stopwatch.GetTimestamp();
+        using var store = new Store();
+        using var wasi = new WasiProcess(new WasiOptions());
+        _ = WasiProcess.Run(Instance.Create(store, module, wasi.Define(new Imports())));
+        return Stopwatch.GetElapsedTime(start).TotalMilliseconds;
     }
 
     private static void Row(string name, byte[] bytes, bool smoke)

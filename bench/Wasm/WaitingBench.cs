@@ -10,18 +10,25 @@ using Wetware.Wasmtime;
 namespace Wetware.Bench.Wasm;
 
 /// <summary>
-/// Measures the cost of a process that waits for its socket: a thousand of them, started through an executor over a connection in memory.
+/// Measures the cost of a process that waits for its socket: as many as the system allows, up to 10,000.
 /// </summary>
 internal static class WaitingBench
 {
     // A program that waits in poll_oneoff for its socket of module "ww", to which nothing is written. It uses one page of its memory.
-    private static readonly byte[] s_program = Convert.FromBase64String(
+    public static readonly byte[] Wait = Convert.FromBase64String(
         "AGFzbQEAAAABEANgAAF/YAR/f39/AX9gAAACNgICd3cKc29ja19jbG9zZQAAFndhc2lfc25hcHNob3RfcHJldmlldzELcG9sbF9vbmVvZmYAAQMCAQIFA"
             + "wEAAQcTAgZtZW1vcnkCAAZfc3RhcnQAAgoRAQ8AQQBBwABBAUGAARABGgsLEAEAQQgLCgEAAAAAAAAA6AM="
     );
 
     public static int Run(bool smoke) =>
-        new[] { "wasmtime", "managed" }.Sum(engine => RunAsync(engine, smoke ? 20 : 1000).GetAwaiter().GetResult());
+        new[] { "wasmtime", "managed" }.Sum(engine => RunAsync(engine, smoke ? 20 : CountMax()).GetAwaiter().GetResult());
+
+    /// <summary>A process takes ten mappings, and guests get three quarters of all.</summary>
+    private static int CountMax()
+    {
+        const string Setting = "/proc/sys/vm/max_map_count";
+        return File.Exists(Setting) ? Math.Min(10_000, int.Parse(File.ReadAllText(Setting), CultureInfo.InvariantCulture) / 14) : 1_000;
+    }
 
     private static async Task<int> RunAsync(string engine, int count)
     {
@@ -44,13 +51,13 @@ internal static class WaitingBench
         var running = new List<RemoteProcess>();
         for (var i = 0; i < 10; i++)
         {
-            running.Add(await processes.StartAsync(s_program, new ProcessRequest("wait")));
+            running.Add(await processes.StartAsync(Wait, new ProcessRequest("wait")));
         }
 
         var (resident, managed) = await SettledAsync();
         for (var i = 0; i < count; i++)
         {
-            running.Add(await processes.StartAsync(s_program, new ProcessRequest("wait")));
+            running.Add(await processes.StartAsync(Wait, new ProcessRequest("wait")));
         }
 
         var (residentAfter, managedAfter) = await SettledAsync();

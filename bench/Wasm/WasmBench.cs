@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Bench.Start;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.Wasm;
@@ -9,6 +10,9 @@ internal static class WasmBench
     private static readonly (string Name, Func<bool, int> Run)[] Parts =
     [
         ("kernels", KernelBench.Run),
+        ("engines", EngineBench.Run),
+        ("instances", LifeBench.Instances),
+        ("kills", LifeBench.Kills),
         ("start", StartBench.Run),
         ("border", BorderBench.Run),
         ("waiting", WaitingBench.Run),
@@ -22,6 +26,15 @@ internal static class WasmBench
             .. Parts.Select(static part => part.Name),
         ]);
         var cold = new Option<string>("--cold") { Hidden = true };
+        var programs = new Option<string[]>("--program")
+        {
+            Description = "Instead, time 'ww run' of this file, which must print something.",
+        };
+        var ww = new Option<string>("--ww")
+        {
+            Description = "The command for --program.",
+            DefaultValueFactory = static _ => WwProgram.Built,
+        };
         var command = new Command(
             "wasm",
             "The WebAssembly engine compared with V8: kernels, compile times, instances, and calls between host and guest."
@@ -30,11 +43,35 @@ internal static class WasmBench
             names,
             smoke,
             cold,
+            programs,
+            ww,
         };
         command.SetAction(parsed =>
-            parsed.GetValue(cold) is { } path ? StartBench.Cold(path) : Run(parsed.GetValue(names)!, parsed.GetValue(smoke))
+            parsed.GetValue(cold) is { } path ? StartBench.Cold(path)
+            : parsed.GetValue(programs) is [_, ..] files ? Time(new WwProgram(parsed.GetValue(ww)!), files)
+            : Run(parsed.GetValue(names)!, parsed.GetValue(smoke))
         );
         return command;
+    }
+
+    private static int Time(WwProgram ww, string[] files)
+    {
+        foreach (var file in files)
+        {
+            Console.WriteLine(
+                $"{Path.GetFileName(file)}: {Median("wasmtime", 7):0} ms on Wasmtime (goal 150), {Median("managed", 1):0} ms managed"
+            );
+            StartBench.FirstRuns(File.ReadAllBytes(file));
+
+            double Median(string engine, int runs) =>
+                ww.TimeAsync(runs, CancellationToken.None, "run", "--engine", engine, file)
+                    .GetAwaiter()
+                    .GetResult()
+                    .Order()
+                    .ElementAt(runs / 2);
+        }
+
+        return 0;
     }
 
     private static int Run(string[] names, bool smoke)

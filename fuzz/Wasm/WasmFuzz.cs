@@ -126,7 +126,8 @@ internal static class WasmFuzz
             var mutant = Mutant(ref random, seed + (ulong)(i / 10));
             try
             {
-                var module = CompiledModule.Compile(mutant, new CompileOptions { Fuel = true });
+                // Version 2, because older releases of Node.js must accept the same mutants.
+                var module = CompiledModule.Compile(mutant, new CompileOptions { Fuel = true, Version3 = false });
                 accepted.Add(new { module = Convert.ToBase64String(mutant) });
                 Exercise(module);
             }

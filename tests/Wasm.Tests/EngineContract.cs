@@ -79,6 +79,7 @@ public abstract class EngineContract(IEngine engine)
         var limits = new StoreOptions { MemoryPagesMax = 3, TableElementsMax = 100 };
         var instance = Start("""(memory 1) (func (export "grow") (result i32) (memory.grow (i32.const 2)))""", limits: limits);
         Assert.Equal((1, -1), (instance.Call("grow")[0].AsI32(), instance.Call("grow")[0].AsI32()));
+        Assert.Throws<LinkException>(() => Start("(memory 2) (memory 2)", limits: limits));
         Assert.Throws<LinkException>(() => Start("(memory 4)", limits: limits));
         Assert.Throws<LinkException>(() => Start("(table 60 funcref) (table 60 funcref)", limits: limits));
     }
@@ -103,6 +104,53 @@ public abstract class EngineContract(IEngine engine)
         var steps = string.Concat(Enumerable.Repeat("local.get 0 f64.const 2 f64.add local.set 0 ", 20_000));
         var instance = Start($"""(func (export "go") (param f64) (result f64) {steps} local.get 0)""");
         Assert.Equal(40_001.0, instance.Call("go", Value.From(1.0))[0].AsF64());
+    }
+
+    [Theory]
+    [InlineData("(global.get $g)")]
+    [InlineData("(memory.copy $a $b (i32.const 0) (i32.const 7) (i32.const 1)) (i32.load $a (i32.const 0))")]
+    [InlineData("(drop (memory.grow $b (i32.const 1))) (i32.store $b (i32.const 70000) (i32.const 7)) (i32.load $b (i32.const 70000))")]
+    [InlineData("(try_table (catch $t 0) (i32.eqz (global.get $g)) (call $throw) drop) unreachable")]
+    [InlineData("(block (try_table (catch $t 1) (try_table (catch $other 1) (call $throw)))) unreachable")]
+    [InlineData(
+        "(try_table (catch $t 0) (block (result exnref) (try_table (catch_all_ref 0) call $throw) unreachable) throw_ref) unreachable"
+    )]
+    [InlineData("(block (try_table (catch_all 0) (call $throw))) (i32.add (i32.load (i32.const 70000)) (i32.const 7))")]
+    [InlineData("(loop (try_table (catch_all 0) (throw $other))) unreachable", TrapKind.FuelExhausted)]
+    [InlineData("(block (try_table (catch_all 0) (call $trap))) (i32.const 7)", TrapKind.Unreachable)]
+    [InlineData("(try_table (catch $t 0) (drop (call $go))) (i32.const 7)", TrapKind.CallStackExhausted)]
+    [InlineData("(i32.load $b offset=4294967295 (i32.const 1))", TrapKind.MemoryOutOfBounds)]
+    [InlineData("(call $throw) (i32.const 7)", TrapKind.Other)]
+    [InlineData("(throw_ref (ref.null exn))", TrapKind.Other)]
+    public void Exceptions_memories_and_constants_of_version_3_work(string code, TrapKind? trap = null)
+    {
+        var instance = Start(
+            $"""
+            (memory $a 1) (memory $b (export "memory") 1) (tag $t (param i32)) (tag $other)
+            (global $g i32 (i32.sub (i32.mul (i32.const 3) (i32.const 4)) (i32.const 5)))
+            (data (memory $b) (global.get $g) "\07")
+            (func $throw (drop (memory.grow (i32.const 1))) (throw $t (i32.const 7)))
+            (func $trap unreachable)
+            (func $go (export "go") (result i32) {code})
+            """,
+            limits: new StoreOptions { Fuel = trap == TrapKind.FuelExhausted ? 1_000 : null }
+        );
+        Assert.True(instance.TrySpan(7, 1, out var seen) && seen[0] == 7);
+        Assert.True(trap is null ? instance.Call("go")[0].AsI32() == 7 : Guests.TrapOf(() => instance.Call("go")) == trap);
+    }
+
+    [Fact]
+    public void A_select_agrees_with_the_comparison_before_it()
+    {
+        int[] edges = [int.MinValue, -1, 0, 1, int.MaxValue];
+        var pairs = "lt_s lt_u gt_s gt_u le_s le_u ge_s ge_u"
+            .Split(' ')
+            .Select(static name =>
+                $"(select (i32.const 1) (i32.const 0) (i32.{name} (local.get 0) (local.get 1))) (i32.{name} (local.get 0) (local.get 1))"
+            );
+        var code = string.Concat(pairs.Select(static pair => $"{pair} (if (i32.ne) (then unreachable))"));
+        var instance = Start($"""(func (export "go") (param i32 i32) {code})""");
+        Assert.All(edges, left => Assert.All(edges, right => instance.Call("go", Value.From(left), Value.From(right))));
     }
 
     protected IInstance Start(string text, Imports? imports = null, StoreOptions? limits = null) =>

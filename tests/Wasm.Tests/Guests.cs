@@ -12,7 +12,7 @@ internal static class Guests
 
     public static TheoryData<string> Engines() => ["managed", "wasmtime"];
 
-    public static IEngine Engine(string name) => name == "managed" ? new ManagedEngine() : new WasmtimeEngine();
+    public static IEngine Engine(string name) => name == "managed" ? new ManagedEngine() : new WasmtimeEngine { CompilesInProcess = true };
 
     /// <summary>An instance of a program, which is compiled once for all tests.</summary>
     public static IInstance Start(string engine, string name, Imports imports) =>

@@ -1,13 +1,15 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Wetware.Testing;
 using Wetware.Wasm.Wasi;
 
 namespace Wetware.Wasm.Tests;
 
-/// <summary>The published suite: WASI_TESTSUITE names a checkout of WebAssembly/wasi-testsuite, branch prod/testsuite-base.</summary>
+/// <summary>WebAssembly/wasi-testsuite, branch prod/testsuite-base, from WASI_TESTSUITE or ../shared/conformance/wasi.</summary>
 public class WasiSuiteTests
 {
-    private static readonly string? s_suite = Environment.GetEnvironmentVariable("WASI_TESTSUITE");
+    private static readonly string? s_suite = Environment.GetEnvironmentVariable("WASI_TESTSUITE")
+        ?? Array.Find([Path.Combine(Conformance.Root, "../shared/conformance/wasi")], Directory.Exists);
 
     public static MatrixTheoryData<string, string> Programs() =>
         new(
@@ -23,7 +25,7 @@ public class WasiSuiteTests
     [MemberData(nameof(Programs))]
     public void A_program_of_the_suite_passes(string engine, string path)
     {
-        Assert.SkipWhen(s_suite is null, "WASI_TESTSUITE is not set");
+        Assert.SkipWhen(s_suite is null, "WASI_TESTSUITE is not set, and ../shared/conformance/wasi is absent");
         var file = Path.ChangeExtension(path, "json");
         var spec = JsonNode.Parse(File.Exists(file) ? File.ReadAllText(file) : "{}")!;
         var root = Directory.CreateTempSubdirectory();

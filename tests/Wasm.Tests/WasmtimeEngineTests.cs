@@ -73,6 +73,19 @@ public sealed class WasmtimeEngineTests() : EngineContract(new WasmtimeEngine())
     }
 
     [Fact]
+    public void A_pooled_instance_starts_clean_and_a_full_pool_refuses()
+    {
+        const string Swap = """(func (export "go") (result i32) (i32.load (i32.const 0)) (i32.store (i32.const 0) (i32.const 9)))""";
+        var module = new WasmtimeEngine { PooledInstances = 1 }.Compile(Wat.Bytes($"""(module (memory (data "a")) {Swap})"""));
+        for (var i = 0; i < 2; i++)
+        {
+            using var store = new Store();
+            Assert.Equal('a', module.Instantiate(store, new Imports()).Call("go")[0].AsI32());
+            Assert.Throws<LinkException>(() => module.Instantiate(store, new Imports()));
+        }
+    }
+
+    [Fact]
     public void The_layouts_are_those_of_the_package() =>
         Assert.Contains(
             $"\"Wasmtime\" Version=\"{Library.Version}\"",

@@ -53,6 +53,6 @@ internal sealed class CompileQueue(TimeSpan shortTime)
     }
 
     // On a thread of its own, because the few threads of the pool serve the node's connections.
-    public static Task<IModule> StartAsync(Func<CancellationToken, IModule> compile, CancellationToken stop) =>
+    private static Task<IModule> StartAsync(Func<CancellationToken, IModule> compile, CancellationToken stop) =>
         Task.Factory.StartNew(() => compile(stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

@@ -23,8 +23,8 @@ public sealed record ProcessOptions
     [Setting("Engine of programs that name none: wasmtime or managed. By default, the first that loads.", "--engine", Value = "name")]
     public string Engine { get; init; } = "";
 
-    /// <summary>The newest version of WebAssembly that programs may use. The managed engine has version 2.</summary>
-    [Setting("Newest version of WebAssembly that programs may use. The managed engine has version 2.", Min = "2", Max = "3")]
+    /// <summary>The newest version of WebAssembly that programs may use. The managed engine has a part of 3.</summary>
+    [Setting("Newest version of WebAssembly that programs may use. The managed engine has a part of 3.", Min = "2", Max = "3")]
     public int WasmVersion { get; init; } = 3;
 
     /// <summary>The folders of this machine that every program sees.</summary>

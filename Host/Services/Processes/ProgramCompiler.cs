@@ -69,7 +69,11 @@ internal sealed class ProgramCompiler
         }
         catch (ModuleException refused)
         {
-            throw new WetwareException(FailureReason.Invalid, "the module was rejected: " + refused.Message);
+            var advice =
+                engine is ManagedEngine && refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) }
+                    ? "; if it uses memory64, typed references, GC or relaxed SIMD, it needs --engine wasmtime"
+                    : "";
+            throw new WetwareException(FailureReason.Invalid, $"the module was rejected: {refused.Message}{advice}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -82,7 +86,16 @@ internal sealed class ProgramCompiler
 
     /// <summary>Compiles for the default engine beside the queue, so that it takes no account's turn.</summary>
     public Task PrepareAsync(Cid cid, byte[] bytecode) =>
-        CompileQueue.StartAsync(stop => Compile(_default.Value, cid.ToString(), bytecode, PeerId.None, stop), CancellationToken.None);
+        Task.Factory.StartNew(
+            () =>
+            {
+                using var thread = ProgramThread.Enter(PeerId.None, _reserved);
+                (_modules.Get(_default.Value, cid.ToString(), bytecode) as CompiledModule)?.Prepare();
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
 
     /// <summary>Null for a user without a home.</summary>
     private static string? UserFolder()

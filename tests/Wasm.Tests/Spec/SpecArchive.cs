@@ -19,7 +19,10 @@ internal static class SpecArchive
             .Select(static path => Path.GetFileNameWithoutExtension(path))
             .Order(StringComparer.Ordinal);
 
-    private static string FullPath => Path.GetFullPath(Path.Combine(Conformance.Root, "..", "shared", Relative));
+    /// <summary>WASM_TESTSUITE names another archive of the same form, with files of WebAssembly 3.0.</summary>
+    public static string? Newer => Environment.GetEnvironmentVariable("WASM_TESTSUITE");
+
+    private static string FullPath => Newer ?? Path.GetFullPath(Path.Combine(Conformance.Root, "..", "shared", Relative));
 
     public static byte[] Bytes(string folder, string name) => Content.Value[folder + "/" + name];
 

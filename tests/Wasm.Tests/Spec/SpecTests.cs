@@ -2,19 +2,20 @@ using System.Runtime.ExceptionServices;
 
 namespace Wetware.Wasm.Tests.Spec;
 
-/// <summary>All assertions of the core test suite, file by file. Modules in text form are skipped and counted.</summary>
+/// <summary>All assertions of the core test suite, file by file, on both engines. Skipped commands are counted.</summary>
 public class SpecTests
 {
-    public static TheoryData<string> Files() => SpecArchive.IsPresent ? new(SpecArchive.Names) : new("absent");
+    public static MatrixTheoryData<string, string> Files() =>
+        new(["managed", "wasmtime"], SpecArchive.IsPresent ? SpecArchive.Names : ["absent"]);
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void Assertions_of_a_file_hold(string name)
+    public void Assertions_of_a_file_hold(string engine, string name)
     {
         Assert.SkipUnless(SpecArchive.IsPresent, "../shared/conformance/wasm/core-2.0.tar.gz is absent");
-        using var script = new SpecScript(name, CompileOptions.Default);
+        using var script = new SpecScript(name, Guests.Engine(engine), new CompileOptions { Version3 = SpecArchive.Newer is not null });
         OnGuestThread(script.Run);
-        TestContext.Current.TestOutputHelper!.WriteLine($"{name}: {script.Passed} passed, {script.Skipped} skipped (text form)");
+        TestContext.Current.TestOutputHelper!.WriteLine($"{engine} {name}: {script.Passed} passed, {script.Skipped} skipped");
         Assert.True(script.Failures.Count == 0, $"{script.Failures.Count} failures\n" + string.Join('\n', script.Failures.Take(10)));
         Assert.True(script.Passed + script.Skipped > 0);
     }
