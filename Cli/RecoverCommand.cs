@@ -97,6 +97,11 @@ internal static class RecoverCommand
 
     private static void TellLosses(ClusterRecovery recovery)
     {
+        foreach (var (queue, count) in recovery.LostMessages)
+        {
+            Console.WriteLine($"{count} messages of queue '{queue}' are damaged, and will be lost.");
+        }
+
         if (recovery.Damaged > 0)
         {
             Console.WriteLine($"{recovery.Damaged} entries behind that are damaged, and will be lost.");

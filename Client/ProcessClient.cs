@@ -119,6 +119,18 @@ public sealed class ProcessClient
             cancellationToken
         );
 
+    /// <summary>Returns the last 1,024 bytes that a running program has written, output and errors together.</summary>
+    /// <exception cref="WetwareException">The program has ended, or belongs to another account.</exception>
+    public Task<byte[]> TailAsync(uint pid, CancellationToken cancellationToken = default) =>
+        RpcFailures.TranslateAsync(
+            async () =>
+            {
+                using var answer = _executor().Tail(pid, cancellationToken);
+                return (await answer.ConfigureAwait(false)).Output.ToArray();
+            },
+            cancellationToken
+        );
+
     /// <summary>Leaves bytecode with the node.</summary>
     /// <returns>The id with which it can be started.</returns>
     public Task<Cid> PutAsync(ReadOnlyMemory<byte> bytecode, CancellationToken cancellationToken = default) =>

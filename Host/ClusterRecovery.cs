@@ -57,6 +57,9 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The placement groups of which there is no replica. They will be empty.</summary>
     public IReadOnlyList<GroupId> Missing => _groups.Missing;
 
+    /// <summary>The queues with damaged messages, and their numbers. The new cluster will not have these messages.</summary>
+    public IEnumerable<KeyValuePair<string, ulong>> LostMessages => _groups.LostMessages;
+
     /// <summary>Reads a data folder completely. Changes nothing.</summary>
     /// <param name="dataFolder">The data folder of a stopped node.</param>
     /// <param name="identityFile">The file of the node's key; null for the one in the data folder.</param>

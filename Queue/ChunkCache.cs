@@ -98,6 +98,23 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         }
     }
 
+    /// <summary>Reads each stored chunk once, and marks those that are damaged.</summary>
+    public void MarkUnreadable(List<Chunk> chunks)
+    {
+        var bytes = new byte[chunks.Select(static chunk => chunk.Used).DefaultIfEmpty().Max()];
+        foreach (var chunk in chunks.Where(static chunk => chunk.IsStored))
+        {
+            try
+            {
+                Read(chunk, 0, bytes.AsMemory(0, chunk.Used));
+            }
+            catch (IOException)
+            {
+                chunk.IsUnreadable = true;
+            }
+        }
+    }
+
     /// <summary>Releases the memory and the file of a chunk.</summary>
     public void Forget(Chunk chunk)
     {

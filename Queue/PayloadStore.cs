@@ -41,6 +41,9 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>All chunks, also unused ones.</summary>
     public IReadOnlyList<Chunk> Chunks => _chunks;
 
+    /// <summary>Null unless the state is being salvaged.</summary>
+    public LostPayloads? Lost { get; private set; }
+
     private bool IsFrozen => _frozen is not null;
 
     /// <summary>Releases the files, as soon as no frozen copy needs them.</summary>
@@ -124,6 +127,13 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         }
     }
 
+    /// <summary>Marks the chunks that cannot be read. From now on, their payloads are zeros.</summary>
+    public void BeginSalvage()
+    {
+        _cache.MarkUnreadable(_chunks);
+        Lost = new LostPayloads();
+    }
+
     /// <summary>Stores a copy of a payload until <see cref="Free"/>.</summary>
     public PayloadPlace Add(int queue, ulong offset, ReadOnlySpan<byte> payload, bool hasHeaders)
     {
@@ -132,6 +142,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             return default;
         }
 
+        Lost?.Follow(queue, offset, payload);
         var bytes = PayloadRecord.Bytes(payload.Length);
         var chunk = _filling is not null && _filling.Used + bytes <= options.ChunkBytes ? _filling : BeginChunk(bytes);
         var place = new PayloadPlace(chunk.Number, chunk.Used, payload.Length, hasHeaders);
@@ -154,6 +165,11 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         }
 
         var chunk = _chunks[place.Chunk];
+        if (Lost is not null && (chunk.IsUnreadable || Lost.Copies.Contains((queue, offset))))
+        {
+            return Lost.Read(queue, place.Length);
+        }
+
         if (chunk.Bytes is null)
         {
             _cache.Load(chunk, _filling);
@@ -165,22 +181,24 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             : chunk.Bytes.AsSpan(place.Start + PayloadRecord.HeaderBytes, place.Length);
     }
 
-    /// <summary>Like <see cref="Read"/>, for a payload whose neighbours are not needed soon. Its chunk stays on the disk.</summary>
-    public ReadOnlySpan<byte> ReadAlone(in Message message, int queue, ulong offset)
+    /// <summary>Reads and verifies one payload of a stored chunk. Valid until the next call.</summary>
+    /// <exception cref="IOException">It is damaged, or cannot be read.</exception>
+    public ReadOnlySpan<byte> ReadRecord(in Message message, int queue, ulong offset)
     {
         var (chunk, bytes) = (_chunks[message.Payload.Chunk], PayloadRecord.Bytes(message.Payload.Length));
-        if (chunk.Bytes is not null)
-        {
-            return Read(message, queue, offset);
-        }
-
         // A read that has failed can still write to its memory.
         (var record, _alone) = (_alone.Length < bytes ? new byte[bytes] : _alone, []);
         _cache.Read(chunk, message.Payload.Start, record.AsMemory(0, bytes));
         _alone = record;
+        return PayloadRecord.Open(record.AsSpan(0, bytes), queue, offset, message);
+    }
+
+    /// <summary>Like <see cref="Read"/>, for a payload whose neighbours are not needed soon. Its chunk stays on the disk.</summary>
+    public ReadOnlySpan<byte> ReadAlone(in Message message, int queue, ulong offset)
+    {
         try
         {
-            return PayloadRecord.Open(record.AsSpan(0, bytes), queue, offset, message);
+            return _chunks[message.Payload.Chunk].Bytes is null ? ReadRecord(message, queue, offset) : Read(message, queue, offset);
         }
         catch (IOException)
         {

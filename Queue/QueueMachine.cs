@@ -173,6 +173,20 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The counts of a queue, or null if the queue does not exist.</summary>
     public QueueStats? Stats(QueueId queue) => _state.Queues.Find(queue)?.Stats;
 
+    /// <summary>
+    /// Continues without the messages whose payloads are damaged. Only for the last copy of a state, because it then differs from others.
+    /// </summary>
+    /// <param name="replay">Applies the rest of the log to this machine.</param>
+    /// <returns>How many messages were removed from which queue.</returns>
+    /// <exception cref="IOException">The rest of the log needs a damaged block of a packed queue.</exception>
+    public IReadOnlyDictionary<string, ulong> DropDamaged(Action replay)
+    {
+        ArgumentNullException.ThrowIfNull(replay);
+        Salvage.Begin(_state);
+        replay();
+        return Salvage.End(_state, _sessions);
+    }
+
     /// <summary>Writes the replicated state as a snapshot.</summary>
     public void Snapshot(IBufferWriter<byte> output)
     {

@@ -145,7 +145,7 @@ internal sealed partial class QueueState
     }
 
     /// <summary>Removes a message in any state, without an ack.</summary>
-    private void Discard(LiveQueue queue, int slot)
+    public void Discard(LiveQueue queue, int slot)
     {
         var state = Messages.Read(slot).State;
         Invariant.Check(state != MessageState.None);

@@ -27,4 +27,7 @@ interface Executor {
   lease @5 () -> (executor :Executor);
   # Returns another executor with the same owner and budget. It sees and kills only the programs that were started through it. They are
   # killed when its last reference is released, or when the executor that it was leased from ends.
+
+  tail @6 (pid :UInt32) -> (output :Data);
+  # The last bytes that a running program has written to the streams of its starter, output and errors together: at most 1,024.
 }

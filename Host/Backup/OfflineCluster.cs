@@ -23,6 +23,8 @@ internal sealed class OfflineCluster : IDisposable
 
     private readonly SortedDictionary<GroupId, OfflineGroup> _groups = [];
 
+    public IEnumerable<KeyValuePair<string, ulong>> LostMessages => _groups.Values.SelectMany(static group => group.Lost);
+
     public OfflineGroup First => _groups[GroupInfo.First];
 
     /// <summary>The groups in the directory whose state is not here.</summary>

@@ -25,6 +25,9 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     /// <summary>The last entry that the state includes.</summary>
     public LogIndex Last { get; private set; } = new(1);
 
+    /// <summary>The messages of each queue that were removed, because they are damaged.</summary>
+    public IReadOnlyDictionary<string, ulong> Lost { get; private set; } = new Dictionary<string, ulong>(StringComparer.Ordinal);
+
     public Term Term { get; private set; }
 
     public static OfflineGroup Load(SnapshotReader snapshot, PayloadOptions payloads)
@@ -41,7 +44,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     {
         Invariant.Check(stored.LatestSnapshot is not null);
         var (group, members) = (Load(log.Snapshots.Open(stored.Id, stored.LatestSnapshot), payloads), MembersOf(stored.LatestSnapshot));
-        group.Replay(stored, members);
+        group.Lost = group.Machine.Current.DropDamaged(() => group.Replay(stored, members));
         group.Voters = members.ConfState.Voters;
         return group;
     }

@@ -238,13 +238,20 @@ export const programs = {
       empty: ["No program runs. Start one with ", code("ww exec FILE.wasm"), "."],
       more: [code("ww ps"), " prints all."],
       columns: [
-        ["PID", (program) => program.pid],
+        ["PID", ({ pid }) => link(`${pid}`, "program", { pid })],
         ["Parent", (program) => program.parent],
         ["Command", (program) => [code(program.arguments.join(" ")), small(program.cid)], "rest"],
         ["Started", (program) => time(program.began)],
         ["Actions", ({ pid }) => action("Kill", `program ${pid}`, `programs/${pid}/kill`, `Kill program ${pid} and its children?`)],
       ],
     }),
+};
+
+export const program = {
+  section: "programs",
+  title: ({ pid }) => `Program ${pid}`,
+  route: () => "program",
+  render: ({ output }) => card("Latest output", output ? h("pre", {}, code(output)) : h("p", {}, "It has written nothing yet.")),
 };
 
 export const topics = {

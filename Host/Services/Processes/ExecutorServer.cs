@@ -77,12 +77,13 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
 
     public ValueTask KillAsync(CallContext<Executor.KillParams.Reader, Executor.KillResults.Builder> call)
     {
-        if (!table.TryFind(group, call.Params.Pid, out var process))
-        {
-            throw new WetwareException(FailureReason.NotFound, $"there is no process {call.Params.Pid}");
-        }
+        table.Kill(Find(call.Params.Pid));
+        return ValueTask.CompletedTask;
+    }
 
-        table.Kill(process);
+    public ValueTask TailAsync(CallContext<Executor.TailParams.Reader, Executor.TailResults.Builder> call)
+    {
+        call.Results.SetOutput(Find(call.Params.Pid).Tail?.Read());
         return ValueTask.CompletedTask;
     }
 
@@ -181,4 +182,9 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
 
         return environment;
     }
+
+    private GuestProcess Find(uint pid) =>
+        table.TryFind(group, pid, out var process)
+            ? process
+            : throw new WetwareException(FailureReason.NotFound, $"there is no process {pid}");
 }

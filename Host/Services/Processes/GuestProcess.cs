@@ -51,6 +51,8 @@ internal sealed class GuestProcess : IDisposable
 
     public ProgramThread? Thread { get; private set; }
 
+    public OutputTail? Tail => _spec.Streams.Tail;
+
     public Cid Cid => _spec.Cid;
 
     public IReadOnlyList<string> Arguments => _spec.Arguments;

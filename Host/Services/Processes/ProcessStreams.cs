@@ -11,13 +11,19 @@ internal sealed class ProcessStreams(Stream input, Stream output, Stream error) 
 
     public Stream Error { get; } = error;
 
+    /// <summary>Null if the output is not for people.</summary>
+    public OutputTail? Tail { get; private init; }
+
     /// <summary>Copies the references from a message.</summary>
     public static ProcessStreams From(Stdio.Reader wire)
     {
-        var pump = new OutputPump();
-        return new(wire.Input.Capability.IsNull ? Stream.Null : new SourceStream(wire.Input.AddRef()), Sink(wire.Output), Sink(wire.Error));
+        var (pump, tail) = (new OutputPump(), new OutputTail());
+        return new(wire.Input.Capability.IsNull ? Stream.Null : new SourceStream(wire.Input.AddRef()), Sink(wire.Output), Sink(wire.Error))
+        {
+            Tail = tail,
+        };
 
-        Stream Sink(ByteSink.Client sink) => sink.Capability.IsNull ? Stream.Null : new SinkStream(sink.AddRef(), pump);
+        Stream Sink(ByteSink.Client sink) => sink.Capability.IsNull ? Stream.Null : new SinkStream(sink.AddRef(), pump, tail);
     }
 
     /// <summary>Reports the end of the output, and waits until all of it has been received or is lost.</summary>

@@ -4,7 +4,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>Writes to a sink. Flow control makes a fast writer wait. Owns the reference.</summary>
-internal sealed class SinkStream(ByteSink.Client sink, OutputPump pump) : Stream, OutputPump.IDestination
+internal sealed class SinkStream(ByteSink.Client sink, OutputPump pump, OutputTail tail) : Stream, OutputPump.IDestination
 {
     private readonly CancellationTokenSource _closed = new();
     private volatile Exception? _lost;
@@ -30,6 +30,7 @@ internal sealed class SinkStream(ByteSink.Client sink, OutputPump pump) : Stream
             throw new IOException(lost.Message, lost);
         }
 
+        tail.Add(buffer.Span);
         while (!pump.TryWrite(this, buffer.Span, out var room))
         {
             await room.WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -6,6 +6,9 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="Bytes">The command, with the account if it creates something.</param>
 internal readonly record struct CheckedCommand(ReadOnlyMemory<byte> Bytes)
 {
+    /// <summary>Whether it is a lease, whose reply can be large.</summary>
+    public bool IsLease { get; init; }
+
     /// <summary>The name of the queue that it opens; null if it does something else.</summary>
     public string? Opened { get; init; }
 

@@ -1,11 +1,10 @@
-using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Queue;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>Answers watchers of keys when there are changes on this replica. Safe for concurrent use.</summary>
+/// <summary>Wakes watchers of keys when there are changes on this replica. Safe for concurrent use.</summary>
 internal sealed class KeyWatch(RaftLoop loop, GroupId group, QueueStateMachine state)
 {
     private readonly Lock _gate = new();
@@ -13,27 +12,20 @@ internal sealed class KeyWatch(RaftLoop loop, GroupId group, QueueStateMachine s
     private volatile bool _isWatched;
     private ulong _seen;
 
-    /// <summary>Answers a query for changes once there are some, or after the timeout.</summary>
+    /// <summary>Returns once there are changes, or after the timeout.</summary>
     /// <exception cref="WetwareException">The node is stopping.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<byte[]> WaitAsync(
-        ReadOnlyMemory<byte> prefix,
-        ulong from,
-        ReadOnlyMemory<byte> query,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    )
+    public async Task WaitAsync(ReadOnlyMemory<byte> prefix, ulong from, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var place = new LinkedListNode<Watcher>(new Watcher(prefix, query) { Next = from });
+        var place = new LinkedListNode<Watcher>(new Watcher(prefix) { Next = from });
         await loop.CallAsync(group, () => Enter(place)).ConfigureAwait(false);
         try
         {
-            return await place.Value.Answer.Task.WaitAsync(timeout, cancellationToken).ConfigureAwait(false);
+            await place.Value.Answer.Task.WaitAsync(timeout, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
-            // The empty answer says where to continue.
-            return await loop.CallAsync(group, () => Answer(place.Value)).ConfigureAwait(false);
+            // The caller gets an empty answer, which says where to continue.
         }
         finally
         {
@@ -96,26 +88,17 @@ internal sealed class KeyWatch(RaftLoop loop, GroupId group, QueueStateMachine s
             return false;
         }
 
-        watcher.Answer.TrySetResult(Answer(watcher));
+        watcher.Answer.TrySetResult();
         return true;
     }
 
-    private byte[] Answer(Watcher watcher)
-    {
-        var answer = new ArrayBufferWriter<byte>();
-        state.Current.Query(watcher.Query.Span, answer);
-        return answer.WrittenSpan.ToArray();
-    }
-
-    private sealed class Watcher(ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> query)
+    private sealed class Watcher(ReadOnlyMemory<byte> prefix)
     {
         public ReadOnlyMemory<byte> Prefix { get; } = prefix;
-
-        public ReadOnlyMemory<byte> Query { get; } = query;
 
         /// <summary>The first revision that was not compared with the prefix.</summary>
         public ulong Next { get; set; }
 
-        public TaskCompletionSource<byte[]> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

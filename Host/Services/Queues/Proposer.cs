@@ -57,23 +57,12 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     }
 
     /// <summary>Answers a query from the current state of this replica, which may be behind.</summary>
-    public async Task<byte[]> QueryLocalAsync(ReadOnlyMemory<byte> query, IStateMachine machine)
-    {
-        var done = new TaskCompletionSource<byte[]>(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (!Post(Answer))
-        {
-            throw new WetwareException(FailureReason.Unavailable, "the node is stopping");
-        }
-
-        return await done.Task.ConfigureAwait(false);
-
-        void Answer()
+    public Task<byte[]> QueryLocalAsync(ReadOnlyMemory<byte> query, IStateMachine machine) => loop.CallAsync(group.Id, () =>
         {
             var answer = new ArrayBufferWriter<byte>();
             machine.Query(query.Span, answer);
-            done.TrySetResult(answer.WrittenSpan.ToArray());
-        }
-    }
+            return answer.WrittenSpan.ToArray();
+        });
 
     /// <summary>
     /// Returns the queues of some replicas. Blocks for at most a second until the Raft loop has answered. Must not be called on a loop.

@@ -3,6 +3,7 @@ using System.Text;
 using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Consensus;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
@@ -28,6 +29,11 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     /// <exception cref="DecodeException">The command is malformed.</exception>
     public async ValueTask<CheckedCommand> CheckAsync(GroupId group, ReadOnlyMemory<byte> command)
     {
+        if (StateMemory.IsShort && CommandEffects.Of(command) == SpaceEffect.Fills)
+        {
+            throw new WetwareException(FailureReason.Exhausted, StateMemory.Refusal);
+        }
+
         var uses = new HashSet<(QueueId Queue, string Action)>();
         var read = Read(group, command, uses);
         var (made, deadLetters) = (read.Opened, read.DeadLetters);
@@ -182,7 +188,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
                 return new(QueueCodec.ForAccount(command, _account)) { Opened = name, DeadLetters = deadLetters };
             case Wire.Command.Which.Lease:
                 uses.Add((new QueueId(wire.Lease.Queue) { Group = group }, GrantText.Consume));
-                break;
+                return new(command) { IsLease = true };
             case Wire.Command.Which.Transact:
                 foreach (var operation in wire.Transact)
                 {

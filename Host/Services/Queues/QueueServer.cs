@@ -1,3 +1,4 @@
+using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Sessions;
@@ -7,6 +8,7 @@ using Wetware.Protocol.Queues;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 using Outcome = Wetware.Protocol.Outcome;
+using QueueWire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues;
 
@@ -27,6 +29,14 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
         var (sent, group) = (call.Params.Command.Memory, GroupOf(call.Params.Group));
         PeerText.Require("a command", sent.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         var command = await gate.CheckAsync(group, sent).ConfigureAwait(false);
+        if (command.IsLease)
+        {
+            using var turn = await rights.Life.Turns.ForItemAsync(call.Cancellation).ConfigureAwait(false);
+            var leased = await FinishAsync(new(group, RequestKind.Command, command.Bytes)).ConfigureAwait(false);
+            OutcomeCodec.Write(call.Results.InitOutcome(), leased);
+            return;
+        }
+
         var sending = command is { Opened: null, Deleted: null, Targets: null }
             ? queues.SendAsync(new(group, RequestKind.Command, command.Bytes), call.Cancellation)
             : SendWithDirectoryAsync(group, command, call.Cancellation);
@@ -52,7 +62,7 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
         var prefix = PeerText.Read(call.Params.Prefix);
         QueueFailures.RequireName(prefix);
         using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
-        var all = await homes.ListAsync(prefix).WaitAsync(call.Cancellation).ConfigureAwait(false);
+        var all = await homes.ListAsync(prefix).ConfigureAwait(false);
         var known = all.Where(queue => gate.IsKnown(queue.Name)).ToArray();
         var list = call.Results.InitHomes(known.Length);
         for (var i = 0; i < known.Length; i++)
@@ -67,7 +77,8 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
     {
         var request = new GroupRequest(GroupOf(call.Params.Group), RequestKind.Query, Copy(call.Params.Query.Span));
         await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
-        var answer = await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false);
+        using var turn = await TurnAsync(request.Bytes, call.Cancellation).ConfigureAwait(false);
+        var answer = await FinishAsync(request).ConfigureAwait(false);
         call.Results.SetReply(gate.Filter(answer.Reply).Span);
     }
 
@@ -103,7 +114,13 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
             WaitMilliseconds = call.Params.Milliseconds,
         };
         await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
-        var answer = await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false);
+        if (request.WaitMilliseconds > 0)
+        {
+            await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false);
+        }
+
+        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        var answer = await FinishAsync(request with { WaitMilliseconds = 0 }).ConfigureAwait(false);
         call.Results.SetReply(answer.Reply.Span);
     }
 
@@ -117,6 +134,22 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
         PeerText.Require("a query", query.Length, ExceededLimit.Of(QueryBytesMax));
         return query.ToArray();
     }
+
+    private ValueTask<AnswerTurns.Turn> TurnAsync(ReadOnlyMemory<byte> query, CancellationToken stop)
+    {
+        using var message = new MessageReader();
+        message.Open(query);
+        return
+            message.GetRoot<QueueWire.Query.Reader>().Which
+                is QueueWire.Query.Which.Get
+                    or QueueWire.Query.Which.Find
+                    or QueueWire.Query.Which.Stats
+            ? rights.Life.Turns.ForItemAsync(stop)
+            : rights.Life.Turns.ForListAsync(stop);
+    }
+
+    /// <summary>Sends a request during a turn. A cancellation would end the turn, but the answer would still be made.</summary>
+    private Task<Outcome> FinishAsync(GroupRequest request) => queues.SendAsync(request, CancellationToken.None);
 
     private async Task<bool> WaitAsync(GroupRequest request, CancellationToken stop)
     {

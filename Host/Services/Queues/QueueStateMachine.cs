@@ -67,6 +67,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
     {
         _machine.Dispose();
         _machine = new QueueMachine();
+        Charge(0);
     }
 
     public void Check(IStoredBytes snapshot)

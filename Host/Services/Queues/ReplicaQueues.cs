@@ -122,13 +122,25 @@ internal sealed class ReplicaQueues : IDisposable
         return Outcome.Committed(LogIndex.Zero, reply);
     }
 
-    private Task<byte[]> AwaitChangesAsync(GroupRequest request, CancellationToken stop)
+    private async Task<byte[]> AwaitChangesAsync(GroupRequest request, CancellationToken stop)
+    {
+        var (prefix, from) = ReadChanges(request.Bytes);
+        if (request.WaitMilliseconds == 0)
+        {
+            return await Proposer.QueryLocalAsync(request.Bytes, _machine).ConfigureAwait(false);
+        }
+
+        await _changes.WaitAsync(prefix, from, request.Wait, stop).ConfigureAwait(false);
+        return [];
+    }
+
+    private static (byte[] Prefix, ulong From) ReadChanges(ReadOnlyMemory<byte> query)
     {
         using var message = new MessageReader();
-        message.Open(request.Bytes);
+        message.Open(query);
         var wire = message.GetRoot<Wire.Query.Reader>();
         return wire.Which == Wire.Query.Which.Changes
-            ? _changes.WaitAsync(wire.Changes.Prefix.ToArray(), wire.Changes.From, request.Bytes, request.Wait, stop)
+            ? (wire.Changes.Prefix.ToArray(), wire.Changes.From)
             : throw new WetwareException(FailureReason.Invalid, "only a query for changes can wait for them");
     }
 }

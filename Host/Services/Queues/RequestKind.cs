@@ -6,6 +6,8 @@ internal enum RequestKind : byte
     Command = 0,
     Query = 1,
     AwaitReady = 2,
+
+    /// <summary>With a time, it only waits, because one change can wake many. Without one, it reads the changes.</summary>
     AwaitChanges = 3,
     AwaitOffset = 4,
 }

@@ -54,8 +54,27 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
 
         await page.GetByText("delivered again: 1").WaitForAsync();
         Assert.Equal(2UL, (await queue.StatsAsync()).Ready);
+        await SeesOutputAsync(page);
         served.Node.Kill();
         await page.GetByText("The node does not answer.").WaitForAsync();
         Assert.Empty(errors);
+    }
+
+    private async Task SeesOutputAsync(IPage page)
+    {
+        var rom = await File.ReadAllBytesAsync(Path.Combine(AppContext.BaseDirectory, "named.wasm"));
+        await using var silence = new System.IO.Pipelines.Pipe().Reader.AsStream();
+        using var program = await served.Session.Processes.StartAsync(
+            rom,
+            new("named", "boss")
+            {
+                Grant = ["names"],
+                Input = silence,
+                Output = new MemoryStream(),
+            }
+        );
+        await page.GetByRole(AriaRole.Link, new() { Name = "Programs" }).PressAsync("Enter");
+        await page.GetByRole(AriaRole.Link, new() { Name = $"{program.Pid}", Exact = true }).PressAsync("Enter");
+        await page.Locator("pre:has-text('named')").WaitForAsync();
     }
 }

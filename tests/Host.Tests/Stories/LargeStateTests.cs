@@ -49,6 +49,40 @@ public sealed class LargeStateTests : IDisposable
         await RequireAllAsync(recovered);
     }
 
+    [Fact]
+    public async Task Its_last_copy_is_recovered_without_the_damaged_messages()
+    {
+        var options = Options("only");
+        await using (var node = await WetwareNode.StartAsync(options, cancellationToken: Limit))
+        {
+            await node.Session.Queues.OpenAsync("dead", cancellationToken: Limit);
+            var queue = await node.Session.Queues.OpenAsync("jobs", new() { AttemptsMax = 1, DeadLetters = "dead" }, Limit);
+            await Task.WhenAll(Enumerable.Range(0, Messages).Select(i => queue.PublishAsync(Payload(i), default, Limit).AsTask()));
+            (await node.Session.OpenBackupAsync(cancellationToken: Limit)).Dispose();
+            // Only the log has these commands, and they need the damaged messages.
+            await foreach (var lease in queue.ConsumeAsync(cancellationToken: Limit).Take(20))
+            {
+                await lease.NackAsync(cancellationToken: Limit);
+            }
+        }
+
+        var parts = Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Order(StringComparer.Ordinal).ToArray();
+        foreach (var part in new[] { parts[0], parts[30] })
+        {
+            using var file = File.OpenHandle(part, access: FileAccess.Write);
+            RandomAccess.Write(file, "damage"u8, 1000);
+        }
+
+        using (var recovery = ClusterRecovery.Open(options.DataFolder, null, options.Namespace))
+        {
+            Assert.Equal([new("dead", 1), new("jobs", 1)], recovery.LostMessages);
+            recovery.Run();
+        }
+
+        await using var recovered = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        Assert.Equal(Messages - 2, (await ReadAsync(recovered, "dead")).Union(await ReadAsync(recovered, "jobs")).Count());
+    }
+
     private static byte[] Payload(int number)
     {
         var payload = new byte[200_000];
@@ -67,17 +101,20 @@ public sealed class LargeStateTests : IDisposable
         }
     }
 
-    private static async Task RequireAllAsync(WetwareNode node)
+    private static async Task RequireAllAsync(WetwareNode node) =>
+        Assert.Equal(Enumerable.Range(0, Messages), (await ReadAsync(node, "jobs")).Order());
+
+    private static async Task<List<int>> ReadAsync(WetwareNode node, string queue)
     {
         await node.WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
         var numbers = new List<int>();
-        await foreach (var message in (await node.Session.Queues.OpenAsync("jobs", cancellationToken: Limit)).ScanAsync(0, false, Limit))
+        await foreach (var message in (await node.Session.Queues.FindAsync(queue, Limit)).ScanAsync(0, false, Limit))
         {
             numbers.Add(BitConverter.ToInt32(message.Payload.Span));
             Assert.True(message.Payload.Span.SequenceEqual(Payload(numbers[^1])));
         }
 
-        Assert.Equal(Enumerable.Range(0, Messages), numbers.Order());
+        return numbers;
     }
 
     private WetwareOptions Options(string name) =>

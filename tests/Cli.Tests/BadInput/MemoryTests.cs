@@ -1,0 +1,44 @@
+using Wetware.Cli.Tests.Programs;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.Cli.Tests.BadInput;
+
+/// <summary>A node with a heap of 256 MiB, and a client that asks for more.</summary>
+public sealed class MemoryTests
+{
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task It_refuses_keys_in_time_and_makes_large_answers_in_turns()
+    {
+        using var folder = new Folder();
+        using var node = new WwNode("a", folder.FullPath)
+        {
+            Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["DOTNET_GCHeapHardLimit"] = "10000000" },
+        };
+        await node.StartAsync();
+        await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
+        var (keys, value) = (client.Session.Keys, new byte[250_000]);
+        var refused = await Assert.ThrowsAnyAsync<WetwareException>(async () =>
+        {
+            for (var i = 0; i < 2_000; i++)
+            {
+                await keys.PutAsync($"{i}", value, cancellationToken: Limit);
+            }
+        });
+        Assert.Equal(FailureReason.Exhausted, refused.Reason);
+        Assert.Contains("a quarter of its memory", (await node.StatusAsync())!.Note, StringComparison.Ordinal);
+
+        await using (var greedy = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit))
+        {
+            // The node may answer them or close the connection, but must live.
+            var lists = Enumerable.Range(0, 500).Select(_ => greedy.Session.Keys.ListAsync("", Limit).AnyAsync(Limit).AsTask()).ToArray();
+            await Patience.For(Task.WhenAny(Task.WhenAll(lists[..20]), greedy.Closed), "some answers");
+        }
+
+        await keys.DeleteAsync("0", cancellationToken: Limit);
+        await keys.PutAsync("small", new byte[1], cancellationToken: Limit);
+        Assert.Equal(0, await node.StopAsync());
+    }
+}
