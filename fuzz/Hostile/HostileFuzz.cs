@@ -196,9 +196,12 @@ internal static class HostileFuzz
     )
     {
         await Task.Delay(s_quiet, end).ConfigureAwait(false);
+        // The first answers include the login and compilations, and would make the quiet node look slow.
+        Array.ForEach(watches, static watch => watch.Begin());
+        await Task.Delay(s_quiet, end).ConfigureAwait(false);
         Console.WriteLine("quiet: " + string.Join("; ", watches.AsEnumerable()));
         Array.ForEach(watches, static watch => watch.IsQuiet());
-        var count = 0;
+        var slowdowns = new List<double>();
         foreach (var (attacks, rest, time) in rounds)
         {
             await Task.Delay(rest, end).ConfigureAwait(false);
@@ -208,7 +211,7 @@ internal static class HostileFuzz
             var target = cluster.Machines[random.Between(0, Nodes - 1)];
             var running = attacks.Select(attack => Later(random.Fork(), draws => attack.RunAsync(target.Address, draws, limit.Token)));
             await Task.WhenAll(running).WaitAsync(end).ConfigureAwait(false);
-            count++;
+            slowdowns.Add(watches[cluster.Machines.IndexOf(target)].Slowdown);
             Console.WriteLine(
                 $"{string.Join(" + ", attacks.Select(static attack => attack.Name))} on {target.Number}: "
                     + string.Join("; ", watches.AsEnumerable())
@@ -226,7 +229,8 @@ internal static class HostileFuzz
             }
         }
 
-        return count;
+        Console.WriteLine($"the p99 of the attacked node was within twice the quiet one in {slowdowns.Count(static s => s <= 2)} rounds");
+        return slowdowns.Count;
     }
 
     private static Task Later(Prng random, Func<Prng, Task> run) => Task.Run(() => run(random), CancellationToken.None);

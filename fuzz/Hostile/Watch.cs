@@ -50,6 +50,9 @@ internal sealed class Watch(Machine machine)
         }
     }
 
+    /// <summary>That time as a multiple of the time before all attacks.</summary>
+    public double Slowdown => SlowMilliseconds / _quiet.Milliseconds;
+
     /// <summary>Starts new figures.</summary>
     public void Begin()
     {

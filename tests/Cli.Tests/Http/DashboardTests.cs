@@ -68,6 +68,7 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
             rom,
             new("named", "boss")
             {
+                Session = served.Session,
                 Grant = ["names"],
                 Input = silence,
                 Output = new MemoryStream(),
