@@ -252,9 +252,12 @@ internal static class WireReader
         var end = target + ((long)words << 3);
         if (target < segment.Start || end > segment.End || end > bytes.Length)
         {
-            DecodeException.Throw("a pointer refers to a place outside its segment");
+            ThrowOutside(words);
         }
 
         return (int)target;
     }
+
+    private static void ThrowOutside(int words) =>
+        throw new DecodeException($"a pointer refers to {(words == 0 ? "an empty object" : "a place")} outside its segment");
 }

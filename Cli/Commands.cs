@@ -29,7 +29,8 @@ internal static class Commands
 
         try
         {
-            if (parsed.Action is not HelpAction)
+            // The configuration of a cluster does not apply to the tools for schemas, whose namespace is that of C#.
+            if (parsed.Action is not HelpAction && !parsed.CommandResult.Command.Parents.Any(static parent => parent.Name == "capnp"))
             {
                 completion = Completion.Of(args, parsed, static () => [.. StartCommand.Create().Options, SharedOptions.Timeout()]);
                 parsed = completion.Parsed;

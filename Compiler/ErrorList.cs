@@ -3,7 +3,7 @@ namespace Wetware.Compiler;
 /// <summary>Collects errors, so that one run reports all that are independent of each other.</summary>
 internal sealed class ErrorList
 {
-    private readonly List<string> _errors = [];
+    private readonly List<CompileError> _errors = [];
 
     public void Add(CompileException fault) =>
         _errors.AddRange([.. fault.Errors.Except(_errors).Take(CompilerLimits.ErrorsMax - _errors.Count)]);

@@ -7,7 +7,12 @@ namespace Wetware.Compiler;
 /// <summary>Compiles schema files. This is the only part of the compiler that reads files.</summary>
 /// <param name="importFolders">Where imports that begin with / are looked for, before the standard schemas.</param>
 /// <param name="sourcePrefixes">Folders that are cut off the names of the requested files.</param>
-internal sealed class SchemaCompiler(IReadOnlyList<string> importFolders, IReadOnlyList<string> sourcePrefixes)
+/// <param name="read">Replaces <see cref="ReadFile"/>. It gets full paths.</param>
+internal sealed class SchemaCompiler(
+    IReadOnlyList<string> importFolders,
+    IReadOnlyList<string> sourcePrefixes,
+    Func<string, byte[]?>? read = null
+)
 {
     private readonly Dictionary<string, SourceText> _files = [];
     private readonly Dictionary<string, SourceText> _standard = [];
@@ -32,6 +37,19 @@ internal sealed class SchemaCompiler(IReadOnlyList<string> importFolders, IReadO
 
         return content.ToArray();
     }
+
+    /// <summary>The content of a file; null if there is none.</summary>
+    public static byte[]? ReadFile(string path)
+    {
+        using var stream = File.Exists(path) ? File.OpenRead(path) : null;
+        return stream is null ? null : ReadAll(stream, path, CompilerLimits.FileBytesMax);
+    }
+
+    /// <summary>Replaces the keys that are full paths of compiled files by the names that these have in the request.</summary>
+    public Dictionary<string, string> ByName(IReadOnlyDictionary<string, string> byPath) =>
+        byPath
+            .GroupBy(entry => _files.GetValueOrDefault(entry.Key)?.Name ?? entry.Key)
+            .ToDictionary(same => same.Key, same => same.First().Value);
 
     /// <exception cref="CompileException">The schemas have errors.</exception>
     /// <exception cref="IOException">A requested file cannot be read.</exception>
@@ -88,16 +106,15 @@ internal sealed class SchemaCompiler(IReadOnlyList<string> importFolders, IReadO
 
     private SourceText? Read(string path, string name)
     {
-        if (!File.Exists(path))
+        if (path.Length == 0 || path.Contains('\0', StringComparison.Ordinal))
         {
             return null;
         }
 
         var full = Path.GetFullPath(path);
-        if (!_files.TryGetValue(full, out var source))
+        if (!_files.TryGetValue(full, out var source) && (read ?? ReadFile)(full) is { } content)
         {
-            using var stream = File.OpenRead(path);
-            source = _files[full] = new SourceText(path, name, ReadAll(stream, path, CompilerLimits.FileBytesMax));
+            source = _files[full] = new SourceText(path, name, content);
         }
 
         return source;

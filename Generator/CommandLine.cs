@@ -81,7 +81,7 @@ internal static class CommandLine
 
     private static void AddNamespace(Dictionary<string, string> byFile, string pair)
     {
-        var split = pair.IndexOf('=', StringComparison.Ordinal);
+        var split = pair.LastIndexOf('=');
         if (split <= 0)
         {
             throw new UsageException($"--namespace-of requires FILE=NAME, not '{pair}'");

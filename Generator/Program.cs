@@ -28,7 +28,7 @@ try
         options.Schemas.Count > 0
             ? RequestWriter.Write(compiler.Compile(options.Schemas))
             : SchemaCompiler.ReadAll(Console.OpenStandardInput(), "the request", CompilerLimits.InputBytesMax);
-    foreach (var file in CodeGenerator.Generate(request, options))
+    foreach (var file in CodeGenerator.Generate(request, options with { NamespacesByFile = compiler.ByName(options.NamespacesByFile) }))
     {
         file.WriteTo(options.Output);
     }

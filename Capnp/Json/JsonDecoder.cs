@@ -16,7 +16,7 @@ internal static class JsonDecoder
         var properties = new Dictionary<string, JsonElement>(StringComparer.Ordinal);
         foreach (var property in json.EnumerateObject())
         {
-            properties[property.Name] = property.Value;
+            properties[JsonScalars.Name(property)] = property.Value;
         }
 
         Members(properties, target, discriminator, "", 0);
@@ -58,7 +58,7 @@ internal static class JsonDecoder
         int depth
     )
     {
-        var name = tag.ValueKind == JsonValueKind.String ? tag.GetString() : null;
+        var name = tag.ValueKind == JsonValueKind.String ? JsonScalars.Text(tag) : null;
         foreach (var field in target.Schema.Fields)
         {
             if (field.Discriminant is { } number && JsonAnnotations.NameOf(field) == name)

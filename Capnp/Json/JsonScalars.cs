@@ -21,18 +21,11 @@ internal static class JsonScalars
             _ => ScalarText.Parse(NumberText(json, type), type.Kind),
         };
 
-    /// <summary>A string. Invalid surrogates become U+FFFD.</summary>
-    public static string Text(JsonElement json)
-    {
-        try
-        {
-            return json.GetString()!;
-        }
-        catch (InvalidOperationException error)
-        {
-            throw new SchemaException("a JSON string is not valid Unicode", error);
-        }
-    }
+    /// <summary>A string, which must be valid Unicode.</summary>
+    public static string Text(JsonElement json) => Decode(json, static text => text.GetString()!);
+
+    /// <summary>The name of a property, which must be valid Unicode.</summary>
+    public static string Name(JsonProperty property) => Decode(property, static named => named.Name);
 
     /// <summary>Bytes, as an array of numbers or as the annotation says.</summary>
     public static byte[] Data(JsonElement json, FieldSchema field)
@@ -65,6 +58,18 @@ internal static class JsonScalars
         }
 
         return bytes;
+    }
+
+    private static string Decode<T>(T json, Func<T, string> read)
+    {
+        try
+        {
+            return read(json);
+        }
+        catch (InvalidOperationException error)
+        {
+            throw new SchemaException("a JSON string is not valid Unicode", error);
+        }
     }
 
     private static ulong Enumerant(JsonElement json, TypeSchema type)

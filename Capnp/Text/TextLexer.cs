@@ -47,6 +47,7 @@ internal struct TextLexer(string text)
     /// <summary>A name or a number.</summary>
     public string Word()
     {
+        var sign = TryTake('-') ? "-" : "";
         Skip();
         var start = Position;
         while (Position < text.Length && (char.IsAsciiLetterOrDigit(text[Position]) || text[Position] is '_' or '.' or '-' or '+'))
@@ -54,40 +55,34 @@ internal struct TextLexer(string text)
             Position++;
         }
 
-        return Position > start ? text[start..Position] : throw Bad("a value was expected");
+        return Position > start ? sign + text[start..Position] : throw Bad("a value was expected");
     }
 
-    /// <summary>A string as UTF-8.</summary>
+    /// <summary>The next character that is not in white space or a comment; zero at the end.</summary>
+    public char Peek()
+    {
+        Skip();
+        return Position < text.Length ? text[Position] : '\0';
+    }
+
+    /// <summary>A string as UTF-8. Adjacent strings are joined. A backtick begins one that includes the end of its line.</summary>
     public byte[] Quoted()
     {
-        Expect('"');
         var bytes = new List<byte>();
-        var run = Position;
-        while (true)
+        do
         {
-            if (Position >= text.Length)
+            if (TryTake('`'))
             {
-                throw Bad("a string is not closed");
-            }
-
-            var c = text[Position];
-            if (c is '"' or '\\')
-            {
-                bytes.AddRange(Encoding.UTF8.GetBytes(text[run..Position]));
-                Position++;
-                if (c == '"')
-                {
-                    return [.. bytes];
-                }
-
-                bytes.Add(Escape());
-                run = Position;
+                bytes.AddRange(Encoding.UTF8.GetBytes($"{RestOfLine().TrimEnd('\r')}\n"));
             }
             else
             {
-                Position++;
+                Expect('"');
+                RestOfString(bytes);
             }
-        }
+        } while (Peek() is '"' or '`');
+
+        return [.. bytes];
     }
 
     /// <summary>Bytes: a string, or 0x"..." with hexadecimal digits.</summary>
@@ -99,10 +94,11 @@ internal struct TextLexer(string text)
             return Quoted();
         }
 
-        Position += 2;
+        var start = Position += 3;
+        Position = text.IndexOf('"', start) is >= 0 and var end ? end + 1 : throw Bad("a string is not closed");
         try
         {
-            return Convert.FromHexString(Encoding.UTF8.GetString(Quoted()).Replace(" ", "", StringComparison.Ordinal));
+            return Convert.FromHexString(string.Concat(text[start..end].Where(static digit => !char.IsWhiteSpace(digit))));
         }
         catch (FormatException error)
         {
@@ -121,6 +117,7 @@ internal struct TextLexer(string text)
         var count = 1;
         for (var depth = 0; ; Position++)
         {
+            Skip();
             if (Position >= text.Length)
             {
                 throw Bad("a list is not closed");
@@ -138,7 +135,13 @@ internal struct TextLexer(string text)
                     depth--;
                     break;
                 case ',' when depth == 0:
-                    count++;
+                    // A comma may follow the last element.
+                    Position++;
+                    count += Peek() == ']' ? 0 : 1;
+                    Position--;
+                    break;
+                case '`':
+                    _ = RestOfLine();
                     break;
                 case '"':
                     SkipQuoted();
@@ -147,6 +150,30 @@ internal struct TextLexer(string text)
                     break;
             }
         }
+    }
+
+    private ReadOnlySpan<char> RestOfLine()
+    {
+        var start = Position;
+        Position = text.IndexOf('\n', start) is >= 0 and var end ? end : text.Length;
+        return text.AsSpan(start..Position);
+    }
+
+    private void RestOfString(List<byte> bytes)
+    {
+        while (text.AsSpan(Position).IndexOfAny('"', '\\', '\n') is >= 0 and var length && text[Position + length] != '\n')
+        {
+            bytes.AddRange(Encoding.UTF8.GetBytes(text, Position, length));
+            Position += length;
+            if (text[Position++] == '"')
+            {
+                return;
+            }
+
+            bytes.Add(Escape());
+        }
+
+        throw Bad("a string is not closed");
     }
 
     // Leaves the position on the closing quote.
@@ -186,7 +213,7 @@ internal struct TextLexer(string text)
                 Position--;
                 return Digits(3, 8);
             default:
-                return c < 128 ? (byte)c : throw Bad("an escape is unknown");
+                return c is '\\' or '"' or '\'' or '?' ? (byte)c : throw Bad("an escape is unknown");
         }
     }
 
@@ -209,9 +236,12 @@ internal struct TextLexer(string text)
 
     private void Skip()
     {
-        while (Position < text.Length && char.IsWhiteSpace(text[Position]))
+        while (Position < text.Length && (char.IsWhiteSpace(text[Position]) || text[Position] == '#'))
         {
-            Position++;
+            if (text[Position++] == '#')
+            {
+                _ = RestOfLine();
+            }
         }
     }
 

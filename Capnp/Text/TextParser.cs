@@ -14,6 +14,13 @@ internal ref struct TextParser(string text)
             throw new SchemaException("the text is nested too deeply");
         }
 
+        // A value can stand for a struct whose first field it is.
+        if (depth > 0 && _lexer.Peek() != '(' && target.Schema.Fields is [{ Type.Kind: not TypeKind.Struct } first, ..])
+        {
+            Field(target, first, depth + 1);
+            return;
+        }
+
         _lexer.Expect('(');
         while (!_lexer.TryTake(')'))
         {
@@ -136,7 +143,7 @@ internal ref struct TextParser(string text)
             case TypeKind.Enum:
                 return type.Enum.TryGetValue(word, out var value) ? value : throw new SchemaException($"{type.Enum} has no value '{word}'");
             default:
-                return ScalarText.Parse(word, type.Kind);
+                return ScalarText.Parse(NumberLiteral.ToDecimal(word, type.Kind), type.Kind);
         }
     }
 }

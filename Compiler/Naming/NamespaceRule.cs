@@ -25,7 +25,7 @@ internal sealed record NamespaceRule(string? Requested, IReadOnlySet<ulong> Requ
             }
         }
 
-        foreach (var (path, name) in ByFile)
+        foreach (var (path, name) in ByFile.OrderByDescending(entry => entry.Key.Length))
         {
             if (EndsWithPath(file.DisplayName, path))
             {

@@ -26,6 +26,6 @@ internal sealed class SourceText(string path, string name, ReadOnlySpan<byte> by
     public CompileException Error(int offset, string message)
     {
         var column = Decode(Text[(Text.AsSpan(0, offset).LastIndexOf('\n') + 1)..offset]).Length + 1;
-        return new CompileException($"{path}({LineOf(offset)},{column}): error CAPNP0003: {message.ReplaceLineEndings(" ")}");
+        return new CompileException(new CompileError(path, LineOf(offset), column, message.ReplaceLineEndings(" ")));
     }
 }

@@ -113,7 +113,7 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
                 : 0;
             if (depth <= 0)
             {
-                Build(root => TextCodec.Decode(SourceText.Decode(source.Text[start..token.End]), root));
+                Build(root => TextCodec.Decode(DecodeKeepingBytes(Encoding.Latin1.GetBytes(source.Text[start..token.End])), root));
             }
         }
 
@@ -121,6 +121,20 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         {
             throw source.Error(start, "the message has no closing parenthesis");
         }
+    }
+
+    // The reference tool prints the bytes of a text as they are, also where they are not UTF-8.
+    private static string DecodeKeepingBytes(ReadOnlySpan<byte> bytes)
+    {
+        var text = new StringBuilder(bytes.Length);
+        while (!bytes.IsEmpty)
+        {
+            var isValid = Rune.DecodeFromUtf8(bytes, out var rune, out var length) == OperationStatus.Done;
+            text.Append(isValid ? rune.ToString() : "\\x" + System.Convert.ToHexString(bytes[..1]));
+            bytes = bytes[(isValid ? length : 1)..];
+        }
+
+        return text.ToString();
     }
 
     private void ReadJson(byte[] input)

@@ -8,10 +8,12 @@ namespace Wetware.Architecture.Tests;
 /// <summary>Code that no program can reach must be removed, even if tests use it.</summary>
 public partial class DeadCodeTests
 {
-    /// <summary>Entry points for tests and simulators, each with its reason. Properties that only tests read need no line here.</summary>
+    /// <summary>Entry points for tests and reflection, each with its reason. Properties that only tests read need no line here.</summary>
     private static readonly Dictionary<string, string> Seams = new(StringComparer.Ordinal)
     {
         ["Wetware.Host.Consensus.Proposal..ctor"] = "the simulator proposes without the pool, which belongs to threads",
+        ["Wetware.Hosting.CapnpServer..ctor"] = "the service container creates it",
+        ["Wetware.Hosting.LeakLog..ctor"] = "the service container creates it",
         ["Wetware.Membership.Gossip.Broadcast.Standings.Of"] = "tests compare what is held against a peer",
         ["Wetware.Membership.Gossip.GossipNode.Preload"] = "ten thousand simulated members start as if they knew each other",
         ["Wetware.Rpc.RpcConnection.Describe"] = "a test that finds a leak says what is left",
@@ -20,7 +22,13 @@ public partial class DeadCodeTests
     [Fact]
     public void Every_internal_member_is_used_by_what_ships()
     {
-        var live = new Liveness(CodeGraph.Instance);
+        // The compiler has no public members. Its users are two programs.
+        var tools = Words("Cli/Schemas/", "Generator/");
+        var live = new Liveness(CodeGraph.Instance, method =>
+            method.Module.Name == "Wetware.Compiler.dll"
+            && tools.Contains(method.DeclaringType!.Name)
+            && (method.IsConstructor || tools.Contains(method.Name.Split('_')[^1]))
+        );
         var (programs, tests) = (Words("Cli/", "Testing/"), Words("tests/", "fuzz/", "bench/"));
         var dead =
             from method in CodeGraph.Instance.Methods

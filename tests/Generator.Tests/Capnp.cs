@@ -5,13 +5,23 @@ namespace Wetware.Generator.Tests;
 /// <summary>The installed Cap'n Proto compiler. Tests that need it are skipped where it is not installed.</summary>
 internal static class Capnp
 {
+    // CAPNP_ORACLE names another one than that on the PATH.
+    private static readonly string Program = Environment.GetEnvironmentVariable("CAPNP_ORACLE") is { Length: > 0 } path ? path : "capnp";
+
     private static readonly bool Installed = Array.Exists(
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator),
-        folder => File.Exists(Path.Combine(folder, "capnp"))
+        folder => File.Exists(Path.Combine(folder, Program))
     );
 
     /// <summary>Skips the running test without capnp.</summary>
     public static void Require() => Assert.SkipUnless(Installed, "the compiler capnp is not installed (Debian: apt-get install capnproto)");
+
+    /// <summary>Skips the running test with another release than 1.5, which writes other fields and refuses other input.</summary>
+    public static void RequireRelease() =>
+        Assert.SkipUnless(Run([], "--version").AsSpan().IndexOf(" 1.5."u8) >= 0, "CAPNP_ORACLE does not name capnp 1.5");
+
+    /// <summary>Random only with WW_CASES: the tool has faults of its own, and a new one must not fail an unrelated change.</summary>
+    public static ulong Seed() => Environment.GetEnvironmentVariable("WW_CASES") is null ? 1 : Testing.Property.Seed();
 
     /// <summary>Runs capnp with standard input and returns its standard output.</summary>
     public static byte[] Run(ReadOnlySpan<byte> input, params string[] arguments)
@@ -24,7 +34,12 @@ internal static class Capnp
     public static (int Code, byte[] Output, string Error) Start(ReadOnlySpan<byte> input, string[] arguments)
     {
         Require();
-        var start = new ProcessStartInfo("capnp", arguments)
+        // Damaged input can make the tool take gigabytes and minutes.
+        string[] command =
+            arguments is ["convert", ..] && File.Exists("/usr/bin/prlimit")
+                ? ["prlimit", "--as=100000000", "--cpu=1", "--core=0", Program]
+                : [Program];
+        var start = new ProcessStartInfo(command[0], [.. command[1..], .. arguments])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

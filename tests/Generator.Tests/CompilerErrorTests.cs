@@ -36,7 +36,7 @@ public sealed class CompilerErrorTests
     [Theory]
     [InlineData("struct A { a @0 :X; b @1 :Y; } const c :Bool = 1;")]
     [InlineData("struct A { a; b @1; } struct {}")]
-    public void IndependentErrorsAreReportedTogether(string schema) => Assert.Equal(3, Errors(schema).Count);
+    public void IndependentErrorsAreReportedTogether(string schema) => Assert.Equal(3, Errors(schema).Length);
 
     [Theory]
     [InlineData("", "struct A {{", 10_000, "nesting")]
@@ -50,6 +50,6 @@ public sealed class CompilerErrorTests
             StringComparison.Ordinal
         );
 
-    private static IReadOnlyList<string> Errors(string schema) =>
-        Assert.Throws<CompileException>(() => SchemaFolder.Request(SchemaFolder.Id + schema)).Errors;
+    private static string[] Errors(string schema) =>
+        Assert.Throws<CompileException>(() => SchemaFolder.Request(SchemaFolder.Id + schema)).Message.Split('\n');
 }

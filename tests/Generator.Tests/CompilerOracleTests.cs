@@ -36,7 +36,7 @@ public sealed class CompilerOracleTests
     [Fact]
     public void RealSchemasGiveTheSameRequest()
     {
-        RequireRelease();
+        Capnp.RequireRelease();
         var foreign = (Environment.GetEnvironmentVariable("WW_CAPNP_SCHEMAS") ?? "").Split(
             Path.PathSeparator,
             StringSplitOptions.RemoveEmptyEntries
@@ -61,9 +61,9 @@ public sealed class CompilerOracleTests
     [Fact]
     public void RandomUnionsGetTheSameLayout()
     {
-        RequireRelease();
+        Capnp.RequireRelease();
         using var folder = new SchemaFolder();
-        var random = new Random((int)Property.Seed());
+        var random = new Random((int)Capnp.Seed());
         string[] types = ["Void", "Bool", "Bool", "UInt8", "UInt8", "UInt16", "UInt32", "UInt64", "Text"];
         for (var i = 0; i < Cases; i++)
         {
@@ -86,7 +86,7 @@ public sealed class CompilerOracleTests
     public void DamagedSchemasAreCompiledOrRefusedWithAPosition()
     {
         using var folder = new SchemaFolder();
-        foreach (var text in Mutants(Property.Seed()))
+        foreach (var text in Mutants(Capnp.Seed()))
         {
             if (Ours(folder.Write(text), [folder.Root], out var error) is null)
             {
@@ -99,7 +99,7 @@ public sealed class CompilerOracleTests
     [Fact]
     public void DamagedSchemasGetTheSameVerdict()
     {
-        RequireRelease();
+        Capnp.RequireRelease();
         using var folder = new SchemaFolder();
         var original = File.ReadAllLines(Language);
         Assert.All(Mutants(1), text =>
@@ -119,12 +119,6 @@ public sealed class CompilerOracleTests
             yield return SourceText.Decode(source.Text[..place.Start] + source.Text[other.Start..other.End] + source.Text[place.End..]);
         }
     }
-
-    private static void RequireRelease() =>
-        Assert.SkipUnless(
-            Capnp.Run([], "--version").AsSpan().IndexOf(" 1.5."u8) >= 0,
-            "other releases of capnp than 1.5 write other fields"
-        );
 
     private static byte[]? Ours(string path, string[] folders, out string error)
     {

@@ -16,10 +16,12 @@ public sealed class MSBuildTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Fact]
-    public void SchemasAreCompiledWithoutOtherToolsAndAgainWhenAnImportChanges()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void SchemasAreCompiledWithoutOtherToolsAndAgainWhenAnImportChanges(bool inCompiler)
     {
-        WriteProject();
+        WriteProject(inCompiler);
         var path = Directory.CreateDirectory(Path.Combine(_folder.FullName, "path"));
         File.CreateSymbolicLink(Path.Combine(path.FullName, "sh"), "/bin/sh");
         File.CreateSymbolicLink(Path.Combine(path.FullName, "dotnet"), Path.Combine(DotnetFolder, "dotnet"));
@@ -28,28 +30,32 @@ public sealed class MSBuildTests : IDisposable
 
         Assert.True(code == 0, output);
 
-        File.WriteAllText(Path.Combine(_folder.FullName, "units.capnp"), "@0x9000000000000003;\nusing Meters = Int33;");
+        File.WriteAllText(Path.Combine(_folder.FullName, "lib", "units.capnp"), "@0x9000000000000003;\nusing Meters = Int33;");
         (code, output) = Build(path.FullName);
 
         Assert.NotEqual(0, code);
         Assert.Contains("units.capnp(2,16): error CAPNP0003: 'Int33' is not defined", output, StringComparison.Ordinal);
     }
 
-    private void WriteProject()
+    private void WriteProject(bool inCompiler)
     {
         var built = AppContext.BaseDirectory;
-        File.WriteAllText(Path.Combine(_folder.FullName, "units.capnp"), "@0x9000000000000003;\nusing Meters = Int32;");
+        File.WriteAllText(
+            Path.Combine(_folder.CreateSubdirectory("lib").FullName, "shape.capnp"),
+            "@0x9000000000000004; enum Shape { flat @0; }"
+        );
+        File.WriteAllText(Path.Combine(_folder.FullName, "lib", "units.capnp"), "@0x9000000000000003;\nusing Meters = Int32;");
         File.WriteAllText(
             Path.Combine(_folder.FullName, "point.capnp"),
             "@0x9000000000000001;\nusing import \"shape.capnp\".Shape;\n"
-                + "struct Point { x @0 :import \"units.capnp\".Meters; shape @1 :Shape; }"
+                + "struct Point { x @0 :import \"/units.capnp\".Meters; shape @1 :Shape; }"
         );
         File.WriteAllText(Path.Combine(_folder.FullName, "shape.capnp"), "@0x9000000000000002;\nenum Shape { round @0; square @1; }");
         File.WriteAllText(
             Path.Combine(_folder.FullName, "Program.cs"),
             "var message = new Wetware.Capnp.MessageBuilder();\n"
                 + "var point = message.InitRoot<Shapes.Points.Point.Builder>();\n"
-                + "point.Shape = Sample.Shape.Square;\n"
+                + "point.Shape = Sample.Shape.Square;\n_ = Other.Shape.Flat;\n"
         );
         File.WriteAllText(
             Path.Combine(_folder.FullName, "sample.csproj"),
@@ -59,14 +65,16 @@ public sealed class MSBuildTests : IDisposable
                 <OutputType>Exe</OutputType>
                 <TargetFramework>net10.0</TargetFramework>
                 <RootNamespace>Sample</RootNamespace>
+                <CapnpSourceGenerator>{inCompiler}</CapnpSourceGenerator>
                 <Nullable>enable</Nullable>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
                 <GenerateDocumentationFile>true</GenerateDocumentationFile>
                 <CapnpcCSharp>{Path.Combine(built, "capnpc-csharp.dll")}</CapnpcCSharp>
               </PropertyGroup>
               <ItemGroup>
-                <CapnpSchema Include="point.capnp" Namespace="Shapes.Points" />
+                <CapnpSchema Include="point.capnp" Namespace="Shapes.Points" ImportPath="absent;lib" />
                 <CapnpSchema Include="shape.capnp" Access="internal" />
+                <CapnpSchema Include="lib/shape.capnp" Namespace="Other" />
                 <CapnpSchema Update="shape.capnp" Access="public" />
                 <Reference Include="{Path.Combine(built, "Wetware.Core.dll")}" />
                 <Reference Include="{Path.Combine(built, "Wetware.Capnp.dll")}" />
@@ -81,7 +89,7 @@ public sealed class MSBuildTests : IDisposable
     {
         var start = new ProcessStartInfo(
             Path.Combine(DotnetFolder, "dotnet"),
-            ["build", "-nologo", "-v", "q", "-nodeReuse:false", "-p:UseSharedCompilation=false"]
+            ["build", "-nologo", "-v", "q", "-nodeReuse:false", "-p:UseSharedCompilation=false", "-p:RunAnalyzers=false"]
         )
         {
             WorkingDirectory = _folder.FullName,
@@ -89,6 +97,7 @@ public sealed class MSBuildTests : IDisposable
             UseShellExecute = false,
         };
         start.Environment["PATH"] = path;
+        start.Environment["DOTNET_TieredPGO"] = "0";
 
         // The build must not inherit the environment variables of the test runner.
         foreach (var name in start.Environment.Keys.Where(k => k.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)).ToArray())

@@ -73,6 +73,18 @@ public sealed class SchemaToolTests : IDisposable
         Assert.Equal(text, Encoding.UTF8.GetString(back.ToArray()));
     }
 
+    [Theory]
+    [InlineData("(t = \"a\" \"b\" `c,]\n)", "(t = \"abc,]\\n\")")]
+    [InlineData("(n = [0x10, 010, # one, two]\n - 1,])", "(n = [16, 8, -1])")]
+    [InlineData("(a = \"\u00fd\")", "(a = (t = \"\\xfd\"))")]
+    public void TextHasTheLiteralsOfTheSchemaLanguage(string bytes, string expected)
+    {
+        var schema = new LoadedSchema(_folder.Compile(SchemaFolder.Id + "struct A { t @0 :Text; n @1 :List(Int64); a @2 :A; }"));
+        using var output = new MemoryStream();
+        new MessageConverter(schema.Struct("A"), "text", oneLine: true, output).Convert("text", Encoding.Latin1.GetBytes(bytes));
+        Assert.Equal(expected + "\n", Encoding.UTF8.GetString(output.ToArray()));
+    }
+
     [Fact]
     public void EvalFindsAPartOfAConstant()
     {

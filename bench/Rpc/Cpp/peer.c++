@@ -93,8 +93,18 @@ class WorkerImpl final : public Worker::Server {
     auto params = context.getParams();
     return kj::Exception(static_cast<kj::Exception::Type>(params.getType()), __FILE__, __LINE__, kj::str(params.getReason()));
   }
+#if CAPNP_VERSION_MAJOR >= 1
+  // These releases take it from an annotation that older ones do not know.
+  DispatchCallResult dispatchCall(uint64_t type, uint16_t method, capnp::CallContext<capnp::AnyPointer, capnp::AnyPointer> call) override {
+    auto result = Worker::Server::dispatchCall(type, method, call);
+    result.allowCancellation = true;
+    return result;
+  }
+#endif
   kj::Promise<void> hang(HangContext context) override {
+#if CAPNP_VERSION_MAJOR < 1
     context.allowCancellation();
+#endif
     return kj::Promise<void>(kj::NEVER_DONE);
   }
   kj::Promise<void> self(SelfContext context) override {

@@ -17,7 +17,9 @@ internal sealed class Liveness
     private readonly ILookup<string, MethodBase> _byName;
     private readonly List<(Type Type, MethodBase Contract, MethodBase Method)> _implementations = [];
 
-    public Liveness(CodeGraph graph)
+    /// <param name="graph">The code.</param>
+    /// <param name="isEntry">Whether a program outside the graph calls an internal method.</param>
+    public Liveness(CodeGraph graph, Func<MethodBase, bool> isEntry)
     {
         _byName = graph.Methods.ToLookup(method => method.Name);
         foreach (var type in graph.Types)
@@ -25,7 +27,7 @@ internal sealed class Liveness
             FindImplementations(type);
         }
 
-        foreach (var method in graph.Methods.Where(IsSeen))
+        foreach (var method in graph.Methods.Where(method => IsSeen(method) || isEntry(method)))
         {
             Mark(method);
         }

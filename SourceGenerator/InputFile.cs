@@ -1,0 +1,32 @@
+using System.Text;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Wetware.Compiler;
+
+namespace Wetware.SourceGenerator;
+
+/// <summary>An additional file of the project, with the metadata of its item. Only a CapnpSchema has any.</summary>
+internal sealed record InputFile(AdditionalText Text, string Namespace, string Access, string ImportPath, string ProjectFolder)
+{
+    public string FullPath => Path.GetFullPath(Text.Path);
+
+    public bool IsRequested => Access.Length > 0;
+
+    /// <summary>The build separates them by bars, because a semicolon starts a comment in the compiler's configuration.</summary>
+    public string[] ImportFolders =>
+        [.. ImportPath.Split('|', StringSplitOptions.RemoveEmptyEntries).Select(folder => Path.Combine(ProjectFolder, folder))];
+
+    public static InputFile Of(AdditionalText text, AnalyzerConfigOptions options)
+    {
+        options.TryGetValue("build_property.ProjectDir", out var project);
+        return new(text, Metadata("CapnpNamespace"), Metadata("CapnpAccess"), Metadata("CapnpImportPath"), project ?? "");
+
+        string Metadata(string name) => options.TryGetValue("build_metadata.AdditionalFiles." + name, out var value) ? value : "";
+    }
+
+    /// <summary>A schema as the editor has it. Other files are embedded, and need not be text.</summary>
+    public byte[]? Read(CancellationToken cancellationToken) =>
+        !IsRequested && !Text.Path.EndsWith(".capnp", StringComparison.Ordinal) ? SchemaCompiler.ReadFile(Text.Path)
+        : Text.GetText(cancellationToken) is { } text ? Encoding.UTF8.GetBytes(text.ToString())
+        : null;
+}

@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Text;
+using Wetware.Compiler;
+using Wetware.Compiler.Emit;
+using Wetware.Compiler.Request;
+
+namespace Wetware.SourceGenerator;
+
+/// <summary>Generates the C# of a project's Cap'n Proto schemas inside the compiler. A change of C# does not run it again.</summary>
+[Generator(LanguageNames.CSharp)]
+public sealed class SchemaGenerator : IIncrementalGenerator
+{
+    private static readonly DiagnosticDescriptor s_failure = new(
+        "CAPNP0001",
+        "No code was generated",
+        "{0}",
+        "Capnp",
+        DiagnosticSeverity.Error,
+        true
+    );
+    private static readonly DiagnosticDescriptor s_error = new(
+        "CAPNP0003",
+        "A schema has an error",
+        "{0}",
+        "Capnp",
+        DiagnosticSeverity.Error,
+        true
+    );
+
+    /// <inheritdoc/>
+    public void Initialize(IncrementalGeneratorInitializationContext context)
+    {
+        var files = context
+            .AdditionalTextsProvider.Combine(context.AnalyzerConfigOptionsProvider)
+            .Select(static (file, _) => InputFile.Of(file.Left, file.Right.GetOptions(file.Left)));
+        context.RegisterSourceOutput(files.Collect(), GenerateAll);
+    }
+
+    private static void GenerateAll(SourceProductionContext context, ImmutableArray<InputFile> inputs)
+    {
+        var files = inputs.DistinctBy(file => file.FullPath).ToDictionary(file => file.FullPath);
+        var (names, errors) = (new HashSet<string>(StringComparer.OrdinalIgnoreCase), new HashSet<CompileError>());
+        foreach (var schema in files.Values.Where(file => file.IsRequested))
+        {
+            try
+            {
+                var generated = Generate(schema, files, context.CancellationToken);
+                var name = string.Concat(generated.Path.Select(letter => char.IsLetterOrDigit(letter) || letter == '.' ? letter : '-'));
+                while (!names.Add(name))
+                {
+                    name = "_" + name;
+                }
+
+                context.AddSource(name, generated.Text);
+            }
+            catch (CompileException fault)
+            {
+                errors.UnionWith(fault.Errors);
+            }
+            catch (Exception fault) when (fault is RequestException or IOException or UnauthorizedAccessException)
+            {
+                Report(context, s_failure, new(schema.FullPath, 1, 1, fault.Message));
+            }
+        }
+
+        foreach (var error in errors)
+        {
+            Report(context, s_error, error);
+        }
+    }
+
+    private static GeneratedFile Generate(InputFile schema, Dictionary<string, InputFile> files, CancellationToken cancellationToken)
+    {
+        var compiler = new SchemaCompiler(schema.ImportFolders, [Path.GetDirectoryName(schema.FullPath)!], Read);
+        var request = RequestWriter.Write(compiler.Compile([schema.FullPath]));
+        var namespaces = files.Values.Where(file => file.Namespace.Length > 0).ToDictionary(file => file.FullPath, file => file.Namespace);
+        return CodeGenerator.Generate(request, new() { Access = schema.Access, NamespacesByFile = compiler.ByName(namespaces) })[0];
+
+        // The build would not notice a change of a file that it does not know.
+        byte[]? Read(string path) =>
+            files.TryGetValue(path, out var file) ? file.Read(cancellationToken)
+            : File.Exists(path)
+                ? throw new IOException($"add <AdditionalFiles Include=\"{path}\" /> to the project, because a schema uses it")
+            : null;
+    }
+
+    private static void Report(SourceProductionContext context, DiagnosticDescriptor kind, CompileError error)
+    {
+        var at = new LinePosition(error.Line - 1, error.Column - 1);
+        context.ReportDiagnostic(Diagnostic.Create(kind, Location.Create(error.Path, default, new(at, at)), error.Message));
+    }
+}
