@@ -11,8 +11,8 @@ namespace Wetware.Bench.Rpc;
 internal static class BareSockets
 {
     // The frames of a ping and of its answer.
-    private const int CallBytes = 144;
-    private const int ReturnBytes = 88;
+    private const int CallBytes = 120;
+    private const int ReturnBytes = 80;
 
     public static Report Ping(int count)
     {

@@ -12,13 +12,13 @@ internal static class Compare
 {
     private static readonly Row[] s_rows =
     [
-        new("ping, one at a time", "tcp", ["ping", "100000"], ["ping", "50000"], "rate", "1.6"),
+        new("ping, one at a time", "tcp", ["ping", "100000"], ["ping", "50000"], "rate", "1.6; 2"),
         new("the same over a Unix socket", "unix", ["ping", "100000"], ["ping", "60000"], "rate", ""),
-        new("64 outstanding", "tcp", ["conc", "64", "800000"], ["conc", "64", "80000"], "rate", "3.5"),
-        new("1024 outstanding", "tcp", ["conc", "1024", "800000"], ["conc", "1024", "80000"], "rate", "4"),
-        new("3-deep pipelined chain", "tcp", ["chain", "40000"], ["chain", "15000"], "p50", "0.5 (time)"),
-        new("stream of 64 KiB", "tcp", ["stream", "65536", "3000000000"], ["stream", "65536", "2000000000"], "MB/s", "2"),
-        new("stream of 1 KiB", "tcp", ["stream", "1024", "400000000"], ["stream", "1024", "80000000"], "MB/s", "4"),
+        new("64 outstanding", "tcp", ["conc", "64", "800000"], ["conc", "64", "80000"], "rate", "3.5; 15"),
+        new("1024 outstanding", "tcp", ["conc", "1024", "800000"], ["conc", "1024", "80000"], "rate", "4; 15"),
+        new("3-deep pipelined chain", "tcp", ["chain", "40000"], ["chain", "15000"], "p50", "0.5; 0.3"),
+        new("stream of 64 KiB", "tcp", ["stream", "65536", "3000000000"], ["stream", "65536", "2000000000"], "MB/s", "2; 3"),
+        new("stream of 1 KiB", "tcp", ["stream", "1024", "400000000"], ["stream", "1024", "80000000"], "MB/s", "4; 10"),
     ];
 
     /// <summary>Runs all rounds and prints the table.</summary>
@@ -26,7 +26,7 @@ internal static class Compare
     {
         var cpp = Peer.BuildCpp();
         var ours = Peer.Ours;
-        Console.WriteLine("| load | C++ | ours | ours / C++ | goal against 1.4.0 |\n| --- | --- | --- | --- | --- |");
+        Console.WriteLine("| load | C++ | ours | ours / C++ | goal against 1.4.0; 0.9.2 |\n| --- | --- | --- | --- | --- |");
         foreach (var row in s_rows)
         {
             var theirFigures = new List<Figures>();
