@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -28,6 +29,12 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
     private readonly Queue<Waiter> _waiting = new();
     private int _inProgress;
 
+/// <summary>
+/// The commands in progress for all placement groups of the client. They share the limit, so that more groups do not make commands
+/// smaller. Each group can always have one, so none waits for another.
+/// </summary>
+public StrongBox<int> AllInProgress { get; init; } = new();
+
     /// <summary>Carries out a command, alone or together with others.</summary>
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken)
     {
@@ -40,9 +47,9 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
         Waiter waiter;
         lock (_gate)
         {
-            if (_inProgress < InProgressMax)
-            {
-                _inProgress++;
+            if (_inProgress == 0 || (_waiting.Count == 0 && AllInProgress.Value < InProgressMax))
+{
+Count(1);
                 return SendAloneAsync(command, cancellationToken);
             }
 
@@ -70,7 +77,13 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
     private static QueueCommand Copy(QueueCommand command) =>
         QueueCommand.Transact([.. command.Operations.Select(static one => one.Copy())]);
 
-    private async ValueTask<QueueReply> SendAloneAsync(QueueCommand command, CancellationToken cancellationToken)
+    private void Count(int more)
+{
+_inProgress += more;
+Interlocked.Add(ref AllInProgress.Value, more);
+}
+
+private async ValueTask<QueueReply> SendAloneAsync(QueueCommand command, CancellationToken cancellationToken)
     {
         try
         {
@@ -90,7 +103,8 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
         {
             Invariant.Check(_inProgress is > 0 and <= InProgressMax);
             var (operations, bytes) = (0, 0L);
-            while (_waiting.TryPeek(out var next))
+            var keepsPlace = _inProgress == 1 || AllInProgress.Value <= InProgressMax;
+while (keepsPlace && _waiting.TryPeek(out var next))
             {
                 operations += next.Command.Operations.Count;
                 bytes += BytesOf(next.Command);
@@ -111,7 +125,7 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
 
             if (batch.Count == 0)
             {
-                _inProgress--;
+                Count(-1);
                 return;
             }
 

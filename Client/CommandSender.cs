@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Threading.Channels;
 using Wetware.Core;
@@ -39,8 +40,11 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
     /// <summary>After this time, a command is not sent again.</summary>
     public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
-    public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
-        _telemetry.WatchAsync(command, _carryOut ??= new CommandJoiner(CarryOutAsync).ExecuteAsync, cancellationToken);
+    /// <inheritdoc cref="CommandJoiner.AllInProgress"/>
+public StrongBox<int> AllInProgress { get; init; } = new();
+
+public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
+        _telemetry.WatchAsync(command, _carryOut ??= new CommandJoiner(CarryOutAsync) { AllInProgress = AllInProgress }.ExecuteAsync, cancellationToken);
 
     private async ValueTask<QueueReply> CarryOutAsync(QueueCommand command, CancellationToken cancellationToken)
     {

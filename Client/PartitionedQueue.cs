@@ -16,14 +16,13 @@ public sealed class PartitionedQueue
     public const int PartitionsMax = 128;
 
     private readonly KeyClient _keys;
-
-    // Starts anywhere, so that publishers of a single message do not all choose the first partition.
-    private uint _turn = (uint)RandomNumberGenerator.GetInt32(int.MaxValue);
+private readonly PartitionTurns _turns;
 
     internal PartitionedQueue(KeyClient keys, string name, IReadOnlyList<MessageQueue> partitions)
     {
         Invariant.Check(partitions.Count is > 0 and <= PartitionsMax);
         (_keys, Name, Partitions) = (keys, name, partitions);
+_turns = new(partitions.Count, partitions.Any(partition => partition.Group != partitions[0].Group), TimeProvider.System);
     }
 
     /// <summary>Its name.</summary>
@@ -36,7 +35,7 @@ public sealed class PartitionedQueue
     public MessageQueue Choose(PublishOptions options = default)
     {
         var key = options.Group is { } group ? Encoding.UTF8.GetBytes(group) : options.Key?.ToArray();
-        var number = key is null ? Interlocked.Increment(ref _turn) : BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(key));
+        var number = key is null ? (uint)_turns.Next() : BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(key));
         return Partitions[(int)(number % Partitions.Count)];
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
@@ -18,6 +19,7 @@ public sealed class QueueCommands : IQueueCommands
 
     // Each placement group has its own command sessions.
     private readonly ConcurrentDictionary<GroupId, CommandSender> _senders = new();
+private readonly StrongBox<int> _inProgress = new();
 
     internal QueueCommands(ISessionSource source) => _source = source;
 
@@ -173,7 +175,7 @@ public sealed class QueueCommands : IQueueCommands
     private CommandSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
 
     private CommandSender NewSender(GroupId group) =>
-        new((command, stop) => ProposeAsync(group, command, stop), TimeProvider.System) { OutageMax = _source.OutageMax };
+        new((command, stop) => ProposeAsync(group, command, stop), TimeProvider.System) { OutageMax = _source.OutageMax, AllInProgress = _inProgress };
 
     /// <summary>Leases messages, and reads those that are too large for the reply.</summary>
     private async ValueTask<QueueReply> LeaseAsync(QueueCommand command, CancellationToken cancellationToken)

@@ -18,7 +18,10 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
     /// <summary>The partitions of the queue for new clients, which publish to them in turn.</summary>
     public int Partitions { get; set; } = 1;
 
-    /// <summary>The mean memory of a node.</summary>
+    /// <summary>Whether new clients choose a partition at random for each message, as keys do.</summary>
+public bool IsKeyed { get; set; }
+
+/// <summary>The mean memory of a node.</summary>
     public long ResidentBytes => _nodes.Sum(static node => node.Usage.ResidentBytes) / Nodes;
 
     public TimeSpan Processor => _nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Usage.Processor);
@@ -61,7 +64,7 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
         string[] addresses = [_addresses[number % Nodes], .. _addresses];
         var client = await WetwareClient.ConnectAsync(addresses, WetwareClientOptions.Default, cancellationToken);
         return new Publisher(
-            client,
+            client, IsKeyed,
             await client.Session.Queues.OpenPartitionedAsync($"bench{Partitions}", Partitions, cancellationToken: cancellationToken)
         );
     }
@@ -79,9 +82,9 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
         _addresses.Add(WwNode.AddressIn(await node.LineAsync(cancellationToken)));
     }
 
-    private sealed class Publisher(WetwareClient client, PartitionedQueue queue) : IPublisher, IKeyClient
+    private sealed class Publisher(WetwareClient client, bool isKeyed, PartitionedQueue queue) : IPublisher, IKeyClient
     {
-        public async Task PublishAsync(ReadOnlyMemory<byte> payload) => _ = await queue.PublishAsync(payload);
+        public async Task PublishAsync(ReadOnlyMemory<byte> payload) => _ = await (isKeyed ? queue.Partitions[Random.Shared.Next(queue.Partitions.Count)] : queue.Choose()).PublishAsync(payload);
 
         public Task PutAsync(string key, ReadOnlyMemory<byte> value) => client.Session.Keys.PutAsync(key, value);
 

@@ -20,18 +20,18 @@ internal static class GroupBench
 
     private static async Task<bool> PublishAsync(bool isSmoke)
     {
-        int[] counts = [1, 4, 16];
-        var (load, time, rounds) = (new Load(8, 128, 256), TimeSpan.FromSeconds(isSmoke ? 0.2 : 2), isSmoke ? 1 : 5);
+        (int Groups, bool IsKeyed)[] counts = [(1, false), (4, false), (16, false), (16, true)];
+        var (load, time, rounds) = (new Load(8, 128, 256), TimeSpan.FromSeconds(isSmoke ? 0.2 : 1.8), isSmoke ? 1 : 5);
         using var folder = new TemporaryFolder();
         await using var broker = (WwBroker)await WwBroker.StartAsync(folder, default);
-        var results = new List<(int Groups, Load.Measured Run)>();
+        var results = new List<(string Groups, Load.Measured Run)>();
         for (var round = 0; round <= rounds; round++)
         {
             foreach (var count in counts)
             {
-                await broker.SplitAsync(counts[^1], default);
-                broker.Partitions = count;
-                results.Add((count, await load.RunAsync(broker, round == 0 ? 2 * time : time / 4, time, default)));
+                await broker.SplitAsync(counts[^1].Groups, default);
+                (broker.Partitions, broker.IsKeyed) = count;
+                results.Add(($"{count.Groups}{(count.IsKeyed ? ", by key" : "")}", await load.RunAsync(broker, round == 0 ? time : time / 3, time, default)));
             }
         }
 
@@ -57,8 +57,8 @@ internal static class GroupBench
             var clock = Stopwatch.StartNew();
             await broker.SplitAsync(count, default);
             var ready = clock.Elapsed;
-            await Task.Delay(TimeSpan.FromSeconds(isSmoke ? 0 : 35));
-            var (used, time) = (broker.Processor, TimeSpan.FromSeconds(isSmoke ? 0.2 : 20));
+            await Task.Delay(TimeSpan.FromSeconds(isSmoke ? 0 : count == 1 ? 10 : 30));
+            var (used, time) = (broker.Processor, TimeSpan.FromSeconds(isSmoke ? 0.2 : 10));
             await Task.Delay(time);
             var share = (broker.Processor - used) / time / 3;
             Console.WriteLine($"| {count} | {ready.TotalSeconds:0.0} s | {share * 100:0.0} % | {broker.ResidentBytes >> 20} MB |");

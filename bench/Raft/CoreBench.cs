@@ -20,8 +20,9 @@ internal static class CoreBench
     {
         var budget = TimeSpan.FromSeconds(isSmoke ? 0.1 : 1);
         Console.WriteLine($"raft core, one thread, {PayloadBytes}-byte commands, best of {Runs} runs of {budget.TotalSeconds} s");
-        Console.WriteLine("| members | batch | ns/op | op/s | bytes/op | etcd/raft 3.6.0 | goal |");
-        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- |");
+        Console.WriteLine(MachineSpeed.Legend);
+Console.WriteLine("| members | batch | ns/op | op/s | bytes/op | etcd/raft 3.6.0 | goal | units/op |");
+        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
         var isClean = Measure(2, 1, budget, "1,091 ns", "500 ns");
         isClean &= Measure(3, 1, budget, "3.83 us", "1.5 us");
         isClean &= Measure(3, 64, budget, "1.41 M/s", "3 M/s");
@@ -61,7 +62,7 @@ internal static class CoreBench
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"| {members} | {batch} | {best:0.0} | {1e9 / best:#,0} | {perOperation:0.###}{(bytes == 0 ? "" : " FAIL")} | "
-                    + $"{rival} | {goal} |{(isRight ? "" : " WRONG RESULT")}"
+                    + $"{rival} | {goal} | {best / MachineSpeed.MeasureUnit():0.0} |{(isRight ? "" : " WRONG RESULT")}"
             )
         );
         return isRight && bytes == 0;
