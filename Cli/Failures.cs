@@ -39,7 +39,11 @@ internal static class Failures
         try
         {
             await using var client = await connector.ConnectAsync(limit.Token);
-            return Readiness.LacksLeader(await client.Session.StatusAsync(limit.Token)) ? ExitCode.NoQuorum : ExitCode.Failure;
+            return
+                Readiness.LacksLeader(await client.Session.StatusAsync(limit.Token))
+                || (await client.Session.Groups.ListAsync(limit.Token)).Skip(1).Any(static group => group.Leader == NodeId.None)
+                ? ExitCode.NoQuorum
+                : ExitCode.Failure;
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {

@@ -184,9 +184,27 @@ internal static class KeyCommand
             HelpName = "number",
             DefaultValueFactory = static _ => 1,
         };
+        var stale = new Option<bool>("--stale") { Description = "Read what one replica has, also without a quorum. It can be old." };
         command.Add(group);
+        group.Validators.Add(static result =>
+        {
+            if (result.Tokens is [{ Value: "0" }])
+            {
+                result.AddError("--group starts at 1.");
+            }
+        });
+        if (command.Name is "get" or "ls")
+        {
+            command.Add(stale);
+        }
+
         return ConnectOptions.Connected(command, (parsed, client, timeout, stop) =>
-            run(parsed, client.Session.Keys.In(new GroupId(parsed.GetValue(group))), timeout, stop)
+            run(
+                parsed,
+                (parsed.GetValue(stale) ? client.Session.Keys.Stale : client.Session.Keys).In(new GroupId(parsed.GetValue(group))),
+                timeout,
+                stop
+            )
         );
     }
 }

@@ -78,7 +78,9 @@ internal static class QueuesCommand
         return WithQueues(command, (parsed, queues, timeout, stop) =>
         {
             var name = parsed.GetValue(queue)!;
-            queues = parsed.GetValue(group) is { } wanted ? queues.Placed(Placement(wanted)) : queues;
+            queues = (parsed.GetValue(group) ?? (parsed.GetValue(partitions) > 1 ? "any" : null)) is { } wanted
+                ? queues.Placed(Placement(wanted))
+                : queues;
             return parsed.GetValue(partitions) is > 0 and <= PartitionedQueue.PartitionsMax and var count
                 ? Answers.WithinAsync(timeout, limit => queues.OpenPartitionedAsync(name, count, settings.Read(parsed), limit), stop)
                 : throw new CommandException($"--partitions must be between 1 and {PartitionedQueue.PartitionsMax}");

@@ -29,11 +29,11 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
     private readonly Queue<Waiter> _waiting = new();
     private int _inProgress;
 
-/// <summary>
-/// The commands in progress for all placement groups of the client. They share the limit, so that more groups do not make commands
-/// smaller. Each group can always have one, so none waits for another.
-/// </summary>
-public StrongBox<int> AllInProgress { get; init; } = new();
+    /// <summary>
+    /// The commands in progress for all placement groups of the client. They share the limit, so that more groups do not make commands
+    /// smaller. Each group can always have one, so none waits for another.
+    /// </summary>
+    public StrongBox<int> AllInProgress { get; init; } = new();
 
     /// <summary>Carries out a command, alone or together with others.</summary>
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken)
@@ -48,8 +48,8 @@ public StrongBox<int> AllInProgress { get; init; } = new();
         lock (_gate)
         {
             if (_inProgress == 0 || (_waiting.Count == 0 && AllInProgress.Value < InProgressMax))
-{
-Count(1);
+            {
+                Count(1);
                 return SendAloneAsync(command, cancellationToken);
             }
 
@@ -78,12 +78,12 @@ Count(1);
         QueueCommand.Transact([.. command.Operations.Select(static one => one.Copy())]);
 
     private void Count(int more)
-{
-_inProgress += more;
-Interlocked.Add(ref AllInProgress.Value, more);
-}
+    {
+        _inProgress += more;
+        Interlocked.Add(ref AllInProgress.Value, more);
+    }
 
-private async ValueTask<QueueReply> SendAloneAsync(QueueCommand command, CancellationToken cancellationToken)
+    private async ValueTask<QueueReply> SendAloneAsync(QueueCommand command, CancellationToken cancellationToken)
     {
         try
         {
@@ -104,7 +104,7 @@ private async ValueTask<QueueReply> SendAloneAsync(QueueCommand command, Cancell
             Invariant.Check(_inProgress is > 0 and <= InProgressMax);
             var (operations, bytes) = (0, 0L);
             var keepsPlace = _inProgress == 1 || AllInProgress.Value <= InProgressMax;
-while (keepsPlace && _waiting.TryPeek(out var next))
+            while (keepsPlace && _waiting.TryPeek(out var next))
             {
                 operations += next.Command.Operations.Count;
                 bytes += BytesOf(next.Command);

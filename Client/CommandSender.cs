@@ -27,7 +27,9 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
     /// <summary>How long another node can take over from one that refuses commands, because its disk is full or has failed.</summary>
     private static readonly TimeSpan s_refusedMax = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>How long the last attempt may outlast <see cref="OutageMax"/>. A node that is alive gives its reason in this time.</summary>
+    /// <summary>
+    /// How long the last attempt may outlast <see cref="OutageMax"/>. A node that is alive gives its reason in this time.
+    /// </summary>
     private static readonly TimeSpan s_lastAnswerMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
     private readonly Lock _gate = new();
@@ -41,10 +43,14 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
     public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
     /// <inheritdoc cref="CommandJoiner.AllInProgress"/>
-public StrongBox<int> AllInProgress { get; init; } = new();
+    public StrongBox<int> AllInProgress { get; init; } = new();
 
-public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
-        _telemetry.WatchAsync(command, _carryOut ??= new CommandJoiner(CarryOutAsync) { AllInProgress = AllInProgress }.ExecuteAsync, cancellationToken);
+    public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
+        _telemetry.WatchAsync(
+            command,
+            _carryOut ??= new CommandJoiner(CarryOutAsync) { AllInProgress = AllInProgress }.ExecuteAsync,
+            cancellationToken
+        );
 
     private async ValueTask<QueueReply> CarryOutAsync(QueueCommand command, CancellationToken cancellationToken)
     {

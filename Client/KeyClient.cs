@@ -15,11 +15,18 @@ public sealed class KeyClient
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(20);
     private readonly QueueCommands _commands;
     private readonly GroupId _group;
+    private readonly bool _isStale;
 
-    internal KeyClient(QueueCommands commands, GroupId group = default) => (_commands, _group) = (commands, group);
+    internal KeyClient(QueueCommands commands, GroupId group = default, bool isStale = false) =>
+        (_commands, _group, _isStale) = (commands, group, isStale);
+
+    /// <summary>
+    /// The same keys, read from one replica without a quorum. Values can be old by any time, even older than those of an earlier read.
+    /// </summary>
+    public KeyClient Stale => new(_commands, _group, isStale: true);
 
     /// <summary>The keys of a placement group. Each group has its own keys and revisions. The default is the first group.</summary>
-    public KeyClient In(GroupId group) => new(_commands, group);
+    public KeyClient In(GroupId group) => new(_commands, group, _isStale);
 
     /// <summary>Returns a key with its value; null if it does not exist.</summary>
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
@@ -157,7 +164,7 @@ public sealed class KeyClient
 
     private async Task<QueueAnswer> AskAsync(QueueQuery query, CancellationToken cancellationToken)
     {
-        var answer = await _commands.QueryAsync(query.In(_group), cancellationToken).ConfigureAwait(false);
+        var answer = await _commands.QueryAsync(query.In(_group) with { IsStale = _isStale }, cancellationToken).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(answer.Status, "");
         return answer;
     }

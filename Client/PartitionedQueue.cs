@@ -16,13 +16,13 @@ public sealed class PartitionedQueue
     public const int PartitionsMax = 128;
 
     private readonly KeyClient _keys;
-private readonly PartitionTurns _turns;
+    private readonly PartitionTurns _turns;
 
     internal PartitionedQueue(KeyClient keys, string name, IReadOnlyList<MessageQueue> partitions)
     {
         Invariant.Check(partitions.Count is > 0 and <= PartitionsMax);
         (_keys, Name, Partitions) = (keys, name, partitions);
-_turns = new(partitions.Count, partitions.Any(partition => partition.Group != partitions[0].Group), TimeProvider.System);
+        _turns = new(partitions.Count, partitions.Any(partition => partition.Group != partitions[0].Group), TimeProvider.System);
     }
 
     /// <summary>Its name.</summary>

@@ -9,7 +9,7 @@ namespace Wetware.Client;
 /// </summary>
 public sealed class QueueClient
 {
-    private readonly QueuePlacement? _placement;
+    private readonly QueuePlacement _placement;
 
     internal QueueClient(ISessionSource source) => Commands = new QueueCommands(source);
 
@@ -19,8 +19,7 @@ public sealed class QueueClient
     public QueueCommands Commands { get; }
 
     /// <summary>
-    /// Returns a client that creates its new queues in other placement groups. Otherwise, a queue goes to the first group, and the
-    /// partitions of a queue are spread over all groups.
+    /// Returns a client that creates its new queues and partitions in other placement groups than the first one.
     /// </summary>
     public QueueClient Placed(QueuePlacement placement) => new(Commands, placement);
 
@@ -35,7 +34,7 @@ public sealed class QueueClient
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         QueueFailures.RequireName(name);
-        var (command, placement) = (QueueCommand.CreateQueue(name, options), _placement.GetValueOrDefault());
+        var (command, placement) = (QueueCommand.CreateQueue(name, options), _placement);
         var reply = placement == default ? await Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false) : null;
         if (reply is null or { Status: QueueStatus.QueueElsewhere })
         {
@@ -43,7 +42,9 @@ public sealed class QueueClient
         }
 
         QueueFailures.ThrowUnlessOk(reply.Status, name);
-        return new MessageQueue(Commands, name, reply.Queue, options);
+        return placement.Group == default || placement.Group == reply.Queue.Group
+            ? new MessageQueue(Commands, name, reply.Queue, options)
+            : throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists in group {reply.Queue.Group}, and stays there");
     }
 
     /// <summary>Creates a queue of values, or finds an existing one.</summary>
@@ -89,7 +90,7 @@ public sealed class QueueClient
         QueueFailures.Require("the number of partitions", partitions, ExceededLimit.Of(PartitionedQueue.PartitionsMax));
         var names = PartitionNames.Of(name, partitions);
         QueueFailures.RequireName(names[^1]);
-        var (queues, placed) = (new List<MessageQueue>(), _placement is null && partitions > 1 ? Placed(QueuePlacement.Spread) : this);
+        var queues = new List<MessageQueue>();
         foreach (var partition in names)
         {
             // Checked again after the first partition, in case another client creates the queue at the same time. The older one counts.
@@ -99,7 +100,7 @@ public sealed class QueueClient
                 throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists with another number of partitions: {count}");
             }
 
-            queues.Add(await placed.OpenAsync(partition, options, cancellationToken).ConfigureAwait(false));
+            queues.Add(await OpenAsync(partition, options, cancellationToken).ConfigureAwait(false));
         }
 
         return new PartitionedQueue(new KeyClient(Commands), name, queues);

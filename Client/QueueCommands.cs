@@ -19,7 +19,7 @@ public sealed class QueueCommands : IQueueCommands
 
     // Each placement group has its own command sessions.
     private readonly ConcurrentDictionary<GroupId, CommandSender> _senders = new();
-private readonly StrongBox<int> _inProgress = new();
+    private readonly StrongBox<int> _inProgress = new();
 
     internal QueueCommands(ISessionSource source) => _source = source;
 
@@ -37,14 +37,17 @@ private readonly StrongBox<int> _inProgress = new();
             : SenderOf(command.Group).ExecuteAsync(command, cancellationToken);
     }
 
-    /// <summary>Answers a query linearizably.</summary>
+    /// <summary>Answers a query: linearizably, unless it is stale.</summary>
     /// <exception cref="WetwareException">The session does not include the queues, or the node was lost or has no quorum.</exception>
     public Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
         var bytes = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, bytes);
-        return RpcFailures.TranslateAsync(() => QueryAsync(query.Queue.Group, bytes.WrittenMemory, cancellationToken), cancellationToken);
+        return RpcFailures.TranslateAsync(
+            () => QueryAsync(query.Queue.Group, query.IsStale, bytes.WrittenMemory, cancellationToken),
+            cancellationToken
+        );
     }
 
     /// <summary>Waits until a queue may have a message to lease, or until the time is over. Writes nothing to the log.</summary>
@@ -175,7 +178,11 @@ private readonly StrongBox<int> _inProgress = new();
     private CommandSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
 
     private CommandSender NewSender(GroupId group) =>
-        new((command, stop) => ProposeAsync(group, command, stop), TimeProvider.System) { OutageMax = _source.OutageMax, AllInProgress = _inProgress };
+        new((command, stop) => ProposeAsync(group, command, stop), TimeProvider.System)
+        {
+            OutageMax = _source.OutageMax,
+            AllInProgress = _inProgress,
+        };
 
     /// <summary>Leases messages, and reads those that are too large for the reply.</summary>
     private async ValueTask<QueueReply> LeaseAsync(QueueCommand command, CancellationToken cancellationToken)
@@ -209,11 +216,11 @@ private readonly StrongBox<int> _inProgress = new();
         };
     }
 
-    private Task<QueueAnswer> QueryAsync(GroupId group, ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>
+    private Task<QueueAnswer> QueryAsync(GroupId group, bool isStale, ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>
         _source.AskAsync(
             async services =>
             {
-                using var answer = services.Queue.Query(query.Span, group.Value, cancellationToken);
+                using var answer = services.Queue.Query(query.Span, group.Value, isStale, cancellationToken);
                 return In(group, QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray()));
             },
             cancellationToken

@@ -12,6 +12,6 @@ public readonly record struct QueuePlacement
 
     internal bool IsSpread { get; private init; }
 
-    /// <summary>A certain group, for example that of another queue, so that transactions on both are atomic.</summary>
+    /// <summary>A certain group, so that transactions with its other queues are atomic. A queue in another one is a conflict.</summary>
     public static QueuePlacement In(GroupId group) => new() { Group = group };
 }

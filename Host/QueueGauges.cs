@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Wetware.Core;
 using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
 
 namespace Wetware.Host;
 
@@ -38,8 +39,33 @@ internal static class QueueGauges
                 "s",
                 "The time since the oldest message of a queue was published."
             ),
+            meter.CreateObservableUpDownCounter(
+                "wetware.queue.leading",
+                () => ReadGroups(nodes, static group => group.IsLeader ? 1 : 0),
+                "{queue}",
+                "1 on the node that leads the group of a queue."
+            ),
+            meter.CreateObservableGauge(
+                "wetware.queue.applied",
+                () => ReadGroups(nodes, static group => (long)group.Applied.Value),
+                "{entry}",
+                "The last entry of a queue's group that the node has applied."
+            ),
         ];
     }
+
+    private static Measurement<long>[] ReadGroups(Func<IEnumerable<NodeReadings>> nodes, Func<GroupStatus, long> value) =>
+        [
+            .. nodes()
+                .SelectMany(node =>
+                    from queue in node.Queues()
+                        .OrderBy(static queue => queue.Id.Value)
+                        .DistinctBy(static queue => queue.Name, StringComparer.Ordinal)
+                        .Take(QueueSum.NamedMax)
+                    join status in node.Groups() on queue.Id.Group equals status.Group
+                    select new Measurement<long>(value(status), Tags(node, queue.Name, "", ""))
+                ),
+        ];
 
     private static Measurement<T>[] Read<T>(
         Func<IEnumerable<NodeReadings>> nodes,

@@ -99,7 +99,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         var hosts = new ClusterHosts(peer, membership.Gossip.Table, pool);
         var desk = NewDesk(consensus, membership, pool);
         var groups = _groups = new GroupStack(_options, consensus, membership, pool, desk, _logger);
-        Queues = () => groups.Router.First.Proposer.ReadQueues(consensus.Queues.Machines);
+        Queues = () => groups.Router.First.Proposer.ReadQueues(consensus.Queues);
         var queues = groups.Commands;
         Revocations = new RevocationBook(queues, groups.ReadAsync, _admission.Authorities, peer, _logger);
         var queueService = new QueuesService(groups.Router, groups.Homes, _logger);

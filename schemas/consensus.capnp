@@ -41,8 +41,8 @@ interface Consensus {
   # The message describes the snapshot. `data` returns its bytes as `Sink` would get them.
 
   relay @10 (group :UInt64, kind :UInt8, bytes :Data, queue :UInt32, offset :UInt64, milliseconds :UInt32) -> (outcome :Outcome);
-  # A call of `QueueService` from a member without a replica of the group. `kind` is the number of the method. The caller has checked the
-  # rights of its client.
+  # A call of `QueueService` from a member without a replica of the group. `kind` is the number of the method, or 255 for a stale query.
+  # The caller has checked the rights of its client.
 
   steer @11 (group :UInt64, members :List(Data)) -> (index :UInt64, note :Text);
   # Asks the leader of a placement group for the next step towards these voters, the first of which is to lead. Returns

@@ -9,8 +9,8 @@ interface QueueService {
   propose @0 (command :Data, group :UInt64) -> (outcome :Outcome);
   # Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader.
 
-  query @1 (query :Data, group :UInt64) -> (reply :Data);
-  # Answers from the replicated state, after a linearizable read.
+  query @1 (query :Data, group :UInt64, stale :Bool) -> (reply :Data);
+  # Answers from the replicated state, after a linearizable read. With `stale`, a replica answers at once from what it has.
 
   awaitReady @2 (queue :UInt32, milliseconds :UInt32, group :UInt64) -> (ready :Bool);
   # Returns when the queue has a message to lease, as far as this node knows, or when the time is over. Each new message ends one call.

@@ -52,13 +52,13 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     /// <summary>Applies a command as the next entry.</summary>
     public QueueStatus Execute(QueueCommand command) => QueueCodec.DecodeReply(Apply(GroupCalls.Encode(command).Span)).Status;
 
-/// <summary>Applies an encoded command as the next entry, and returns its reply.</summary>
-public ReadOnlyMemory<byte> Apply(ReadOnlySpan<byte> command)
-{
-var reply = new ArrayBufferWriter<byte>();
-Last = Last.Next;
-Machine.Apply(Last, Machine.Clock, command, reply);
-return reply.WrittenMemory;
+    /// <summary>Applies an encoded command as the next entry, and returns its reply.</summary>
+    public ReadOnlyMemory<byte> Apply(ReadOnlySpan<byte> command)
+    {
+        var reply = new ArrayBufferWriter<byte>();
+        Last = Last.Next;
+        Machine.Apply(Last, Machine.Clock, command, reply);
+        return reply.WrittenMemory;
     }
 
     /// <summary>The keys of the cluster itself with a prefix.</summary>

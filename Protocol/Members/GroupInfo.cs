@@ -24,7 +24,7 @@ public sealed record GroupInfo
     /// <summary>The voters that it is to have. The first one is to lead. Empty for the first group.</summary>
     public ImmutableArray<NodeId> Wanted { get; init; } = [];
 
-    /// <summary>The voters and wanted voters that did not answer.</summary>
+    /// <summary>The voters and wanted voters that did not answer, and the voters whose replica is not ready.</summary>
     public ImmutableArray<NodeId> Down { get; init; } = [];
 
     /// <summary>The number of its queues, without those of the cluster itself.</summary>

@@ -40,6 +40,9 @@ public sealed record QueueQuery
     /// <summary>Whether List returns the keys that only nodes use, or the others.</summary>
     public bool IsReserved { get; private init; }
 
+    /// <summary>Whether a replica answers from what it has, without a quorum. The answer can be old.</summary>
+    public bool IsStale { get; init; }
+
     /// <summary>Returns all queues with their counts.</summary>
     public static QueueQuery Queues { get; } = new(QueryKind.Queues);
 

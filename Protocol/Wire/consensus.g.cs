@@ -119,14 +119,14 @@ public static class Consensus
         }
 
         /// <summary>
-        /// A call of `QueueService` from a member without a replica of the group. `kind` is the number of the method. The caller has checked the
-        /// rights of its client.
+        /// A call of `QueueService` from a member without a replica of the group. `kind` is the number of the method, or 255 for a stale query.
+        /// The caller has checked the rights of its client.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Consensus.RelayParams.Builder, global::Wetware.Protocol.Wire.Consensus.RelayResults.Reader, global::Wetware.Rpc.NoPipeline> RelayRequest() => new(Capability.NewRequest(TypeId, 10));
 
         /// <summary>
-        /// A call of `QueueService` from a member without a replica of the group. `kind` is the number of the method. The caller has checked the
-        /// rights of its client.
+        /// A call of `QueueService` from a member without a replica of the group. `kind` is the number of the method, or 255 for a stale query.
+        /// The caller has checked the rights of its client.
         /// </summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Consensus.RelayResults.Reader, global::Wetware.Rpc.NoPipeline> Relay(ulong group, byte kind, global::System.ReadOnlySpan<byte> bytes, uint queue, ulong offset, uint milliseconds, global::System.Threading.CancellationToken cancellationToken = default)
         {
@@ -218,8 +218,8 @@ public static class Consensus
         global::System.Threading.Tasks.ValueTask FetchAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.FetchParams.Reader, global::Wetware.Protocol.Wire.Consensus.FetchResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>
-        /// A call of `QueueService` from a member without a replica of the group. `kind` is the number of the method. The caller has checked the
-        /// rights of its client.
+        /// A call of `QueueService` from a member without a replica of the group. `kind` is the number of the method, or 255 for a stale query.
+        /// The caller has checked the rights of its client.
         /// </summary>
         global::System.Threading.Tasks.ValueTask RelayAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.RelayParams.Reader, global::Wetware.Protocol.Wire.Consensus.RelayResults.Builder> call) => call.UnimplementedAsync();
 

@@ -43,15 +43,16 @@ public static class QueueService
             return request.Send(cancellationToken);
         }
 
-        /// <summary>Answers from the replicated state, after a linearizable read.</summary>
+        /// <summary>Answers from the replicated state, after a linearizable read. With `stale`, a replica answers at once from what it has.</summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.QueueService.QueryParams.Builder, global::Wetware.Protocol.Wire.QueueService.QueryResults.Reader, global::Wetware.Rpc.NoPipeline> QueryRequest() => new(Capability.NewRequest(TypeId, 1));
 
-        /// <summary>Answers from the replicated state, after a linearizable read.</summary>
-        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.QueueService.QueryResults.Reader, global::Wetware.Rpc.NoPipeline> Query(global::System.ReadOnlySpan<byte> query, ulong group, global::System.Threading.CancellationToken cancellationToken = default)
+        /// <summary>Answers from the replicated state, after a linearizable read. With `stale`, a replica answers at once from what it has.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.QueueService.QueryResults.Reader, global::Wetware.Rpc.NoPipeline> Query(global::System.ReadOnlySpan<byte> query, ulong group, bool stale, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = QueryRequest();
             request.Params.SetQuery(query);
             request.Params.Group = group;
+            request.Params.Stale = stale;
             return request.Send(cancellationToken);
         }
 
@@ -142,7 +143,7 @@ public static class QueueService
         /// <summary>Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader.</summary>
         global::System.Threading.Tasks.ValueTask ProposeAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.QueueService.ProposeParams.Reader, global::Wetware.Protocol.Wire.QueueService.ProposeResults.Builder> call) => call.UnimplementedAsync();
 
-        /// <summary>Answers from the replicated state, after a linearizable read.</summary>
+        /// <summary>Answers from the replicated state, after a linearizable read. With `stale`, a replica answers at once from what it has.</summary>
         global::System.Threading.Tasks.ValueTask QueryAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.QueueService.QueryParams.Reader, global::Wetware.Protocol.Wire.QueueService.QueryResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Returns when the queue has a message to lease, as far as this node knows, or when the time is over. Each new message ends one call.</summary>
@@ -433,6 +434,9 @@ public static class QueueService
             /// <summary>The field group.</summary>
             public ulong Group => _raw.GetUInt64(0);
 
+            /// <summary>The field stale.</summary>
+            public bool Stale => _raw.GetBool(64);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -474,14 +478,21 @@ public static class QueueService
                 set => _raw.SetUInt64(0, value);
             }
 
+            /// <summary>The field stale.</summary>
+            public bool Stale
+            {
+                get => _raw.GetBool(64);
+                set => _raw.SetBool(64, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.QueryParams.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 1)));
         }
     }
 

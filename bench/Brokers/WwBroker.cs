@@ -19,9 +19,9 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
     public int Partitions { get; set; } = 1;
 
     /// <summary>Whether new clients choose a partition at random for each message, as keys do.</summary>
-public bool IsKeyed { get; set; }
+    public bool IsKeyed { get; set; }
 
-/// <summary>The mean memory of a node.</summary>
+    /// <summary>The mean memory of a node.</summary>
     public long ResidentBytes => _nodes.Sum(static node => node.Usage.ResidentBytes) / Nodes;
 
     public TimeSpan Processor => _nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Usage.Processor);
@@ -64,8 +64,11 @@ public bool IsKeyed { get; set; }
         string[] addresses = [_addresses[number % Nodes], .. _addresses];
         var client = await WetwareClient.ConnectAsync(addresses, WetwareClientOptions.Default, cancellationToken);
         return new Publisher(
-            client, IsKeyed,
-            await client.Session.Queues.OpenPartitionedAsync($"bench{Partitions}", Partitions, cancellationToken: cancellationToken)
+            client,
+            IsKeyed,
+            await client
+                .Session.Queues.Placed(Partitions > 1 ? QueuePlacement.Spread : default)
+                .OpenPartitionedAsync($"bench{Partitions}", Partitions, cancellationToken: cancellationToken)
         );
     }
 
@@ -84,7 +87,8 @@ public bool IsKeyed { get; set; }
 
     private sealed class Publisher(WetwareClient client, bool isKeyed, PartitionedQueue queue) : IPublisher, IKeyClient
     {
-        public async Task PublishAsync(ReadOnlyMemory<byte> payload) => _ = await (isKeyed ? queue.Partitions[Random.Shared.Next(queue.Partitions.Count)] : queue.Choose()).PublishAsync(payload);
+        public async Task PublishAsync(ReadOnlyMemory<byte> payload) =>
+            _ = await (isKeyed ? queue.Partitions[Random.Shared.Next(queue.Partitions.Count)] : queue.Choose()).PublishAsync(payload);
 
         public Task PutAsync(string key, ReadOnlyMemory<byte> value) => client.Session.Keys.PutAsync(key, value);
 

@@ -31,7 +31,12 @@ internal static class GroupBench
             {
                 await broker.SplitAsync(counts[^1].Groups, default);
                 (broker.Partitions, broker.IsKeyed) = count;
-                results.Add(($"{count.Groups}{(count.IsKeyed ? ", by key" : "")}", await load.RunAsync(broker, round == 0 ? time : time / 3, time, default)));
+                results.Add(
+                    (
+                        $"{count.Groups}{(count.IsKeyed ? ", by key" : "")}",
+                        await load.RunAsync(broker, round == 0 ? time : time / 3, time, default)
+                    )
+                );
             }
         }
 
@@ -57,7 +62,13 @@ internal static class GroupBench
             var clock = Stopwatch.StartNew();
             await broker.SplitAsync(count, default);
             var ready = clock.Elapsed;
-            await Task.Delay(TimeSpan.FromSeconds(isSmoke ? 0 : count == 1 ? 10 : 30));
+            await Task.Delay(
+                TimeSpan.FromSeconds(
+                    isSmoke ? 0
+                    : count == 1 ? 10
+                    : 30
+                )
+            );
             var (used, time) = (broker.Processor, TimeSpan.FromSeconds(isSmoke ? 0.2 : 10));
             await Task.Delay(time);
             var share = (broker.Processor - used) / time / 3;

@@ -41,8 +41,9 @@ internal static class ClosedLoopBench
     {
         var budget = TimeSpan.FromSeconds(isSmoke ? 0.2 : 3);
         Console.WriteLine($"\nthree nodes of the host's loop in one process, 16-byte commands, closed loop, {budget.TotalSeconds} s each");
-        Console.WriteLine("| log | clients | op/s | p50 us | p99 us | etcd/raft 3.6.0 | goal |");
-        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- |");
+        Console.WriteLine(MachineSpeed.Legend);
+        Console.WriteLine("| log | clients | op/s | p50 us | p99 us | etcd/raft 3.6.0 | goal | units/op |");
+        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
         var isRight = true;
         foreach (var (clients, rival, goal) in s_memory.Take(isSmoke ? 1 : int.MaxValue))
         {
@@ -101,7 +102,7 @@ internal static class ClosedLoopBench
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"| {(folder is null ? "memory" : "synced")} | {clients} | {rate:0} | {Micros(0.5):0} | {Micros(0.99):0} | "
-                        + $"{rival}/s | {goal}/s |"
+                        + $"{rival}/s | {goal}/s | {1e9 / rate / MachineSpeed.MeasureUnit():0} |"
                 )
             );
             return latencies.Count > 0;

@@ -21,7 +21,7 @@ internal static class CoreBench
         var budget = TimeSpan.FromSeconds(isSmoke ? 0.1 : 1);
         Console.WriteLine($"raft core, one thread, {PayloadBytes}-byte commands, best of {Runs} runs of {budget.TotalSeconds} s");
         Console.WriteLine(MachineSpeed.Legend);
-Console.WriteLine("| members | batch | ns/op | op/s | bytes/op | etcd/raft 3.6.0 | goal | units/op |");
+        Console.WriteLine("| members | batch | ns/op | op/s | bytes/op | etcd/raft 3.6.0 | goal | units/op |");
         Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
         var isClean = Measure(2, 1, budget, "1,091 ns", "500 ns");
         isClean &= Measure(3, 1, budget, "3.83 us", "1.5 us");

@@ -5,25 +5,25 @@ namespace Wetware.Bench.Raft;
 /// <summary>A fixed piece of work beside each figure, so that figures from different machines can be compared as ratios.</summary>
 internal static class MachineSpeed
 {
-public const string Legend = "A unit is one update of a dictionary with 4,096 keys, measured directly after each row.";
+    public const string Legend = "A unit is one update of a dictionary with 4,096 keys, measured directly after each row.";
 
-private const int Steps = 200_000;
+    private const int Steps = 200_000;
 
-/// <summary>The time of a unit in nanoseconds: the best of a few runs.</summary>
-public static double MeasureUnit()
-{
-var (table, best) = (new Dictionary<int, int>(), double.MaxValue);
-for (var run = 0; run < 10; run++)
-{
-var started = Stopwatch.GetTimestamp();
-for (var step = 0; step < Steps; step++)
-{
-table[(step * 1_237) & 4_095] = step;
-}
+    /// <summary>The time of a unit in nanoseconds: the best of a few runs.</summary>
+    public static double MeasureUnit()
+    {
+        var (table, best) = (new Dictionary<int, int>(), double.MaxValue);
+        for (var run = 0; run < 10; run++)
+        {
+            var started = Stopwatch.GetTimestamp();
+            for (var step = 0; step < Steps; step++)
+            {
+                table[(step * 1_237) & 4_095] = step;
+            }
 
-best = Math.Min(best, Stopwatch.GetElapsedTime(started).TotalNanoseconds / Steps);
-}
+            best = Math.Min(best, Stopwatch.GetElapsedTime(started).TotalNanoseconds / Steps);
+        }
 
-return best;
-}
+        return best;
+    }
 }

@@ -31,6 +31,8 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
         {
             var leader = GroupPeers.LeaderAmong(replicas[id]);
             var voters = (leader ?? replicas[id].MaxBy(static replica => replica.Applied))?.Voters ?? wanted;
+            // A running node may have lost its replica, or have a diverged one.
+            var sound = replicas[id].Where(replica => leader is null || replica.IsReady).Select(static replica => replica.Node).ToHashSet();
             // A leader that sleeps does not notice the loss of its majority.
             var isLed = leader is not null && voters.Count(up.Contains) > voters.Length / 2;
             return new GroupInfo
@@ -39,7 +41,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
                 Leader = isLed ? leader!.Node : NodeId.None,
                 Voters = voters,
                 Wanted = wanted,
-                Down = [.. voters.Union(wanted).Where(node => !up.Contains(node))],
+                Down = [.. voters.Union(wanted).Where(node => !(voters.Contains(node) ? sound : up).Contains(node))],
                 Queues = queues.GetValueOrDefault(id),
             };
         }

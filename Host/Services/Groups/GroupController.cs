@@ -56,7 +56,8 @@ internal sealed class GroupController(
         places = places.ConvertAll(place => GroupPeers.LeaderAmong(replicas[place.Id]) is null ? place with { IsStuck = true } : place);
         var changes = new Planner(members, places).Plan();
         var planned = changes.Select(static place => place.Id).ToHashSet();
-        var astray = places.FindAll(place => !planned.Contains(place.Id) && IsAstray(place, replicas[place.Id]));
+        var up = survey.Select(static replica => replica.Node).ToHashSet();
+        var astray = places.FindAll(place => !planned.Contains(place.Id) && IsAstray(place, replicas[place.Id], up));
         var steps = await Task.WhenAll(astray.Select(place => StepAsync(place, replicas[place.Id], stop))).ConfigureAwait(false);
         var settled = astray
             .Zip(steps)
@@ -82,11 +83,13 @@ internal sealed class GroupController(
         return changes.Count + settled.Count + waiting.Length > 0;
     }
 
-    private static bool IsAstray(GroupPlace place, IEnumerable<GroupStatus> replicas) =>
+    private static bool IsAstray(GroupPlace place, IEnumerable<GroupStatus> replicas, HashSet<NodeId> up) =>
         place.IsMoving
         || GroupPeers.LeaderAmong(replicas) is not { Learners.IsEmpty: true } leader
         || leader.Voters.Length != place.Wanted.Length
         || !leader.Voters.All(place.Wanted.Contains)
+        // A sleeping leader does not notice that a member has lost its replica.
+        || place.Wanted.Any(node => up.Contains(node) && !replicas.Any(replica => replica.Node == node && replica.IsReady))
         || (leader.Node != place.Wanted[0] && replicas.Any(replica => replica.Node == place.Wanted[0]));
 
     private async Task<(LogIndex Index, string Note)> StepAsync(GroupPlace place, IEnumerable<GroupStatus> replicas, CancellationToken stop)

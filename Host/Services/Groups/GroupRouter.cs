@@ -29,7 +29,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     private readonly ConcurrentDictionary<GroupId, ReplicaQueues> _local = new();
 
     /// <summary>Which of its holders a group is asked at. It changes after a failure, and is the first again after a move.</summary>
-    private readonly ConcurrentDictionary<GroupId, (ulong Revision, int Turn)> _turns = new();
+    private readonly ConcurrentDictionary<GroupId, (ulong Revision, int Turn, int Failures)> _turns = new();
     private long _waitingBytes;
 
     /// <summary>The first group. It must have been added.</summary>
@@ -58,7 +58,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     /// <summary>Answers a request from this node's replica. It is dropped if another member should be asked.</summary>
     public async Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop)
     {
-        if (FindServing(request.Group) is not { } replica)
+        if (FindServing(request) is not { } replica)
         {
             return Outcome.Dropped($"group {request.Group} has no leader that member {peers.Self} knows; see 'ww group ls'");
         }
@@ -83,10 +83,10 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
         }
     }
 
-    private ReplicaQueues? FindServing(GroupId group) =>
-        _local.TryGetValue(group, out var replica)
+    private ReplicaQueues? FindServing(GroupRequest request) =>
+        _local.TryGetValue(request.Group, out var replica)
         && replica.Group is { Refusal: "", Status: var status }
-        && status.Leader != NodeId.None
+        && (status.Leader != NodeId.None || request.Kind == RequestKind.StaleQuery)
         && status.Voters.Contains(status.Node)
             ? replica
             : null;
@@ -102,7 +102,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
                 : await FindAsync(request.Group).ConfigureAwait(false);
             var sending =
                 !place.IsFounded ? Task.FromResult(Outcome.Dropped($"group {place.Id} is being founded"))
-                : FindServing(place.Id) is { } own && (own.Group.Status.IsLeader || place.Wanted.Contains(peers.Self))
+                : FindServing(request) is { } own && (own.Group.Status.IsLeader || place.Wanted.Contains(peers.Self))
                     ? ServeAsync(request, stop)
                 : PassOnAsync(place, request, stop);
             var outcome = await sending.ConfigureAwait(false);
@@ -130,22 +130,24 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
 
     private async Task<Outcome> PassOnAsync(GroupPlace place, GroupRequest request, CancellationToken stop)
     {
-        var (holders, turn) = (
-            place.Holders.ToArray(),
-            _turns.TryGetValue(place.Id, out var last) && last.Revision == place.Revision ? last.Turn : 0
-        );
-        var outcome = await (
-            holders[turn] == peers.Self ? ServeAsync(request, stop) : CallAsync(holders[turn], request, stop)
-        ).ConfigureAwait(false);
+        var (_, turn, failures) = _turns.TryGetValue(place.Id, out var last) && last.Revision == place.Revision ? last : default;
+        // A frozen member is left after about the time of an election. If all are slow, each gets more time than the last.
+        var (holders, patience) = (place.Holders.ToArray(), TimeSpan.FromSeconds(Math.Min(1 + failures, timeout.TotalSeconds)));
+        var sending = holders[turn] == peers.Self ? ServeAsync(request, stop) : CallAsync(holders[turn], request, patience, stop);
+        var outcome = await sending.ConfigureAwait(false);
         if (outcome.Kind != OutcomeKind.Committed)
         {
-            _turns[place.Id] = (place.Revision, (turn + 1) % holders.Length);
+            _turns[place.Id] = (place.Revision, (turn + 1) % holders.Length, outcome.Kind == OutcomeKind.Unknown ? failures + 1 : failures);
+        }
+        else if (failures > 0)
+        {
+            _turns[place.Id] = (place.Revision, turn, 0);
         }
 
         return outcome;
     }
 
-    private async Task<Outcome> CallAsync(NodeId member, GroupRequest request, CancellationToken stop)
+    private async Task<Outcome> CallAsync(NodeId member, GroupRequest request, TimeSpan patience, CancellationToken stop)
     {
         var (isSent, cost) = (false, request.WaitMilliseconds == 0 ? 0 : WaitBytes + request.Bytes.Length);
         try
@@ -156,7 +158,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
                 request = request with { WaitMilliseconds = 0 };
             }
 
-            var patience = GroupPeers.Patience + request.Wait + TimeSpan.FromSeconds(request.Bytes.Length >> 20);
+            patience += request.Wait + TimeSpan.FromSeconds(request.Bytes.Length >> 20);
             return await peers.CallAsync(member, patience, AskAsync, stop).ConfigureAwait(false);
         }
         catch (WetwareException failure)

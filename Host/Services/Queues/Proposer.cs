@@ -68,9 +68,9 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     /// Returns the queues of some replicas. Blocks for at most a second until the Raft loop has answered. Must not be called on a loop.
     /// </summary>
     /// <returns>An empty list if the loop does not answer in time or has ended.</returns>
-    public IReadOnlyList<QueueInfo> ReadQueues(IEnumerable<QueueStateMachine> machines)
+    public IReadOnlyList<QueueInfo> ReadQueues(QueueReplicas replicas)
     {
-        var answer = loop.CallAsync(group.Id, () => machines.SelectMany(static machine => machine.Ask(QueueQuery.Queues).Queues).ToArray());
+        var answer = loop.CallAsync(group.Id, replicas.ListQueues);
         return Task.WaitAny([answer], s_readingMax) == 0 && answer.IsCompletedSuccessfully ? answer.Result : [];
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
+using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wetware.Raft;
 
@@ -44,6 +45,19 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
             changed(group, machine);
         }
     }
+
+    /// <summary>The queues of all machines. Must be called on the loop.</summary>
+    public QueueInfo[] ListQueues() =>
+        [
+            .. First.Ask(QueueQuery.Queues).Queues,
+            .. from replica in _placed
+            orderby replica.Key
+            from queue in replica.Value.Machine.Ask(QueueQuery.Queues).Queues
+            select queue with
+            {
+                Id = queue.Id with { Group = replica.Key },
+            },
+        ];
 
     public RaftConfig Configure(RaftConfig config) => _configure(config);
 

@@ -75,7 +75,11 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
 
     public async ValueTask QueryAsync(CallContext<QueueService.QueryParams.Reader, QueueService.QueryResults.Builder> call)
     {
-        var request = new GroupRequest(GroupOf(call.Params.Group), RequestKind.Query, Copy(call.Params.Query.Span));
+        var request = new GroupRequest(
+            GroupOf(call.Params.Group),
+            call.Params.Stale ? RequestKind.StaleQuery : RequestKind.Query,
+            Copy(call.Params.Query.Span)
+        );
         await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
         using var turn = await TurnAsync(request.Bytes, call.Cancellation).ConfigureAwait(false);
         var answer = await FinishAsync(request).ConfigureAwait(false);

@@ -109,6 +109,7 @@ internal sealed class ReplicaQueues : IDisposable
         var reply = request.Kind switch
         {
             RequestKind.Query => await Proposer.QueryAsync(request.Bytes, _machine).WaitAsync(stop).ConfigureAwait(false),
+            RequestKind.StaleQuery => await Proposer.QueryLocalAsync(request.Bytes, _machine).WaitAsync(stop).ConfigureAwait(false),
             RequestKind.AwaitReady => await Ready.WaitAsync(request.Queue, request.Wait, stop).ConfigureAwait(false) ? s_yes : [],
             RequestKind.AwaitOffset => await _offsets.WaitAsync(request.Queue, request.Offset, request.Wait, stop).ConfigureAwait(false)
                 ? s_yes

@@ -10,4 +10,7 @@ internal enum RequestKind : byte
     /// <summary>With a time, it only waits, because one change can wake many. Without one, it reads the changes.</summary>
     AwaitChanges = 3,
     AwaitOffset = 4,
+
+    /// <summary>A query that any replica answers from what it has.</summary>
+    StaleQuery = byte.MaxValue,
 }

@@ -20,12 +20,14 @@ public sealed class GroupTests
     {
         await using var cluster = await StartAsync(1);
         var (session, queues) = (cluster.Nodes[0].Session, cluster.Nodes[0].Session.Queues);
-        var rivals = await Task.WhenAll(OpenAsync(session, "one", 1), OpenAsync(session, "one", 2), OpenAsync(session, "one", 3));
-        Assert.Equal(Assert.Single(rivals.Select(static queue => queue.Id).Distinct()), Assert.Single(await queues.ListAsync(Limit)).Id);
+        Task<MessageQueue>[] rivals = [OpenAsync(session, "one", 1), OpenAsync(session, "one", 2), OpenAsync(session, "one", 3)];
+        await FailsAsync(FailureReason.Conflict, () => Task.WhenAll(rivals));
+        var winner = await Assert.Single(rivals, static rival => rival.IsCompletedSuccessfully);
+        Assert.Equal(winner.Id, Assert.Single(await queues.ListAsync(Limit)).Id);
         await queues.DeleteAsync("one", Limit);
         var (one, secret) = (await OpenAsync(session, "one", 2), await OpenAsync(session, "secret", 3));
         Assert.Equal(one.Id, (await queues.OpenAsync("one", default, Limit)).Id);
-        var parts = await queues.OpenPartitionedAsync("parts", 3, default, Limit);
+        var parts = await queues.Placed(QueuePlacement.Spread).OpenPartitionedAsync("parts", 3, default, Limit);
         Assert.Equal([1UL, 2, 3], parts.Partitions.Select(static part => part.Group.Value).Order().ToArray());
         Assert.Equal(3, (await queues.FindPartitionedAsync("parts", Limit)).Partitions.Count);
         await FailsAsync(FailureReason.NotFound, () => OpenAsync(session, "lost", 4));
@@ -101,7 +103,11 @@ public sealed class GroupTests
             Assert.Equal(2UL, (await restored.Session.Queues.DescribeAsync("jobs", Limit)).Stats.Open);
         }
 
-        await Task.WhenAll(cluster.Nodes.Select(static node => node.StopAsync(Limit)));
+        await first.Session.Keys.PutAsync("k", default, default, Limit);
+        Assert.NotNull(await first.Session.Keys.GetAsync("k", Limit));
+        await Task.WhenAll(cluster.Nodes.Skip(1).Select(static node => node.StopAsync(Limit)));
+        Assert.NotNull(await first.Session.Keys.Stale.GetAsync("k", Limit));
+        await first.StopAsync(Limit);
         using (var recovery = ClusterRecovery.Open(Path.Combine(cluster.Folder, "0"), null, s_options.Namespace))
         {
             recovery.Include(Path.Combine(cluster.Folder, "1"));
@@ -120,6 +126,28 @@ public sealed class GroupTests
         );
         await recovered.WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
         Assert.Equal("mm", await TakeAsync(recovered.Session, "jobs", 2));
+    }
+
+    [Fact]
+    public async Task A_sleeping_group_refills_a_disk_from_before_the_split()
+    {
+        await using var cluster = new RestartedCluster(s_options);
+        await cluster.FoundAsync();
+        await cluster.StopAsync(2);
+        var old = Directory.CreateDirectory(cluster.Data(3)).FullName;
+        Array.ForEach(Directory.GetFiles(cluster.Log(2)), file => File.Copy(file, Path.Combine(old, Path.GetFileName(file))));
+        await cluster.StartAsync(2);
+        await cluster.WholeAsync();
+        var session = cluster[0].Session;
+        await session.Groups.SplitAsync(2, 3, s_patience, Limit);
+        await session.Keys.In(new(2)).PutAsync("k", default, default, Limit);
+        await cluster.UntilAsync(2, _ => cluster[2].Consensus.Loop.Find(new(2)) is { IsAsleep: true });
+        await cluster.StopAsync(2);
+        Directory.Delete(cluster.Log(2), recursive: true);
+        Directory.Move(old, cluster.Log(2));
+        await cluster.StartAsync(2);
+        await cluster.UntilAsync(2, _ => cluster[2].Groups is [_, { IsReady: true }]);
+        Assert.NotNull(await cluster[2].Session.Keys.In(new(2)).GetAsync("k", Limit));
     }
 
     private static async Task<LocalCluster> StartAsync(int nodes)

@@ -15,129 +15,142 @@ namespace Wetware.Host.Tests.Groups;
 /// <summary>Outboxes between real machines, with any order of the steps of two couriers, and after a recovery.</summary>
 public sealed class OutboxTests
 {
-private enum Move
-{
-Publish,
-Consume,
-FirstCourier,
-SecondCourier,
-LoseAnswer,
-}
+    private enum Move
+    {
+        Publish,
+        Consume,
+        FirstCourier,
+        SecondCourier,
+        LoseAnswer,
+    }
 
-[Fact]
-public void Each_message_arrives_once_and_in_order() => Property.Check(FsCheck.Fluent.Gen.Elements(Enum.GetValues<Move>()), Run, cases: 50, steps: 150);
+    [Fact]
+    public void Each_message_arrives_once_and_in_order() =>
+        Property.Check(FsCheck.Fluent.Gen.Elements(Enum.GetValues<Move>()), Run, cases: 50, steps: 150);
 
-[Fact]
-public void A_recovery_from_a_replica_that_was_behind_skips_no_new_message()
-{
-var folder = Directory.CreateTempSubdirectory("ww-test-");
-using (var key = PeerKey.Create())
-using (var log = ConsensusStore.Open(folder.FullName, key.Peer, "ww", NullLogger.Instance))
-using (World ahead = new(), behind = new())
-using (var cluster = new OfflineCluster())
-{
-Array.ForEach([ahead, ahead, ahead, behind], static world => world.Publish());
-ahead.Drain();
-(behind.Groups[1], ahead.Groups[1]) = (ahead.Groups[1], behind.Groups[1]);
-cluster.Add(new(1), behind.Groups[0]);
-cluster.Add(new(2), behind.Groups[1]);
-cluster.Continue(log, new MemberInfo(new(1), key.Peer, [], Votes: true), new MemberDirectory(), progress: null);
-behind.Publish();
-behind.Drain();
-Assert.Equal([1], behind.Consumed);
-Assert.NotEqual(0UL, behind.Groups[0].Machine.Current.RevisionOf("ww/groups/queues/out"u8));
-behind.Groups.Clear();
-}
+    [Fact]
+    public void A_recovery_from_a_replica_that_was_behind_skips_no_new_message()
+    {
+        var folder = Directory.CreateTempSubdirectory("ww-test-");
+        using (var key = PeerKey.Create())
+        using (var log = ConsensusStore.Open(folder.FullName, key.Peer, "ww", NullLogger.Instance))
+        using (
+            World ahead = new(),
+                behind = new()
+        )
+        using (var cluster = new OfflineCluster())
+        {
+            Array.ForEach([ahead, ahead, ahead, behind], static world => world.Publish());
+            ahead.Drain();
+            (behind.Groups[1], ahead.Groups[1]) = (ahead.Groups[1], behind.Groups[1]);
+            cluster.Add(new(1), behind.Groups[0]);
+            cluster.Add(new(2), behind.Groups[1]);
+            cluster.Continue(log, new MemberInfo(new(1), key.Peer, [], Votes: true), new MemberDirectory(), progress: null);
+            behind.Publish();
+            behind.Drain();
+            Assert.Equal([1], behind.Consumed);
+            Assert.NotEqual(0UL, behind.Groups[0].Machine.Current.RevisionOf("ww/groups/queues/out"u8));
+            behind.Groups.Clear();
+        }
 
-folder.Delete(recursive: true);
-}
+        folder.Delete(recursive: true);
+    }
 
-private static void Run(Move[] moves)
-{
-using var world = new World();
-var (first, second) = (new Courier(world), new Courier(world));
-Action[] actions = [world.Publish, world.Consume, () => first.Step(isLost: false), () => second.Step(isLost: false), () => first.Step(isLost: true)];
-Array.ForEach(moves, move => actions[(int)move]());
-world.Drain();
-Assert.Equal(Enumerable.Range(0, moves.Count(static move => move == Move.Publish)), world.Consumed);
-}
+    private static void Run(Move[] moves)
+    {
+        using var world = new World();
+        var (first, second) = (new Courier(world), new Courier(world));
+        Action[] actions =
+        [
+            world.Publish,
+            world.Consume,
+            () => first.Step(isLost: false),
+            () => second.Step(isLost: false),
+            () => first.Step(isLost: true),
+        ];
+        Array.ForEach(moves, move => actions[(int)move]());
+        world.Drain();
+        Assert.Equal(Enumerable.Range(0, moves.Count(static move => move == Move.Publish)), world.Consumed);
+    }
 
-/// <summary>A queue for three messages in group 2, and its outbox in group 1. Every request is answered at once.</summary>
-private sealed class World : IGroupQueues, IDisposable
-{
-public static readonly Outbox Outbox = new(new QueueId(1), new QueueId(1) { Group = new(2) });
-private int _published;
+    /// <summary>A queue for three messages in group 2, and its outbox in group 1. Every request is answered at once.</summary>
+    private sealed class World : IGroupQueues, IDisposable
+    {
+        public static readonly Outbox Outbox = new(new QueueId(1), new QueueId(1) { Group = new(2) });
+        private int _published;
 
-public World() => Groups[1].Execute(QueueCommand.CreateQueue("out", new(MessagesMax: 3)));
+        public World() => Groups[1].Execute(QueueCommand.CreateQueue("out", new(MessagesMax: 3)));
 
-public List<OfflineGroup> Groups { get; } = [new(PayloadOptions.InMemory), new(PayloadOptions.InMemory)];
+        public List<OfflineGroup> Groups { get; } = [new(PayloadOptions.InMemory), new(PayloadOptions.InMemory)];
 
-public List<int> Consumed { get; } = [];
+        public List<int> Consumed { get; } = [];
 
-public void Publish()
-{
-var bytes = new ArrayBufferWriter<byte>();
-var message = QueueOperation.Enqueue(Outbox.Target, BitConverter.GetBytes(_published++));
-QueueCodec.Encode(QueueCommand.Transact(QueueOperation.Delete(new byte[1]), message), 0, 0, bytes);
-var command = new Outboxes(this, NullLogger.Instance).RedirectAsync(new(1), bytes.WrittenMemory, [Outbox.Target], 0, default);
-Groups[0].Apply(command.AsTask().Result);
-}
+        public void Publish()
+        {
+            var bytes = new ArrayBufferWriter<byte>();
+            var message = QueueOperation.Enqueue(Outbox.Target, BitConverter.GetBytes(_published++));
+            QueueCodec.Encode(QueueCommand.Transact(QueueOperation.Delete(new byte[1]), message), 0, 0, bytes);
+            var command = new Outboxes(this, NullLogger.Instance).RedirectAsync(new(1), bytes.WrittenMemory, [Outbox.Target], 0, default);
+            Groups[0].Apply(command.AsTask().Result);
+        }
 
-public void Consume()
-{
-foreach (var message in Groups[1].Machine.Ask(QueueQuery.Scan(Outbox.Target, 0, 1)).Entries)
-{
-Consumed.Add(BitConverter.ToInt32(message.Payload.Span));
-Groups[1].Execute(QueueCommand.Purge(Outbox.Target, message.Offset + 1));
-}
-}
+        public void Consume()
+        {
+            foreach (var message in Groups[1].Machine.Ask(QueueQuery.Scan(Outbox.Target, 0, 1)).Entries)
+            {
+                Consumed.Add(BitConverter.ToInt32(message.Payload.Span));
+                Groups[1].Execute(QueueCommand.Purge(Outbox.Target, message.Offset + 1));
+            }
+        }
 
-public void Drain()
-{
-for (var i = 0; i <= _published; i++)
-{
-Assert.True(Outbox.DeliverAsync(this, NullLogger.Instance, default).IsCompletedSuccessfully);
-Consume();
-}
-}
+        public void Drain()
+        {
+            for (var i = 0; i <= _published; i++)
+            {
+                Assert.True(Outbox.DeliverAsync(this, NullLogger.Instance, default).IsCompletedSuccessfully);
+                Consume();
+            }
+        }
 
-public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
-{
-var (group, answer) = (Groups[(int)request.Group.Value - 1], new ArrayBufferWriter<byte>());
-if (request.Kind == RequestKind.Query)
-{
-group.Machine.Query(request.Bytes.Span, answer);
-}
+        public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
+        {
+            var (group, answer) = (Groups[(int)request.Group.Value - 1], new ArrayBufferWriter<byte>());
+            if (request.Kind == RequestKind.Query)
+            {
+                group.Machine.Query(request.Bytes.Span, answer);
+            }
 
-return Task.FromResult(Outcome.Committed(default, request.Kind == RequestKind.Query ? answer.WrittenMemory : group.Apply(request.Bytes.Span)));
-}
+            return Task.FromResult(
+                Outcome.Committed(default, request.Kind == RequestKind.Query ? answer.WrittenMemory : group.Apply(request.Bytes.Span))
+            );
+        }
 
-public void Dispose() => Groups.ForEach(static group => group.Dispose());
-}
+        public void Dispose() => Groups.ForEach(static group => group.Dispose());
+    }
 
-/// <summary>Delivers again and again, one request at each step.</summary>
-private sealed class Courier(World world) : IGroupQueues
-{
-private readonly Queue<(GroupRequest Request, TaskCompletionSource<Outcome> Done)> _asked = new();
+    /// <summary>Delivers again and again, one request at each step.</summary>
+    private sealed class Courier(World world) : IGroupQueues
+    {
+        private readonly Queue<(GroupRequest Request, TaskCompletionSource<Outcome> Done)> _asked = new();
 
-public void Step(bool isLost)
-{
-// Without a context, the delivery continues on this thread.
-SynchronizationContext.SetSynchronizationContext(null);
-if (_asked.Count == 0)
-{
-_ = World.Outbox.DeliverAsync(this, NullLogger.Instance, default);
-}
+        public void Step(bool isLost)
+        {
+            // Without a context, the delivery continues on this thread.
+            SynchronizationContext.SetSynchronizationContext(null);
+            if (_asked.Count == 0)
+            {
+                _ = World.Outbox.DeliverAsync(this, NullLogger.Instance, default);
+            }
 
-var (request, done) = _asked.Dequeue();
-var outcome = world.SendAsync(request, default).Result;
-done.SetResult(isLost ? Outcome.Unknown("lost") : outcome);
-}
+            var (request, done) = _asked.Dequeue();
+            var outcome = world.SendAsync(request, default).Result;
+            done.SetResult(isLost ? Outcome.Unknown("lost") : outcome);
+        }
 
-public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
-{
-_asked.Enqueue((request, new()));
-return _asked.Peek().Done.Task;
-}
-}
+        public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
+        {
+            _asked.Enqueue((request, new()));
+            return _asked.Peek().Done.Task;
+        }
+    }
 }

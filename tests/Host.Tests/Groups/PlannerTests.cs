@@ -7,49 +7,54 @@ namespace Wetware.Host.Tests.Groups;
 /// <summary>The placement after any series of nodes that join, leave or die.</summary>
 public sealed class PlannerTests
 {
-[Fact]
-public void It_comes_to_rest_with_whole_groups_in_different_zones_and_even_nodes() => Property.Check(FsCheck.Fluent.Gen.Choose(0, 99), Run, cases: 30, steps: 12);
+    [Fact]
+    public void It_comes_to_rest_with_whole_groups_in_different_zones_and_even_nodes() =>
+        Property.Check(FsCheck.Fluent.Gen.Choose(0, 99), Run, cases: 30, steps: 12);
 
-private static void Run(int[] events)
-{
-List<Site> sites = [new(new NodeId(1), "0")];
-var first = new Planner(sites, []);
-var places = Enumerable.Range(2, 40).Select(id => first.Add(new((ulong)id), 3 + (id % 2 * 2))!.SettleAt(new(1))).ToArray();
-foreach (var (step, drawn) in events.Index())
-{
-var i = drawn % sites.Count;
-if (drawn < 70 || i == 0)
-{
-sites.Add(new(new NodeId((ulong)step + 2), $"{drawn % 4}"));
-}
-else if (drawn < 85)
-{
-sites.RemoveAt(i);
-}
-else
-{
-sites[i] = sites[i] with { IsDead = true, IsOpen = false };
-}
+    private static void Run(int[] events)
+    {
+        List<Site> sites = [new(new NodeId(1), "0")];
+        var first = new Planner(sites, []);
+        var places = Enumerable.Range(2, 40).Select(id => first.Add(new((ulong)id), 3 + (id % 2 * 2))!.SettleAt(new(1))).ToArray();
+        foreach (var (step, drawn) in events.Index())
+        {
+            var i = drawn % sites.Count;
+            if (drawn < 70 || i == 0)
+            {
+                sites.Add(new(new NodeId((ulong)step + 2), $"{drawn % 4}"));
+            }
+            else if (drawn < 85)
+            {
+                sites.RemoveAt(i);
+            }
+            else
+            {
+                sites[i] = sites[i] with { IsDead = true, IsOpen = false };
+            }
 
-Settle(sites, places);
-var open = sites.Where(static site => site.IsOpen).ToDictionary(static site => site.Node, static site => site.Zone);
-var zones = open.GroupBy(static site => site.Value, site => places.Count(place => place.IsAt(site.Key))).ToArray();
-Assert.All(places, place => Assert.Equal(Math.Min(place.Replicas, open.Count), place.Wanted.Count(open.ContainsKey)));
-if (places.All(place => place.Wanted.All(open.ContainsKey)))
-{
-Assert.All(places, place => Assert.Equal(Math.Min(place.Replicas, zones.Length), place.Wanted.DistinctBy(node => open[node]).Count()));
-Assert.All(zones, static counts => Assert.InRange(counts.Max() - counts.Min(), 0, 1));
-}
-}
-}
+            Settle(sites, places);
+            var open = sites.Where(static site => site.IsOpen).ToDictionary(static site => site.Node, static site => site.Zone);
+            var zones = open.GroupBy(static site => site.Value, site => places.Count(place => place.IsAt(site.Key))).ToArray();
+            Assert.All(places, place => Assert.Equal(Math.Min(place.Replicas, open.Count), place.Wanted.Count(open.ContainsKey)));
+            if (places.All(place => place.Wanted.All(open.ContainsKey)))
+            {
+                Assert.All(places, place =>
+                    Assert.Equal(Math.Min(place.Replicas, zones.Length), place.Wanted.DistinctBy(node => open[node]).Count())
+                );
+                Assert.All(zones, static counts => Assert.InRange(counts.Max() - counts.Min(), 0, 1));
+            }
+        }
+    }
 
-private static void Settle(List<Site> sites, GroupPlace[] places)
-{
-for (var round = 0; new Planner(sites, places).Plan() is [_, ..] changes; round++)
-{
-Assert.InRange(round, 0, 200);
-Assert.All(changes.SelectMany(static place => place.Coming).CountBy(static node => node), static node => Assert.InRange(node.Value, 1, Planner.ArrivalsMax));
-changes.ForEach(place => places[place.Id.Value - 2] = GroupPlace.Decode(place.Encode())!.SettleAt(new(1)));
-}
-}
+    private static void Settle(List<Site> sites, GroupPlace[] places)
+    {
+        for (var round = 0; new Planner(sites, places).Plan() is [_, ..] changes; round++)
+        {
+            Assert.InRange(round, 0, 200);
+            Assert.All(changes.SelectMany(static place => place.Coming).CountBy(static node => node), static node =>
+                Assert.InRange(node.Value, 1, Planner.ArrivalsMax)
+            );
+            changes.ForEach(place => places[place.Id.Value - 2] = GroupPlace.Decode(place.Encode())!.SettleAt(new(1)));
+        }
+    }
 }

@@ -24,7 +24,7 @@ public sealed class PeerPoolTests
         await lost.CloseAsync();
         Assert.NotSame(lost, await pool.GetAsync(node.Peer, [node.Addresses[0]]));
 
-        var failure = await Assert.ThrowsAsync<RpcException>(async () => await lost.Session.Wire.Queue.Query([], 0, Limit));
+        var failure = await Assert.ThrowsAsync<RpcException>(async () => await lost.Session.Wire.Queue.Query([], 0, stale: false, Limit));
         Assert.Equal(RpcErrorType.Disconnected, failure.Type);
     }
 
