@@ -107,6 +107,14 @@ internal static class RecoverCommand
             Console.WriteLine($"{recovery.Damaged} entries behind that are damaged, and will be lost.");
         }
 
+        if (recovery.Groups > 1)
+        {
+            Console.WriteLine(
+                $"The cluster has {recovery.Groups} groups. Each continues from its longest log in the given folders, so name all "
+                    + "that remain with --with. What follows applies to each group and its own voters."
+            );
+        }
+
         if (recovery.Missing is [_, ..] missing)
         {
             Console.WriteLine(

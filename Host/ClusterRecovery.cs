@@ -54,6 +54,9 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The folder with the old log; null before <see cref="Run"/>.</summary>
     public string? KeptFolder { get; private set; }
 
+    /// <summary>The number of groups, with the first one.</summary>
+    public int Groups => _groups.Count;
+
     /// <summary>The placement groups of which there is no replica. They will be empty.</summary>
     public IReadOnlyList<GroupId> Missing => _groups.Missing;
 
@@ -88,7 +91,7 @@ public sealed class ClusterRecovery : IDisposable
         }
     }
 
-    /// <summary>Takes the placement groups from another remaining node that this one lacks, or of which it has less.</summary>
+    /// <summary>Takes the groups from another remaining node that this one lacks, or of which it has less.</summary>
     /// <param name="dataFolder">The data folder of that node, or a copy of it, with its key.</param>
     /// <exception cref="StorageException">It cannot be read, or is from another cluster.</exception>
     public void Include(string dataFolder)
@@ -100,7 +103,12 @@ public sealed class ClusterRecovery : IDisposable
             throw new StorageException($"data folder {other._folder.FullPath}: it is from another cluster, or from before a recovery");
         }
 
+        var first = _groups.First;
         _groups.TakeFrom(other._groups);
+        if (_groups.First != first)
+        {
+            (Last, Committed, Damaged, Voters) = (other.Last, other.Committed, other.Damaged, other.Voters);
+        }
     }
 
     /// <summary>Writes the new log and replaces the old one.</summary>

@@ -42,7 +42,7 @@ internal sealed class GroupStack : IAsyncDisposable
         _directory = new GroupDirectory(keys, new(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: false)));
         Router = new GroupRouter(_directory, peers, options.ProposalTimeout);
         Router.Add(new ReplicaQueues(proposer, consensus.Machine, loop, first, Router, logger));
-        Homes = new QueueHomes(keys, Router, ReadFoundedAsync);
+        Homes = new QueueHomes(keys, Router, FindLedAsync);
         Admin = new GroupAdmin(_directory, peers, sites, Homes);
         Backups = new ClusterBackups(consensus.Backups, _directory, peers, Router);
         Desk = new GroupDesk(loop, Router, Backups);
@@ -126,8 +126,15 @@ internal sealed class GroupStack : IAsyncDisposable
         }
     }
 
-    private async Task<List<GroupId>> ReadFoundedAsync() =>
-        [.. from place in await _directory.ReadAsync().ConfigureAwait(false) where place.IsFounded select place.Id];
+    private async Task<List<GroupId>> FindLedAsync() =>
+        (await _directory.ReadAsync().ConfigureAwait(false)).Count == 0
+            ? []
+            :
+            [
+                .. from one in (await Admin.ListAsync(CancellationToken.None).ConfigureAwait(false)).Skip(1)
+                where one.Leader != NodeId.None
+                select one.Id,
+            ];
 
     private async Task<bool> FollowAsync(CancellationToken stop)
     {

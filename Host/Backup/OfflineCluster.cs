@@ -25,6 +25,8 @@ internal sealed class OfflineCluster : IDisposable
 
     public IEnumerable<KeyValuePair<string, ulong>> LostMessages => _groups.Values.SelectMany(static group => group.Lost);
 
+    public int Count => _groups.Count + Missing.Count;
+
     public OfflineGroup First => _groups[GroupInfo.First];
 
     /// <summary>The groups in the directory whose state is not here.</summary>
@@ -41,12 +43,12 @@ internal sealed class OfflineCluster : IDisposable
         _groups[id] = isLater ? group : known!;
     }
 
-    /// <summary>Takes the states of another node, except for that of the first group.</summary>
+    /// <summary>Takes the states of another node that are later.</summary>
     public void TakeFrom(OfflineCluster other)
     {
-        foreach (var (id, group) in other._groups.Skip(1).ToArray())
+        foreach (var (id, group) in other._groups.ToArray())
         {
-            Invariant.Check(id != GroupInfo.First && other._groups.Remove(id));
+            Invariant.Check(other._groups.Remove(id));
             Add(id, group);
         }
     }

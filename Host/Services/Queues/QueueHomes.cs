@@ -12,8 +12,8 @@ namespace Wetware.Host.Services.Queues;
 /// </summary>
 /// <param name="keys">The keys of the directory.</param>
 /// <param name="queues">The groups.</param>
-/// <param name="founded">Returns the other groups that can take queues.</param>
-internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Task<List<GroupId>>> founded)
+/// <param name="led">Returns the other groups that can take queues.</param>
+internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Task<List<GroupId>>> led)
 {
     /// <summary>Queues outside the first group. One answer lists all of them. Creating another one fails.</summary>
     private const int PlacedQueuesMax = 16_384;
@@ -149,7 +149,7 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
         var (homes, stem) = (all.ToLookup(static queue => queue.Id.Group), create.Opened![..(create.Opened!.LastIndexOf('#') + 1)]);
         // Partitions of one queue keep away from each other.
         var group = wanted
-            ?? (await founded().ConfigureAwait(false))
+            ?? (await led().ConfigureAwait(false))
                 .Append(GroupInfo.First)
                 .MinBy(one =>
                     (

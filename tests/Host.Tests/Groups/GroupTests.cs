@@ -112,6 +112,7 @@ public sealed class GroupTests
         {
             recovery.Include(Path.Combine(cluster.Folder, "1"));
             recovery.Include(Path.Combine(cluster.Folder, "2"));
+            Assert.True(recovery.Last >= cluster.Nodes[1].Groups[0].Applied);
             Assert.DoesNotContain(queue.Group, recovery.Missing);
             recovery.Run();
         }
