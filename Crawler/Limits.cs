@@ -109,6 +109,12 @@ public static class Limits
     /// <summary>Characters that are read of a title, a rel attribute or robots directives. Later ones are ignored.</summary>
     internal const int WordCharactersMax = 16 * TitleCharactersMax;
 
+    /// <summary>Servers to which a crawl keeps idle connections on a node. Others get a connection for each request.</summary>
+    internal const int KeptOriginsMax = 256;
+
+    /// <summary>Milliseconds for which a connection stays idle, longer than usual delays. Then it is closed.</summary>
+    internal const int IdleMillisecondsMax = 15_000;
+
     /// <summary>Host names whose addresses a crawl remembers. Beyond them, the oldest is forgotten.</summary>
     internal const int NamesCachedMax = 10_000;
 

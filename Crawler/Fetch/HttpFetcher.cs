@@ -17,6 +17,9 @@ public sealed class HttpFetcher : IFetcher, IDisposable
     private readonly AddressGuard _guard;
     private readonly ResponseReader _reader;
     private readonly HttpMessageInvoker _client;
+    private readonly HttpMessageInvoker _closingClient;
+    private readonly KeptOrigins _kept = new();
+    private readonly TimeProvider _time;
 
     /// <summary>Makes a fetcher.</summary>
     public HttpFetcher(FetcherOptions options, TimeProvider? time = null)
@@ -32,13 +35,19 @@ public sealed class HttpFetcher : IFetcher, IDisposable
 
         // With a proxy, every connection goes to the proxy that the settings name.
         var dialer = new Dialer(HasProxy ? (_, _) => true : _guard.Allows, network, time);
-        _client = new HttpMessageInvoker(HttpStack.Create(options, dialer));
+        _client = new HttpMessageInvoker(HttpStack.Create(options, dialer, keepsConnections: true));
+        _closingClient = new HttpMessageInvoker(HttpStack.Create(options, dialer, keepsConnections: false));
+        _time = time;
     }
 
     private bool HasProxy => _settings.Proxy.Length > 0;
 
     /// <inheritdoc/>
-    public void Dispose() => _client.Dispose();
+    public void Dispose()
+    {
+        _client.Dispose();
+        _closingClient.Dispose();
+    }
 
     /// <inheritdoc/>
     public async ValueTask<FetchResponse> FetchAsync(FetchRequest request, CancellationToken cancellationToken)
@@ -47,13 +56,14 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         using var watch = FetchWatch.Begin(request.Url);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(_settings.Timeout);
+        var client = _kept.TryKeep(request.Url.Origin, _time.GetElapsedTime(0)) ? _client : _closingClient;
         for (var tries = 1; ; tries++)
         {
             Invariant.Check(tries <= Limits.SendsMax);
             try
             {
                 using var asked = Message(request);
-                using var message = await _client.SendAsync(asked, deadline.Token).ConfigureAwait(false);
+                using var message = await client.SendAsync(asked, deadline.Token).ConfigureAwait(false);
                 var response = await _reader.ReadAsync(request, message, deadline.Token).ConfigureAwait(false);
                 return watch.End(response);
             }

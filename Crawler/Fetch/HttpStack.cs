@@ -8,7 +8,7 @@ namespace Wetware.Crawler.Fetch;
 /// <summary>Sets up the base library's HTTP client for servers that cannot be trusted.</summary>
 internal static class HttpStack
 {
-    public static SocketsHttpHandler Create(FetcherOptions options, Dialer dialer) =>
+    public static SocketsHttpHandler Create(FetcherOptions options, Dialer dialer, bool keepsConnections) =>
         new()
         {
             AllowAutoRedirect = false,
@@ -18,8 +18,8 @@ internal static class HttpStack
             ConnectCallback = (context, cancellationToken) => dialer.ConnectAsync(context.DnsEndPoint, cancellationToken),
             PlaintextStreamFilter = static (context, _) => ValueTask.FromResult(Filter(context)),
             ConnectTimeout = options.ConnectTimeout,
-            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-            PooledConnectionIdleTimeout = TimeSpan.FromSeconds(15),
+            PooledConnectionLifetime = keepsConnections ? TimeSpan.FromMinutes(5) : TimeSpan.Zero,
+            PooledConnectionIdleTimeout = TimeSpan.FromMilliseconds(Limits.IdleMillisecondsMax),
             MaxResponseDrainSize = 64 << 10,
             MaxResponseHeadersLength = Limits.HeaderBytesMax >> 10,
             RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,

@@ -152,6 +152,14 @@ public class HostileWebTests
     }
 
     [Fact]
+    public void Only_some_servers_keep_their_connections()
+    {
+        var kept = new KeptOrigins();
+        Assert.Equal(Limits.KeptOriginsMax, Enumerable.Range(0, 1000).Count(i => kept.TryKeep($"{i}", TimeSpan.Zero)));
+        Assert.True(kept.TryKeep("0", TimeSpan.Zero) && kept.TryKeep("999", TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
     public async Task Malformed_header_lines_are_skipped()
     {
         var head = "Bad Name: x\n folded\nno colon\nA: b\n c\nRetry-After: 99999999999";
@@ -250,6 +258,13 @@ public class HostileWebTests
         Assert.Equal(FetchProblem.TlsFailed, (await FetchAsync(url, Local)).AsRobots(Local).Refusal);
         Assert.Equal(FetchProblem.TlsFailed, (await FetchAsync(Samples.Url(app.Urls.First()), trusting)).Problem);
         Assert.Equal("HTTP/2"u8.ToArray(), (await FetchAsync(url, trusting)).Body.ToArray());
+        using var wide = new HttpFetcher(new FetcherOptions { Settings = trusting, ConnectTimeout = TimeSpan.FromSeconds(30) });
+        for (var i = 0; i < Limits.KeptOriginsMax; i++)
+        {
+            await wide.FetchAsync(new(Samples.Url($"http://host{i}.localhost:1/")), default);
+        }
+
+        Assert.Equal("HTTP/2"u8.ToArray(), (await wide.FetchAsync(new(url), default)).Body.ToArray());
         Assert.Equal("HTTP/1.1"u8.ToArray(), (await FetchAsync(url, trusting with { Http2 = false })).Body.ToArray());
     }
 

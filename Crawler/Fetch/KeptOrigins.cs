@@ -1,0 +1,33 @@
+using Wetware.Core;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>
+/// Chooses the servers whose connections stay open. The base library has no limit over all servers, so a wide crawl would take all
+/// descriptors of its node. A server keeps its place until its connections are idle for long enough to be closed. Safe for concurrent use.
+/// </summary>
+internal sealed class KeptOrigins
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, TimeSpan> _lastUses = new(StringComparer.Ordinal);
+
+    public bool TryKeep(string origin, TimeSpan now)
+    {
+        lock (_gate)
+        {
+            if (_lastUses.Count == Limits.KeptOriginsMax && !_lastUses.ContainsKey(origin))
+            {
+                var (oldest, used) = _lastUses.MinBy(static one => one.Value);
+                if ((now - used).TotalMilliseconds < Limits.IdleMillisecondsMax)
+                {
+                    return false;
+                }
+
+                Invariant.Check(_lastUses.Remove(oldest));
+            }
+
+            _lastUses[origin] = now;
+            return true;
+        }
+    }
+}
