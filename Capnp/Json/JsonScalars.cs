@@ -52,8 +52,8 @@ internal static class JsonScalars
         foreach (var element in json.EnumerateArray())
         {
             bytes[i++] =
-                element.ValueKind == JsonValueKind.Number && element.TryGetByte(out var b)
-                    ? b
+                element.ValueKind == JsonValueKind.Number && element.TryGetDouble(out var number) && number == (byte)number
+                    ? (byte)number
                     : throw new SchemaException($"'{field.Name}' must be an array of bytes");
         }
 
