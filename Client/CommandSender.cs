@@ -28,7 +28,7 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
     private static readonly TimeSpan s_refusedMax = TimeSpan.FromSeconds(1.5);
 
     /// <summary>
-    /// How long the last attempt may outlast <see cref="OutageMax"/>. A node that is alive gives its reason in this time.
+    /// How long the last attempt may outlast <see cref="OutageMax"/>. A live node gives its reason in this time.
     /// </summary>
     private static readonly TimeSpan s_lastAnswerMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);

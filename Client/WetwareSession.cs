@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Routing;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;

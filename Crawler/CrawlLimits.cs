@@ -1,5 +1,3 @@
-using Wetware.Protocol.Queues;
-
 namespace Wetware.Crawler;
 
 /// <summary>The fixed limits of a crawl as a whole.</summary>

@@ -125,8 +125,10 @@ internal sealed partial class QueueState
     public LiveQueue AddQueue(int number, ReadOnlySpan<byte> name, in QueueOptions options, uint account)
     {
         Invariant.Check(Queues.Find(name) is null);
-        var queue = new LiveQueue(number, name.ToArray(), options, account, Messages);
-        queue.Backlog = options.IsPacked ? new Backlog(new BlockStore(number, Messages, Payloads)) : null;
+        var queue = new LiveQueue(number, name.ToArray(), options, account, Messages)
+        {
+            Backlog = options.IsPacked ? new Backlog(new BlockStore(number, Messages, Payloads)) : null,
+        };
         if (options.Lanes is { } lanes)
         {
             (queue.Lanes, queue.NextOrder) = (new LaneSet(lanes, Messages, _lanes), LaneSet.OrderStep);

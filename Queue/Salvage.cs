@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>
-/// Saves a state with damaged files of payloads, of which no other copy exists. The lost messages stay until the rest of the log is applied,
+/// Saves a state with damaged files of payloads, of which no other copy exists. Lost messages stay until the rest of the log is applied,
 /// because later commands would have other effects without them. The result differs from that of other replicas.
 /// </summary>
 internal static class Salvage

@@ -28,6 +28,7 @@ internal static class ChildProgram
         Invariant.Check(typeof(ChildProgram).Assembly.EntryPoint?.Name == nameof(Main));
         var start = new ProcessStartInfo(s_dotnet, ["exec", "--runtimeconfig", s_runtime, "--depsfile", s_libraries, s_assembly])
         {
+            UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,

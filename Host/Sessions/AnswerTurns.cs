@@ -30,7 +30,7 @@ internal sealed class AnswerTurns
     /// <summary>Waits until a list can be made. Its holder must not wait for another turn, or for a client.</summary>
     public ValueTask<Turn> ForListAsync(CancellationToken stop) => TakeAsync(_lists, s_lists, stop);
 
-    /// <summary>Waits until a single value or the reply to a command can be made.</summary>
+    /// <summary>Waits until a single value or the reply to a lease can be made.</summary>
     public ValueTask<Turn> ForItemAsync(CancellationToken stop) => TakeAsync(_items, s_items, stop);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

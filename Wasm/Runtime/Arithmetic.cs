@@ -195,12 +195,7 @@ internal static class Arithmetic
             throw Trap.Make(TrapKind.UndefinedElement, context, function, offset);
         }
 
-        var callee = Unsafe.As<FuncRef>(elements[index]);
-        if (callee is null)
-        {
-            throw Trap.Make(TrapKind.UninitializedElement, context, function, offset);
-        }
-
+        var callee = Unsafe.As<FuncRef>(elements[index]) ?? throw Trap.Make(TrapKind.UninitializedElement, context, function, offset);
         if (callee.Key != key)
         {
             throw Trap.Make(TrapKind.IndirectCallTypeMismatch, context, function, offset);

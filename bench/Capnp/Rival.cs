@@ -25,7 +25,12 @@ internal static class Rival
         }
 
         using var build = Process.Start(
-            new ProcessStartInfo("bash", [Script, source, .. schemas]) { WorkingDirectory = root, RedirectStandardOutput = true }
+            new ProcessStartInfo("bash", [Script, source, .. schemas])
+            {
+                WorkingDirectory = root,
+                RedirectStandardOutput = true,
+                UseShellExecute = false,
+            }
         )!;
         var path = build.StandardOutput.ReadToEnd().Trim();
         build.WaitForExit();

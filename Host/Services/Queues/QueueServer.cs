@@ -139,18 +139,16 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
         return query.ToArray();
     }
 
-    private ValueTask<AnswerTurns.Turn> TurnAsync(ReadOnlyMemory<byte> query, CancellationToken stop)
+    private static bool IsForOneItem(ReadOnlyMemory<byte> query)
     {
         using var message = new MessageReader();
         message.Open(query);
-        return
-            message.GetRoot<QueueWire.Query.Reader>().Which
-                is QueueWire.Query.Which.Get
-                    or QueueWire.Query.Which.Find
-                    or QueueWire.Query.Which.Stats
-            ? rights.Life.Turns.ForItemAsync(stop)
-            : rights.Life.Turns.ForListAsync(stop);
+        var kind = message.GetRoot<QueueWire.Query.Reader>().Which;
+        return kind is QueueWire.Query.Which.Get or QueueWire.Query.Which.Find or QueueWire.Query.Which.Stats;
     }
+
+    private ValueTask<AnswerTurns.Turn> TurnAsync(ReadOnlyMemory<byte> query, CancellationToken stop) =>
+        IsForOneItem(query) ? rights.Life.Turns.ForItemAsync(stop) : rights.Life.Turns.ForListAsync(stop);
 
     /// <summary>Sends a request during a turn. A cancellation would end the turn, but the answer would still be made.</summary>
     private Task<Outcome> FinishAsync(GroupRequest request) => queues.SendAsync(request, CancellationToken.None);
