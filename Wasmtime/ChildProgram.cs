@@ -25,7 +25,7 @@ internal static class ChildProgram
     /// <exception cref="ModuleException">The system refuses the process.</exception>
     public static Process Start()
     {
-        Invariant.Check(typeof(ChildProgram).Assembly.EntryPoint?.Name == nameof(Main));
+        Invariant.Check(typeof(ChildProgram).Assembly.EntryPoint?.Name == nameof(CompilerMain.Main));
         var start = new ProcessStartInfo(s_dotnet, ["exec", "--runtimeconfig", s_runtime, "--depsfile", s_libraries, s_assembly])
         {
             UseShellExecute = false,
@@ -49,6 +49,4 @@ internal static class ChildProgram
             throw new ModuleException(ModuleFault.LimitExceeded, failure.Message);
         }
     }
-
-    private static void Main() => CompilerProcess.Serve();
 }

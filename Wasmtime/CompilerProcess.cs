@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Diagnostics;
 using Wetware.Core;
 using Wetware.Wasm;
-using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasmtime;
 
@@ -19,9 +18,6 @@ internal sealed class CompilerProcess : IDisposable
     // A child that has become larger is not used again, because its memory would count against the next module.
     private const long IdleBytesMax = 128 << 20;
 
-    // A third of the weight of an ordinary thread. With much less, a busy machine would not start programs at all.
-    private const int Niceness = 5;
-
     private static readonly Timer s_retirement = new(static _ => Interlocked.Exchange(ref s_idle, null)?.Dispose());
     private static CompilerProcess? s_idle;
 
@@ -31,7 +27,7 @@ internal sealed class CompilerProcess : IDisposable
     private TimeSpan _usedBefore;
     private string? _excess;
 
-    /// <summary>Returns the serialised code of a module or component.</summary>
+    /// <summary>Returns the serialised code of a module.</summary>
     /// <exception cref="ModuleException">It is invalid, exceeds a limit, or has crashed the compiler.</exception>
     public static byte[] Translate(ReadOnlySpan<byte> bytes, EngineSettings settings, CompileOptions options)
     {
@@ -61,20 +57,6 @@ internal sealed class CompilerProcess : IDisposable
         }
     }
 
-    /// <summary>The child's side. This thread keeps reading, so that it notices the end of the parent during a compilation too.</summary>
-    public static void Serve()
-    {
-        HostThread.LowerPriority(Niceness);
-        using var input = new BinaryReader(Console.OpenStandardInput());
-        using var output = new BinaryWriter(Console.OpenStandardOutput());
-        while (input.BaseStream.ReadByte() is var fuel and >= 0)
-        {
-            var settings = new EngineSettings(fuel != 0, input.ReadBoolean(), input.ReadInt32());
-            var bytes = input.ReadBytes(input.ReadInt32());
-            new Thread(() => Answer(output, bytes, settings)) { IsBackground = true }.Start();
-        }
-    }
-
     public void Dispose()
     {
         _child.Kill();
@@ -83,23 +65,6 @@ internal sealed class CompilerProcess : IDisposable
         _child.StandardOutput.Dispose();
         _child.StandardError.Dispose();
         _child.Dispose();
-    }
-
-    private static void Answer(BinaryWriter output, byte[] bytes, EngineSettings settings)
-    {
-        var (refusal, code) = ("", Array.Empty<byte>());
-        try
-        {
-            code = (WasmtimeComponent.IsComponent(bytes) ? Compiler.Components : Compiler.Modules).Translate(bytes, settings);
-        }
-        catch (ModuleException refused)
-        {
-            refusal = refused.Message;
-        }
-
-        output.Write(refusal);
-        output.Write(code.Length);
-        output.Write(code);
     }
 
     private (string Refusal, byte[] Code) Ask(ReadOnlySpan<byte> bytes, EngineSettings settings, CompileOptions options)

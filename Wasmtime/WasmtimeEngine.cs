@@ -37,5 +37,5 @@ public sealed class WasmtimeEngine : IEngine
 
     /// <inheritdoc/>
     public IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null) =>
-        new WasmtimeModule(bytes.Span, options ?? CompileOptions.Default, this);
+        new WasmtimeModule(bytes.Span, options ?? CompileOptions.Default, CompilesInProcess, PooledInstances);
 }

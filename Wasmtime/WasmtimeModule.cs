@@ -18,11 +18,11 @@ internal sealed unsafe class WasmtimeModule : IModule
     // By the size of the stack, which belongs to a native engine.
     private readonly Dictionary<int, Linked> _linked = [];
 
-    public WasmtimeModule(ReadOnlySpan<byte> bytes, CompileOptions options, WasmtimeEngine engine)
+    public WasmtimeModule(ReadOnlySpan<byte> bytes, CompileOptions options, bool isInProcess, int pooledInstances)
     {
         _outline = Outline.Of(bytes, options.Limits);
-        _settings = new EngineSettings(options.Fuel, options.Version3, StoreOptions.Default.StackBytes, engine.PooledInstances);
-        var module = Compiler.Modules.Compile(bytes, _settings, options, engine.CompilesInProcess);
+        _settings = new EngineSettings(options.Fuel, options.Version3, StoreOptions.Default.StackBytes, pooledInstances);
+        var module = Compiler.Modules.Compile(bytes, _settings, options, isInProcess);
         ModuleApi.ImageRange(module, out var start, out var end);
         Invariant.Check(start <= end);
         SizeBytes = end - start + OverheadBytes;

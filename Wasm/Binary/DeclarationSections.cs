@@ -53,7 +53,7 @@ internal static class DeclarationSections
         var count = section.Count(limits.TablesMax, nameof(ModuleLimits.TablesMax));
         for (var i = 0; i < count; i++)
         {
-            module.Tables.Add(ModuleDecoder.Table(ref section));
+            module.Tables.Add(TypeReader.Table(ref section));
         }
     }
 
@@ -62,7 +62,7 @@ internal static class DeclarationSections
         var count = section.Count(int.MaxValue, "memories");
         for (var i = 0; i < count; i++)
         {
-            module.Memories.Add(ModuleDecoder.Range(ref section));
+            module.Memories.Add(TypeReader.Range(ref section));
         }
     }
 
@@ -71,7 +71,7 @@ internal static class DeclarationSections
         var count = section.Count(limits.GlobalsMax, nameof(ModuleLimits.GlobalsMax));
         for (var i = 0; i < count; i++)
         {
-            var type = ModuleDecoder.Global(ref section);
+            var type = TypeReader.Global(ref section);
             module.Globals.Add(type);
             module.OwnGlobals.Add(new ModuleGlobal(type, SegmentSections.Constant(ref section, limits)));
         }
@@ -117,18 +117,18 @@ internal static class DeclarationSections
                 module.Functions.Add(type);
                 break;
             case ExternKind.Table:
-                table = ModuleDecoder.Table(ref section);
+                table = TypeReader.Table(ref section);
                 module.Tables.Add(table);
                 break;
             case ExternKind.Memory:
-                memory = ModuleDecoder.Range(ref section);
+                memory = TypeReader.Range(ref section);
                 module.Memories.Add(memory);
                 break;
             case ExternKind.Tag:
                 module.Tags.Add(type = Tag(ref section));
                 break;
             default:
-                global = ModuleDecoder.Global(ref section);
+                global = TypeReader.Global(ref section);
                 module.Globals.Add(global);
                 break;
         }
@@ -146,7 +146,7 @@ internal static class DeclarationSections
         var types = new ValType[section.Count(limits.ParametersMax, nameof(ModuleLimits.ParametersMax))];
         for (var i = 0; i < types.Length; i++)
         {
-            types[i] = ModuleDecoder.ValueType(ref section);
+            types[i] = TypeReader.ValueType(ref section);
         }
 
         return types;

@@ -72,7 +72,7 @@ internal ref struct InstructionReader
                 TypedSelect(ref instruction);
                 break;
             case Op.RefNull:
-                instruction.Type = ModuleDecoder.ReferenceType(ref _reader);
+                instruction.Type = TypeReader.ReferenceType(ref _reader);
                 break;
             default:
                 Constant(ref instruction);
@@ -210,7 +210,7 @@ internal ref struct InstructionReader
             return -0x40;
         }
 
-        if (ModuleDecoder.IsValueType(_reader))
+        if (TypeReader.IsValueType(_reader))
         {
             return -_reader.U8();
         }
@@ -236,7 +236,7 @@ internal ref struct InstructionReader
         instruction.Index = (uint)_reader.Count(_limits.ParametersMax, nameof(ModuleLimits.ParametersMax));
         for (var i = 0; i < instruction.Index; i++)
         {
-            instruction.Type = ModuleDecoder.ValueType(ref _reader);
+            instruction.Type = TypeReader.ValueType(ref _reader);
         }
     }
 

@@ -112,7 +112,7 @@ internal static class SegmentSections
         var type = ValType.FuncRef;
         if ((flags & 3) != 0)
         {
-            type = (flags & 4) != 0 ? ModuleDecoder.ReferenceType(ref section) : ElementKind(ref section);
+            type = (flags & 4) != 0 ? TypeReader.ReferenceType(ref section) : ElementKind(ref section);
         }
 
         var items = new ConstantExpression[section.Count(limits.SegmentElementsMax, nameof(ModuleLimits.SegmentElementsMax))];
@@ -142,7 +142,7 @@ internal static class SegmentSections
         for (var i = 0; i < groups; i++)
         {
             var count = body.U32();
-            var type = ModuleDecoder.ValueType(ref body);
+            var type = TypeReader.ValueType(ref body);
             total += count;
             if (total > uint.MaxValue)
             {

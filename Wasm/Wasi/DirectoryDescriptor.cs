@@ -48,11 +48,11 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
     public string[]? Listing { get; set; }
 
     /// <summary>Follows the guest's rename of this folder, or of one above it.</summary>
-    public void Follow(ResolvedPath from, ResolvedPath to)
+    public void Follow(string fromRoot, string[] from, string toRoot, string[] to)
     {
-        if (Root == from.Folder.Root && Inside.AsSpan().StartsWith(from.Inside))
+        if (Root == fromRoot && Inside.AsSpan().StartsWith(from))
         {
-            (Root, Inside) = (to.Folder.Root, [.. to.Inside, .. Inside[from.Inside.Length..]]);
+            (Root, Inside) = (toRoot, [.. to, .. Inside[from.Length..]]);
         }
     }
 

@@ -92,7 +92,7 @@ internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
         HostFiles.Move(from.Host, to.Host);
         foreach (var folder in descriptors.Folders)
         {
-            folder.Follow(from, to);
+            folder.Follow(from.Folder.Root, from.Inside, to.Folder.Root, to.Inside);
         }
 
         return Errno.Success;

@@ -15,6 +15,18 @@ internal static class FairnessBench
 
     public static int Run(bool smoke)
     {
+        // A worker of the pool that spins yields a whole slice to a program. So ww turns that off, and so does this measurement.
+        const string SpinLimit = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit";
+        if (!smoke && Environment.GetEnvironmentVariable(SpinLimit) is null)
+        {
+            Console.WriteLine($"with {SpinLimit}=0, as in ww; set it to 46 for the default of .NET");
+            var again = new ProcessStartInfo("dotnet", [typeof(FairnessBench).Assembly.Location, "wasm", "fairness"]);
+            again.Environment[SpinLimit] = "0";
+            using var child = Process.Start(again)!;
+            child.WaitForExit();
+            return child.ExitCode;
+        }
+
         var folder = Directory.CreateTempSubdirectory("ww-bench-");
         RunAsync(folder.FullName, smoke ? 5 : 1000).GetAwaiter().GetResult();
         folder.Delete(recursive: true);

@@ -21,9 +21,23 @@ internal static class ProcessorShares
     private static bool s_isSampling;
 
     /// <summary>The processors of the process. Under a quota, a plan uses only some, so each process starts at another one.</summary>
-    public static int[] All { get; } = Rotated(LinuxThreads.Processors(Environment.ProcessId));
+    private static int[] All { get; } = Rotated(LinuxThreads.Processors(Environment.ProcessId));
 
-    public static void Add(ProgramThread thread)
+    /// <summary>Makes the current thread one of a program. Returns null on other systems.</summary>
+    public static ProgramThread? Enter(PeerId account, int reserved)
+    {
+        if (LinuxThreads.Current is not (> 0 and var id))
+        {
+            return null;
+        }
+
+        var thread = new ProgramThread(id, account, reserved, All, Remove);
+        LinuxThreads.LengthenSlice();
+        Add(thread);
+        return thread;
+    }
+
+    private static void Add(ProgramThread thread)
     {
         Invariant.Check(s_threads.TryAdd(thread.Id, thread));
         lock (s_lock)
@@ -36,7 +50,7 @@ internal static class ProcessorShares
         }
     }
 
-    public static void Remove(ProgramThread thread) => Invariant.Check(s_threads.TryRemove(thread.Id, out _));
+    private static void Remove(ProgramThread thread) => Invariant.Check(s_threads.TryRemove(thread.Id, out _));
 
     /// <summary>Where the programs of an account may run; null for everywhere.</summary>
     public static int[]? Of(PeerId account) => s_plan.GetValueOrDefault(account);

@@ -89,7 +89,7 @@ internal sealed class ProgramCompiler
         Task.Factory.StartNew(
             () =>
             {
-                using var thread = ProgramThread.Enter(PeerId.None, _reserved);
+                using var thread = ProcessorShares.Enter(PeerId.None, _reserved);
                 (_modules.Get(_default.Value, cid.ToString(), bytecode) as CompiledModule)?.Prepare();
             },
             CancellationToken.None,
@@ -109,7 +109,7 @@ internal sealed class ProgramCompiler
 
     private IModule Compile(IEngine engine, string id, byte[] bytecode, PeerId account, CancellationToken stop)
     {
-        using var thread = ProgramThread.Enter(account, _reserved);
+        using var thread = ProcessorShares.Enter(account, _reserved);
         return _modules.Get(engine, id, bytecode, stop);
     }
 

@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>A thread on Linux that runs or compiles a program. It must be disposed before it ends. Safe for concurrent use.</summary>
-internal sealed class ProgramThread : IDisposable
+internal sealed class ProgramThread(int id, PeerId account, int reserved, int[] all, Action<ProgramThread> left) : IDisposable
 {
     private readonly Lock _lock = new();
     private TimeSpan _sampled;
@@ -11,28 +11,12 @@ internal sealed class ProgramThread : IDisposable
     private bool _isFree;
     private int[]? _processors;
 
-    private ProgramThread(int id, PeerId account, int reserved) => (Id, Account, Reserved) = (id, account, reserved);
+    public int Id => id;
 
-    public int Id { get; }
-
-    public PeerId Account { get; }
+    public PeerId Account => account;
 
     /// <summary>The number of processors that its node wants for itself.</summary>
-    public int Reserved { get; }
-
-    /// <summary>Makes the current thread one of a program. Returns null on other systems.</summary>
-    public static ProgramThread? Enter(PeerId account, int reserved)
-    {
-        if (LinuxThreads.Current is not (> 0 and var id))
-        {
-            return null;
-        }
-
-        var thread = new ProgramThread(id, account, reserved);
-        LinuxThreads.LengthenSlice();
-        ProcessorShares.Add(thread);
-        return thread;
-    }
+    public int Reserved => reserved;
 
     /// <summary>Whether it wants a processor now. For a thread that still sleeps, no file is read. One thread at a time asks.</summary>
     public bool SampleRunnable()
@@ -49,7 +33,7 @@ internal sealed class ProgramThread : IDisposable
         {
             if (!_isFree && !processors.AsSpan().SequenceEqual(_processors))
             {
-                LinuxThreads.Confine(Id, (_processors = processors) ?? ProcessorShares.All);
+                LinuxThreads.Confine(Id, (_processors = processors) ?? all);
             }
         }
     }
@@ -61,7 +45,7 @@ internal sealed class ProgramThread : IDisposable
         {
             if (_processors is not null)
             {
-                Confine(ProcessorShares.All[..1]);
+                Confine(all[..1]);
             }
         }
     }
@@ -75,6 +59,6 @@ internal sealed class ProgramThread : IDisposable
             _isFree = true;
         }
 
-        ProcessorShares.Remove(this);
+        left(this);
     }
 }

@@ -1,0 +1,42 @@
+using Wetware.Wasm;
+using Wetware.Wasm.Platform;
+
+namespace Wetware.Wasmtime;
+
+/// <summary>The program of a <see cref="CompilerProcess"/>.</summary>
+internal static class CompilerMain
+{
+    // A third of the weight of an ordinary thread. With much less, a busy machine would not start programs at all.
+    private const int Niceness = 5;
+
+    /// <summary>This thread keeps reading, so that it notices the end of the parent during a compilation too.</summary>
+    public static void Main()
+    {
+        HostThread.LowerPriority(Niceness);
+        using var input = new BinaryReader(Console.OpenStandardInput());
+        using var output = new BinaryWriter(Console.OpenStandardOutput());
+        while (input.BaseStream.ReadByte() is var fuel and >= 0)
+        {
+            var settings = new EngineSettings(fuel != 0, input.ReadBoolean(), input.ReadInt32());
+            var bytes = input.ReadBytes(input.ReadInt32());
+            new Thread(() => Answer(output, bytes, settings)) { IsBackground = true }.Start();
+        }
+    }
+
+    private static void Answer(BinaryWriter output, byte[] bytes, EngineSettings settings)
+    {
+        var (refusal, code) = ("", Array.Empty<byte>());
+        try
+        {
+            code = Compiler.Modules.Translate(bytes, settings);
+        }
+        catch (ModuleException refused)
+        {
+            refusal = refused.Message;
+        }
+
+        output.Write(refusal);
+        output.Write(code.Length);
+        output.Write(code);
+    }
+}
