@@ -37,6 +37,7 @@ internal sealed class LogWriter : ILogWriter
     private bool _isReclaimed;
     private int _reclaimPause;
     private uint _ticks;
+    private uint? _toldAt;
 
     // The open batch must be written, although no job waits for it. A removal frees disk space only after it is on disk.
     private bool _isFlushDue;
@@ -107,8 +108,7 @@ internal sealed class LogWriter : ILogWriter
         }
         catch (Exception failure) when (failure is IOException or LogException)
         {
-            Log.SnapshotFailed(_logger, failure.Message);
-            then(null);
+            Fail(failure, then);
         }
     }
 
@@ -306,9 +306,20 @@ internal sealed class LogWriter : ILogWriter
         catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
         {
             // The log is complete without it.
-            Log.SnapshotFailed(_logger, failure.Message);
-            return () => then(null);
+            return () => Fail(failure, then);
         }
+    }
+
+    /// <summary>On a full disk, each group fails twice a second, so only some failures are logged.</summary>
+    private void Fail(Exception failure, Action<Snapshot?> then)
+    {
+        if (_toldAt is null || _ticks - _toldAt >= PauseTicks)
+        {
+            _toldAt = _ticks;
+            Log.SnapshotFailed(_logger, failure.Message);
+        }
+
+        then(null);
     }
 
     private void RunReclaim()

@@ -80,7 +80,7 @@ internal sealed class RaftGroups
         if (isTick)
         {
             log.Tick();
-            Tick(now);
+            Tick(now, log.Trouble);
         }
 
         var effort = Limits.TurnEffortBytes;
@@ -141,8 +141,14 @@ internal sealed class RaftGroups
         }
     }
 
-    private void Tick(long now)
+    private void Tick(long now, DiskTrouble trouble)
     {
+        // Sleeping leaders must give up their groups too if the disk fails.
+        for (var i = 0; trouble != DiskTrouble.None && i < All.Length; i++)
+        {
+            Touch(_groups[All[i].Id]);
+        }
+
         foreach (var slot in _ticked)
         {
             slot.SleepTicks = slot.IsPumped ? 0 : slot.SleepTicks + 1;

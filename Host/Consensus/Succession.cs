@@ -16,8 +16,9 @@ internal sealed class Succession(RawNode node, ILogWriter log, Members members)
         var isFutile = log.Trouble == DiskTrouble.Full && members.Hindrance.Length > 0;
         if (log.Trouble != DiskTrouble.None && !isFutile && _pause == 0 && node.SoftState.Role == Role.Leader)
         {
-            _pause = Limits.TransferTicks;
             Transfer();
+            // Directly after a check of the quorum, no voter counts as active. Then the next tick tries again.
+            _pause = node.Transferee == NodeId.None ? 0 : Limits.TransferTicks;
         }
     }
 
