@@ -89,7 +89,7 @@ public sealed class GroupTests
             await publishing;
             for (
                 var changed = first.GroupsChanged;
-                first.Consensus.Loop.Find(queue.Group) is null == members.Contains(ids[0]);
+                (first.Consensus.Loop.Find(queue.Group) is null) == members.Contains(ids[0]);
                 changed = first.GroupsChanged
             )
             {
