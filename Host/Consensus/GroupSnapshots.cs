@@ -202,7 +202,7 @@ internal sealed class GroupSnapshots(
             && _wanted.Count == 0
             && (!settings.IsPlaced || ReferenceEquals(_members, node.ConfState))
             && !IsSlack
-            && !_policy.IsDue(applied - _latest, log.BytesOf(id) - _lentBytes, _stateBytes, _isCompacting ? 0 : _latestBytes)
+            && !IsDue(applied)
             && !FreesRoom
         )
         {
@@ -274,6 +274,20 @@ internal sealed class GroupSnapshots(
                 Heap.Compact();
             };
         });
+    }
+
+    /// <summary>The state may have grown since it was measured. Then the log would look too large for it.</summary>
+    private bool IsDue(LogIndex applied)
+    {
+        if (!Holds())
+        {
+            return false;
+        }
+
+        Measure();
+        return Holds();
+
+        bool Holds() => _policy.IsDue(applied - _latest, log.BytesOf(id) - _lentBytes, _stateBytes, _isCompacting ? 0 : _latestBytes);
     }
 
     private LogIndex NeededNext() => _needs.FindNext(isLarge: _policy.SharedBytes > Limits.LogBytesForSharedMax);

@@ -263,7 +263,7 @@ internal static class Catalogue
             "Host/Consensus/PendingReads.cs",
             "private ulong _number = from;",
             "private ulong _number = Math.Min(from, 0);",
-            World.Witness
+            World.Restarts
         ),
         new(
             "outcome-by-index-alone",

@@ -9,8 +9,6 @@ namespace Wetware.Fuzz.Raft;
 /// <summary>Causes the faults of a simulated cluster, and repairs them.</summary>
 internal sealed class Faults(Simulation world)
 {
-    private const int RestartMicrosMax = 10_000_000;
-
     private readonly MemberFaults _members = new(world);
 
     public long Crashes { get; private set; }
@@ -182,7 +180,7 @@ internal sealed class Faults(Simulation world)
     private void PlanRestart(SimNode node)
     {
         var life = node.Life;
-        world.Agenda.At(world.Agenda.Now + 1 + (long)world.Agenda.Random.Below(RestartMicrosMax), () =>
+        world.Agenda.At(world.Agenda.Now + 1 + (long)world.Agenda.Random.Below((ulong)world.Options.RestartMicrosMax), () =>
         {
             if (life == node.Life && !node.IsUp)
             {
@@ -312,7 +310,7 @@ internal sealed class Faults(Simulation world)
         {
             Replacements++;
             spare.Former = node;
-            world.Agenda.After(RestartMicrosMax, () => Restart(spare));
+            world.Agenda.After(world.Options.RestartMicrosMax, () => Restart(spare));
             AskToJoin(spare);
         }
     }

@@ -75,6 +75,9 @@ internal sealed record SimulationOptions
     /// </summary>
     public required long LoopMicrosMax { get; init; }
 
+    /// <summary>The longest time until a crashed node starts again.</summary>
+    public long RestartMicrosMax { get; init; } = 10_000_000;
+
     /// <summary>
     /// The number of spare disks for machines that lost theirs. With a new disk, a machine is a new member. A leader must notice that the
     /// former member is silent.

@@ -43,4 +43,7 @@ internal enum World
 
     /// <summary>Segments are short, so that the log gives room back all the time, and the power fails while it does.</summary>
     Reclaims,
+
+    /// <summary>Nodes restart so often and so quickly that answers to their earlier runs still arrive.</summary>
+    Restarts,
 }

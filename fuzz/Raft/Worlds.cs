@@ -21,6 +21,7 @@ internal static class Worlds
             World.Operator => Operator(drawn, ref random),
             World.Leases => Leases(drawn, ref random),
             World.Reclaims => Reclaims(drawn, ref random),
+            World.Restarts => Restarts(drawn, ref random),
             _ => drawn,
         };
     }
@@ -221,6 +222,22 @@ internal static class Worlds
             FaultMicrosMean = random.Between(300, 2_000) * 1000L,
             ClientMicrosMean = random.Between(5, 50) * 1000L,
             Faults = [FaultKind.Crash, FaultKind.Crash, FaultKind.CrashAll],
+        };
+
+    private static SimulationOptions Restarts(SimulationOptions drawn, ref Prng random) =>
+        Safe(drawn) with
+        {
+            Nodes = 3,
+            Voters = 3,
+            Loss = 0,
+            Duplication = 0.5,
+            RestartMicrosMax = 20_000,
+            DelayMicrosMax = random.Between(10, 200) * 1000L,
+            SyncMicrosMax = 1000,
+            FaultMicrosMean = random.Between(200, 1_500) * 1000L,
+            Clients = 8,
+            ClientMicrosMean = random.Between(5, 50) * 1000L,
+            Faults = [FaultKind.Crash],
         };
 
     /// <summary>Removes random faults that would hide the events of this world.</summary>

@@ -22,7 +22,7 @@ public sealed partial class CatalogueTests
     {
         var table = File.ReadAllText(Path.Combine(Sources.Root(), "docs", "mutants.md"));
         Assert.Equal(
-            Catalogue.All.Select(mutant => $"{mutant.Name} {mutant.File} {mutant.World}"),
+            Catalogue.All.Select(mutant => $"{mutant.Name} {mutant.File} {(mutant.IsPlaced ? "Groups" : mutant.World)}"),
             Row().Matches(table).Select(row => $"{row.Groups["name"].Value} {row.Groups["file"].Value} {row.Groups["world"].Value}")
         );
     }

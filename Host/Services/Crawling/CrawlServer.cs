@@ -66,10 +66,8 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask StatusAsync(CallContext<CrawlService.StatusParams.Reader, CrawlService.StatusResults.Builder> call) =>
         Guarded(async () =>
         {
-            using var turn = await rights.Life.Turns.ForItemAsync(call.Cancellation).ConfigureAwait(false);
-            var status = await book.StatusAsync(call.Params.Id, call.Params.HostsMax, isLinear: true)
-                .WaitAsync(call.Cancellation)
-                .ConfigureAwait(false);
+            using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+            var status = await book.StatusAsync(call.Params.Id, call.Params.HostsMax, isLinear: true).ConfigureAwait(false);
             RequireOwn(status);
             CrawlStatusCodec.Write(call.Results.InitStatus(), status with { Account = 0 });
         });
@@ -78,7 +76,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
         Guarded(async () =>
         {
             using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
-            var crawls = await book.ListAsync().WaitAsync(call.Cancellation).ConfigureAwait(false);
+            var crawls = await book.ListAsync().ConfigureAwait(false);
             crawls.RemoveAll(crawl => !Sees(crawl));
             var wire = call.Results.InitCrawls(crawls.Count);
             for (var i = 0; i < crawls.Count; i++)
@@ -166,8 +164,9 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
 
     private async Task OwnAsync(ulong id, Func<ulong, Task> work, CancellationToken cancellationToken)
     {
-        RequireOwn((await book.FindAsync(id, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false)).Status);
-        await work(id).WaitAsync(cancellationToken).ConfigureAwait(false);
+        using var turn = await rights.Life.Turns.ForItemAsync(cancellationToken).ConfigureAwait(false);
+        RequireOwn((await book.FindAsync(id, isLinear: true).ConfigureAwait(false)).Status);
+        await work(id).ConfigureAwait(false);
     }
 
     private void RequireRights(CrawlRequest request, int programs)

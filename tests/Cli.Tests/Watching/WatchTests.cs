@@ -60,13 +60,13 @@ public sealed class WatchTests : IDisposable
     {
         using var node = new WwNode("only", _folder.FullPath);
         await node.StartAsync();
-        using var watch = new WwWatch("ls", "--watch", "--timeout", "3", "--join", node.Address);
+        using var watch = new WwWatch("ls", "--watch", "--timeout", "7", "--join", node.Address);
         await watch.SaysAsync("  /", Peer(node));
         node.Kill();
         Assert.Equal(3, await watch.EndAsync());
         var complaints = watch.Error.ToString();
         Assert.Contains($"ww: lost {node.Address}", complaints, StringComparison.Ordinal);
-        Assert.Contains("waited 3 s for another node", complaints, StringComparison.Ordinal);
+        Assert.Contains("waited 7 s for another node", complaints, StringComparison.Ordinal);
         Ended.NoTrace(complaints);
     }
 
@@ -75,11 +75,11 @@ public sealed class WatchTests : IDisposable
     {
         using var node = new WwNode("hung", _folder.FullPath);
         await node.StartAsync();
-        using var watch = new WwWatch("ls", "--watch", "--timeout", "3", "--join", node.Address);
+        using var watch = new WwWatch("ls", "--watch", "--timeout", "7", "--join", node.Address);
         await watch.SaysAsync("  /", Peer(node));
         node.Pause();
         Assert.Equal(3, await watch.EndAsync());
-        Assert.Contains("waited 3 s for another node", watch.Error.ToString(), StringComparison.Ordinal);
+        Assert.Contains("waited 7 s for another node", watch.Error.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -13,6 +13,7 @@ using TopicMessage = Wetware.Membership.Gossip.TopicMessage;
 namespace Wetware.Host.Tests.Processes;
 
 /// <summary>The capabilities that programs reach over their socket, and their limits.</summary>
+[Collection(nameof(QuotaTests))]
 public abstract class GuestSessionTests : IAsyncDisposable
 {
     private const int SessionMax = 12;
