@@ -149,7 +149,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             try
             {
                 var answer = remote.AskAsync(limit.Token);
-                if (leads != NodeId.None && await FindSuccessorAsync(remote, leads, answer).ConfigureAwait(false) is { } successor)
+                if (leads is { } own && await FindSuccessorAsync(remote, own, answer).ConfigureAwait(false) is { } successor)
                 {
                     await limit.CancelAsync().ConfigureAwait(false);
                     await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -182,11 +182,14 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         }
     }
 
-    /// <returns>Whether the node knows a leader, and its own id if it leads.</returns>
-    private (bool IsLed, NodeId Leads) Learn(NodeDirections directions)
+    /// <returns>
+    /// Whether the node knows a leader. Its own id if it is that leader, none if it leads only other groups, and null if it leads nothing.
+    /// </returns>
+    private (bool IsLed, NodeId? Leads) Learn(NodeDirections directions)
     {
         _nodes.Learn(directions);
-        return (directions.Leader != NodeId.None, directions.Leads ? directions.Leader : NodeId.None);
+        NodeId? others = directions.LeadsOthers ? NodeId.None : null;
+        return (directions.Leader != NodeId.None, directions.Leads ? directions.Leader : others);
     }
 
     /// <summary>

@@ -11,9 +11,13 @@ public sealed class RemoteBackup : IDisposable
 {
     private readonly Backup.Client _backup;
 
-    internal RemoteBackup(Backup.Client backup, ulong index, long bytes) => (_backup, Index, Bytes) = (backup, index, bytes);
+    internal RemoteBackup(Backup.Client backup, ulong id, ulong index, long bytes) =>
+        (_backup, Id, Index, Bytes) = (backup, id, index, bytes);
 
-    /// <summary>The log index of the copy. Use it to continue an interrupted backup.</summary>
+    /// <summary>A hash of the content. Use it to continue an interrupted backup on the same node.</summary>
+    public ulong Id { get; }
+
+    /// <summary>The log index of the first group.</summary>
     public ulong Index { get; }
 
     /// <summary>How many bytes there are.</summary>
@@ -31,6 +35,10 @@ public sealed class RemoteBackup : IDisposable
             },
             cancellationToken
         );
+
+    /// <summary>Tells the node that the copy is safe. Otherwise, it keeps the disk space for ten minutes after the last read.</summary>
+    /// <exception cref="WetwareException">The node was lost.</exception>
+    public Task FinishAsync(CancellationToken cancellationToken = default) => _backup.Finish(cancellationToken).WhenDoneAsync();
 
     /// <inheritdoc/>
     public void Dispose() => _backup.Dispose();

@@ -220,16 +220,16 @@ public sealed class WetwareSession
         );
 
     /// <summary>Opens a copy of the replicated state. It includes everything that was acknowledged before the call.</summary>
-    /// <param name="index">The index of an earlier copy on the same node, to continue with it; zero for a new one.</param>
+    /// <param name="id">The id of an earlier copy on the same node, to continue with it; zero for a new one.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>
     /// <exception cref="WetwareException">The node refused the call, was lost, has no quorum, or no longer has the copy.</exception>
-    public Task<RemoteBackup> OpenBackupAsync(ulong index = 0, CancellationToken cancellationToken = default) =>
+    public Task<RemoteBackup> OpenBackupAsync(ulong id = 0, CancellationToken cancellationToken = default) =>
         RpcFailures.TranslateAsync(
             async () =>
             {
-                using var answer = _source.Current.Members.Backup(QueueGroup, index, cancellationToken);
+                using var answer = _source.Current.Members.Backup(QueueGroup, id, cancellationToken);
                 var results = await answer.ConfigureAwait(false);
-                return new RemoteBackup(results.Backup.AddRef(), results.Index, (long)results.Size);
+                return new RemoteBackup(results.Backup.AddRef(), results.Id, results.Index, (long)results.Size);
             },
             cancellationToken
         );

@@ -12,11 +12,17 @@ namespace Wetware.Host;
 
 /// <summary>Tells clients why they can trust this node, and where they can continue when it fails. Safe for concurrent use.</summary>
 /// <param name="group">The group, whose leader clients need.</param>
+/// <param name="all">All groups of this node.</param>
 /// <param name="table">The known nodes.</param>
 /// <param name="certificate">Returns the membership certificate of this node.</param>
 /// <param name="authorities">The keys that have signed certificates.</param>
-internal sealed class ClientGuide(RaftGroup group, TableView table, Func<ReadOnlyMemory<byte>> certificate, Authorities authorities)
-    : Guide.IServer
+internal sealed class ClientGuide(
+    RaftGroup group,
+    RaftGroups all,
+    TableView table,
+    Func<ReadOnlyMemory<byte>> certificate,
+    Authorities authorities
+) : Guide.IServer
 {
     /// <summary>Addresses of one node that are passed on, so that a machine with many leaves room for the others.</summary>
     private const int AddressesEachMax = 8;
@@ -59,6 +65,7 @@ internal sealed class ClientGuide(RaftGroup group, TableView table, Func<ReadOnl
         return new NodeDirections(
             serves ? status.Leader : NodeId.None,
             serves && status.IsLeader,
+            all.All.Any(other => other != group && other.Status.IsLeader),
             own.Ids,
             [.. nodes.Take(NodeDirections.NodesMax)]
         );

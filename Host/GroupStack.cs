@@ -99,6 +99,7 @@ internal sealed class GroupStack : IAsyncDisposable
     {
         await _following.DisposeAsync().ConfigureAwait(false);
         await _placing.DisposeAsync().ConfigureAwait(false);
+        Backups.Dispose();
         Router.Stop();
     }
 

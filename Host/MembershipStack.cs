@@ -209,7 +209,14 @@ internal sealed class MembershipStack : IAsyncDisposable
                 : (member.Peer, member.Addresses);
         }
 
-        return Gossip.Table.TryFind(node, out var unknown) ? (unknown.Peer, [.. unknown.Profile.Addresses]) : null;
+        if (Gossip.Table.TryFind(node, out var unknown))
+        {
+            return (unknown.Peer, [.. unknown.Profile.Addresses]);
+        }
+
+        // A node that repairs its snapshot has no directory, and others cannot introduce themselves to it.
+        var remembered = _remembered.Where(address => !address.Peer.IsNone && MemberInfo.IsOf(node, address.Peer)).ToArray();
+        return remembered is [var first, ..] ? (first.Peer, remembered) : null;
     }
 
     /// <summary>Returns the addresses of a peer in the cluster; empty if there is no such peer.</summary>

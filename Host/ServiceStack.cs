@@ -95,7 +95,13 @@ internal sealed class ServiceStack : IAsyncDisposable
     {
         Invariant.Check(_services is null && _own is null);
         var peer = key.Peer;
-        _guide = new ClientGuide(consensus.Group, membership.Gossip.Table, () => key.Certificate, _admission.Authorities);
+        _guide = new ClientGuide(
+            consensus.Group,
+            consensus.Loop.Groups,
+            membership.Gossip.Table,
+            () => key.Certificate,
+            _admission.Authorities
+        );
         var hosts = new ClusterHosts(peer, membership.Gossip.Table, pool);
         var desk = NewDesk(consensus, membership, pool);
         var groups = _groups = new GroupStack(_options, consensus, membership, pool, desk, _logger);

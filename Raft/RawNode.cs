@@ -135,6 +135,23 @@ public sealed class RawNode
     /// <summary>Ends the sleep of this member. A leader also wakes the others.</summary>
     public void Wake() => Quiescence.Wake(Core);
 
+    /// <summary>
+    /// Tells a member without a leader that another one has committed an entry. If its log has that entry, it has all earlier ones too
+    /// (the Log Matching Property), and commits them.
+    /// </summary>
+    /// <returns>Whether the commit index has advanced.</returns>
+    public bool LearnCommitted(LogIndex index, Term term)
+    {
+        if (Core.Leader != NodeId.None || term == Term.Zero || !Core.Log.MaybeCommit(index, term))
+        {
+            return false;
+        }
+
+        // The entries may change the configuration under which a campaign counts its votes.
+        Core.BecomeFollower(Core.Term, NodeId.None);
+        return true;
+    }
+
     /// <summary>Proposes one command.</summary>
     public StepResult Propose(ReadOnlyMemory<byte> data)
     {

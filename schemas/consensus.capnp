@@ -36,8 +36,9 @@ interface Consensus {
   reach @8 (addrs :List(Data)) -> (reached :Bool, note :Text);
   # Tries to connect to the caller at these addresses. The note says why it failed; empty while this is uncertain.
 
-  fetch @9 (group :UInt64, node :UInt64, from :UInt64) -> (message :Message, size :UInt64, crc :UInt32, data :Member.Backup);
+  fetch @9 (group :UInt64, node :UInt64, from :UInt64, term :UInt64) -> (message :Message, size :UInt64, crc :UInt32, data :Member.Backup);
   # Opens a snapshot at or after an index for a member whose own one is damaged. Any member with a state answers, also without a leader.
+  # The caller knows that the entry with this index and term is committed.
   # The message describes the snapshot. `data` returns its bytes as `Sink` would get them.
 
   relay @10 (group :UInt64, kind :UInt8, bytes :Data, queue :UInt32, offset :UInt64, milliseconds :UInt32) -> (outcome :Outcome);

@@ -13,9 +13,9 @@ interface MemberAdmin {
   status @2 () -> (groups :List(GroupStatus));
   # The state of the node's groups.
 
-  backup @3 (group :UInt64, index :UInt64) -> (backup :Backup, index :UInt64, size :UInt64);
-  # Opens a copy of all groups (`group` is 1) with everything committed before the call. With the index of an earlier copy, it reopens that
-  # one. A node keeps one such copy, until ten minutes after the last read.
+  backup @3 (group :UInt64, id :UInt64) -> (backup :Backup, index :UInt64, size :UInt64, id :UInt64);
+  # Opens a copy of all groups (`group` is 1) with everything committed before the call. The id is a hash of its content. With the id of an
+  # earlier copy, it reopens that one. A node keeps its latest copy until it is finished, or until ten minutes after the last read.
 
   revoke @4 (revocation :Data) -> ();
   # Excludes a peer from the cluster. The cluster's authority must have signed the revocation. Returns when it is replicated.
@@ -50,6 +50,9 @@ struct Group {
 interface Backup {
   read @0 (offset :UInt64, count :UInt32) -> (bytes :Data);
   # Returns fewer bytes than requested only at the end, or if the request is too large for one answer.
+
+  finish @1 () -> ();
+  # The copy is safe, so the node need not keep it for another attempt.
 }
 
 struct MemberView {

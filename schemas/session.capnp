@@ -45,6 +45,9 @@ struct Directions {
   nodes @3 :List(Node);
   # Some nodes of this cluster, one entry for each address.
 
+  leadsOthers @4 :Bool;
+  # Whether the node leads a placement group.
+
   struct Node {
     peer @0 :Data;
     address @1 :Data;

@@ -8,11 +8,13 @@ namespace Wetware.Client.Net;
 /// <summary>What a node tells each of its clients, so that they can continue when it fails.</summary>
 /// <param name="Leader">The leader that the node knows.</param>
 /// <param name="Leads">Whether that is the node itself.</param>
+/// <param name="LeadsOthers">Whether it leads a placement group.</param>
 /// <param name="Clusters">The id of its cluster, then those of the clusters from which that was recovered.</param>
 /// <param name="Nodes">Some nodes of its cluster.</param>
 internal sealed record NodeDirections(
     NodeId Leader,
     bool Leads,
+    bool LeadsOthers,
     ImmutableArray<ulong> Clusters,
     IReadOnlyList<(Multiaddr Address, PeerId Peer)> Nodes
 )
@@ -35,6 +37,7 @@ internal sealed record NodeDirections(
         return new(
             new NodeId(wire.Leader),
             wire.Leads,
+            wire.LeadsOthers,
             [.. Enumerable.Range(0, Math.Min(ids.Count, Lineage.IdsMax)).Select(i => ids[i])],
             nodes
         );
@@ -43,7 +46,7 @@ internal sealed record NodeDirections(
     public void Write(Directions.Builder wire)
     {
         Invariant.Check(Nodes.Count <= NodesMax);
-        (wire.Leader, wire.Leads) = (Leader.Value, Leads);
+        (wire.Leader, wire.Leads, wire.LeadsOthers) = (Leader.Value, Leads, LeadsOthers);
         var ids = wire.InitLineage(Clusters.Length);
         for (var i = 0; i < Clusters.Length; i++)
         {

@@ -189,7 +189,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
             || text.Contains("reason(1120)", StringComparison.Ordinal)
             ? new HandshakeException(OtherProtocol, failure)
             : new HandshakeException(
-                $"no TLS handshake: {text}{(failure is IOException ? " (if it speaks plain text, use --insecure)" : "")}",
+                $"no TLS handshake: {text}{(failure is IOException ? " (it has stopped, or it runs with --insecure)" : "")}",
                 failure
             );
     }

@@ -15,8 +15,6 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
 {
     private readonly SnapshotRate _rate = new(bytesPerSecond);
     private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private readonly HashSet<GroupId> _returned = [];
-    private int _opened;
     private int _open;
     private int _openParts;
 
@@ -50,49 +48,11 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
             ? CountAsync(id, () => TakeAsync(id, group, from))
             : throw new WetwareException(FailureReason.Unavailable, $"this member has not applied entry {from} yet");
 
-    /// <summary>Opens an existing copy again.</summary>
-    /// <exception cref="WetwareException">The copy no longer exists, or clients already read many.</exception>
-    public Task<SnapshotReader> OpenAgainAsync(GroupId id, LogIndex index) => CountAsync(id, async () =>
-        {
-            _ = Find(id);
-            return await loop.CallAsync(id, () => snapshots.Find(id, index) is { } kept ? Lend(id, kept) : null).ConfigureAwait(false)
-                ?? throw new WetwareException(FailureReason.NotFound, $"this node no longer has a copy at index {index}");
-        });
-
-    /// <summary>
-    /// Called when a client no longer reads a copy or was lost. The copy is kept for some time, so that the client can continue.
-    /// </summary>
+    /// <summary>Called when a copy is no longer read.</summary>
     public void Return(SnapshotReader reader, GroupId id)
     {
         reader.Dispose();
         Invariant.Check(Interlocked.Decrement(ref CountOf(id)) >= 0);
-        lock (_returned)
-        {
-            if (id != GroupInfo.First || !_returned.Add(id))
-            {
-                return;
-            }
-        }
-
-        _ = ForgetAsync(id);
-    }
-
-    /// <summary>Waits until no client has opened a copy for some time, and lets the node delete it. Runs once for each group.</summary>
-    private async Task ForgetAsync(GroupId id)
-    {
-        int before;
-        do
-        {
-            before = Volatile.Read(ref _opened);
-            await loop.Ended.WaitAsync(Limits.BackupKept).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        } while (before != Volatile.Read(ref _opened) && !loop.Ended.IsCompleted);
-
-        lock (_returned)
-        {
-            _returned.Remove(id);
-        }
-
-        _ = loop.Post(new RaftEvent(RaftEventKind.Call, id) { Subject = () => snapshots.Hold(id, LogIndex.Zero) });
     }
 
     /// <summary>Opens a copy if there are not too many. Each takes a file descriptor.</summary>
@@ -142,7 +102,7 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
                     FailureReason.Unavailable,
                     "the node could not write a copy of its state to its disk; see its log"
                 )
-                : Lend(id, snapshot);
+                : snapshots.Open(id, snapshot);
             if (!opened.TrySetResult(reader))
             {
                 // The caller has given up.
@@ -153,17 +113,6 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
         {
             opened.TrySetException(failure);
         }
-    }
-
-    private SnapshotReader Lend(GroupId id, Snapshot snapshot)
-    {
-        if (id == GroupInfo.First)
-        {
-            Interlocked.Increment(ref _opened);
-            snapshots.Hold(id, snapshot.Metadata.Index);
-        }
-
-        return snapshots.Open(id, snapshot);
     }
 
     private RaftGroup Find(GroupId id) =>

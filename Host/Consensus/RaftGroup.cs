@@ -245,6 +245,9 @@ internal sealed class RaftGroup
     /// <summary>Ends the proposals in progress as unknown, because the leader has changed. Must be called on the loop.</summary>
     public void AbandonProposals() => _pending.Abandon("the leadership changed while the command was in progress");
 
+    /// <inheritdoc cref="RawNode.LearnCommitted"/>
+    public bool LearnCommitted(LogIndex index, Term term) => _node.LearnCommitted(index, term);
+
     public void LeadAlone() => _node.LeadAlone();
 
     /// <summary>Refuses all further commands and reads, because another cluster continues this one. Safe for concurrent use.</summary>

@@ -21,6 +21,9 @@ internal sealed class HeapRule
     /// <summary>Bytes of the largest heap that is compacted. All threads are paused for some tens of milliseconds.</summary>
     public const long CompactedBytesMax = 128L << 20;
 
+    /// <summary>The same for a quiet process of whose memory a third is free. The pause stays well below an election timeout.</summary>
+    public const long CompactedQuietBytesMax = 512L << 20;
+
     /// <summary>
     /// Looks from one compaction to the next one of a busy process, so that the pauses take less than a hundredth of its time.
     /// </summary>
@@ -51,9 +54,11 @@ internal sealed class HeapRule
         _looksSince++;
         _before = now;
         var garbage = now.Used - now.Live + now.Released - _releasedBefore;
-        if (now.Used <= CompactedBytesMax && HasMuchToSpare(now, Math.Max(garbage, 0) + now.Committed - now.Used))
+        var spare = Math.Max(garbage, 0) + now.Committed - now.Used;
+        var largest = _quiet >= QuietLooks && spare > now.Used / 2 ? CompactedQuietBytesMax : CompactedBytesMax;
+        if (now.Used <= largest && HasMuchToSpare(now, spare))
         {
-            (_compactedAt, _looksSince) = (now.Allocated, 0);
+            (_compactedAt, _looksSince) = (now.Allocated + now.Released, 0);
             return HeapWork.Compact;
         }
 
@@ -62,6 +67,6 @@ internal sealed class HeapRule
 
     private bool HasMuchToSpare(HeapFigures now, long spare) =>
         _quiet >= QuietLooks
-            ? spare > SpareBytesQuiet && now.Allocated - _compactedAt > SpareBytesQuiet
+            ? spare > SpareBytesQuiet && now.Allocated + now.Released - _compactedAt > SpareBytesQuiet
             : spare > Math.Max(SpareBytesBusy, now.Live) && _looksSince >= LooksBetween;
 }

@@ -139,7 +139,7 @@ internal sealed class StateRepair(
         do
         {
             await Task.Delay(s_ledFirst, stop).ConfigureAwait(false);
-        } while (!group.Status.IsReady || group.Status.Voters.All(voter => voter == group.Status.Node));
+        } while (!group.Status.IsReady || !await HasHelperAsync(group, stop).ConfigureAwait(false));
         throw new RestartException("the stored state is still damaged, and a start repairs that", null);
 
         bool HasOthers() => group.Status.Voters.Length + group.Status.Learners.Length > 1;
@@ -153,6 +153,25 @@ internal sealed class StateRepair(
         {
             throw new IOException("it has no leader");
         }
+    }
+
+    /// <summary>Whether another member is ready. A learner has the state too.</summary>
+    private async Task<bool> HasHelperAsync(RaftGroup group, CancellationToken stop)
+    {
+        foreach (var member in group.Status.Voters.Concat(group.Status.Learners).Except([group.Status.Node]))
+        {
+            if (find(member, group.Directory) is var (other, _) && pool.Find(other) is { } remote)
+            {
+                var asking = RequireLeaderAsync(remote, stop);
+                await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (asking.IsCompletedSuccessfully)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
     }
 
     private void GiveUp(string why)

@@ -95,7 +95,13 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(s_patience);
-        using var answer = member.Consensus.Fetch(group.Id.Value, self.Value, _own.Metadata.Index.Value, limit.Token);
+        using var answer = member.Consensus.Fetch(
+            group.Id.Value,
+            self.Value,
+            _own.Metadata.Index.Value,
+            _own.Metadata.Term.Value,
+            limit.Token
+        );
         var results = await answer.ConfigureAwait(false);
         var (size, data) = ((long)results.Size, results.Data);
         if (MessageCodec.Read(results.Message).Snapshot is not { Metadata: var metadata } || metadata.Index < _own.Metadata.Index)

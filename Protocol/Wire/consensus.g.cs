@@ -101,20 +101,23 @@ public static class Consensus
 
         /// <summary>
         /// Opens a snapshot at or after an index for a member whose own one is damaged. Any member with a state answers, also without a leader.
+        /// The caller knows that the entry with this index and term is committed.
         /// The message describes the snapshot. `data` returns its bytes as `Sink` would get them.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Consensus.FetchParams.Builder, global::Wetware.Protocol.Wire.Consensus.FetchResults.Reader, global::Wetware.Protocol.Wire.Consensus.FetchResults.Pipeline> FetchRequest() => new(Capability.NewRequest(TypeId, 9));
 
         /// <summary>
         /// Opens a snapshot at or after an index for a member whose own one is damaged. Any member with a state answers, also without a leader.
+        /// The caller knows that the entry with this index and term is committed.
         /// The message describes the snapshot. `data` returns its bytes as `Sink` would get them.
         /// </summary>
-        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Consensus.FetchResults.Reader, global::Wetware.Protocol.Wire.Consensus.FetchResults.Pipeline> Fetch(ulong group, ulong node, ulong from, global::System.Threading.CancellationToken cancellationToken = default)
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Consensus.FetchResults.Reader, global::Wetware.Protocol.Wire.Consensus.FetchResults.Pipeline> Fetch(ulong group, ulong node, ulong from, ulong term, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = FetchRequest();
             request.Params.Group = group;
             request.Params.Node = node;
             request.Params.From = from;
+            request.Params.Term = term;
             return request.Send(cancellationToken);
         }
 
@@ -213,6 +216,7 @@ public static class Consensus
 
         /// <summary>
         /// Opens a snapshot at or after an index for a member whose own one is damaged. Any member with a state answers, also without a leader.
+        /// The caller knows that the entry with this index and term is committed.
         /// The message describes the snapshot. `data` returns its bytes as `Sink` would get them.
         /// </summary>
         global::System.Threading.Tasks.ValueTask FetchAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.FetchParams.Reader, global::Wetware.Protocol.Wire.Consensus.FetchResults.Builder> call) => call.UnimplementedAsync();
@@ -1800,6 +1804,9 @@ public static class Consensus
             /// <summary>The field from.</summary>
             public ulong From => _raw.GetUInt64(2);
 
+            /// <summary>The field term.</summary>
+            public ulong Term => _raw.GetUInt64(3);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1837,14 +1844,21 @@ public static class Consensus
                 set => _raw.SetUInt64(2, value);
             }
 
+            /// <summary>The field term.</summary>
+            public ulong Term
+            {
+                get => _raw.GetUInt64(3);
+                set => _raw.SetUInt64(3, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Consensus.FetchParams.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 0);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 0)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 0)));
         }
     }
 

@@ -2,7 +2,7 @@
 #nullable enable
 
 [assembly: global::Wetware.Rpc.RpcInterface(0xd55c70628a86ee3bUL, "MemberAdmin", "list", "order", "status", "backup", "revoke", "policy", "setPolicy", "groups", "split", "move")]
-[assembly: global::Wetware.Rpc.RpcInterface(0xd2db2a4fab4a7956UL, "Backup", "read")]
+[assembly: global::Wetware.Rpc.RpcInterface(0xd2db2a4fab4a7956UL, "Backup", "read", "finish")]
 
 namespace Wetware.Protocol.Wire;
 
@@ -54,20 +54,20 @@ public static class MemberAdmin
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.MemberAdmin.StatusResults.Reader, global::Wetware.Rpc.NoPipeline> Status(global::System.Threading.CancellationToken cancellationToken = default) => StatusRequest().Send(cancellationToken);
 
         /// <summary>
-        /// Opens a copy of all groups (`group` is 1) with everything committed before the call. With the index of an earlier copy, it reopens that
-        /// one. A node keeps one such copy, until ten minutes after the last read.
+        /// Opens a copy of all groups (`group` is 1) with everything committed before the call. The id is a hash of its content. With the id of an
+        /// earlier copy, it reopens that one. A node keeps its latest copy until it is finished, or until ten minutes after the last read.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.MemberAdmin.BackupParams.Builder, global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Reader, global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Pipeline> BackupRequest() => new(Capability.NewRequest(TypeId, 3));
 
         /// <summary>
-        /// Opens a copy of all groups (`group` is 1) with everything committed before the call. With the index of an earlier copy, it reopens that
-        /// one. A node keeps one such copy, until ten minutes after the last read.
+        /// Opens a copy of all groups (`group` is 1) with everything committed before the call. The id is a hash of its content. With the id of an
+        /// earlier copy, it reopens that one. A node keeps its latest copy until it is finished, or until ten minutes after the last read.
         /// </summary>
-        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Reader, global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Pipeline> Backup(ulong group, ulong index, global::System.Threading.CancellationToken cancellationToken = default)
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Reader, global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Pipeline> Backup(ulong group, ulong id, global::System.Threading.CancellationToken cancellationToken = default)
         {
             var request = BackupRequest();
             request.Params.Group = group;
-            request.Params.Index = index;
+            request.Params.Id = id;
             return request.Send(cancellationToken);
         }
 
@@ -147,8 +147,8 @@ public static class MemberAdmin
         global::System.Threading.Tasks.ValueTask StatusAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.MemberAdmin.StatusParams.Reader, global::Wetware.Protocol.Wire.MemberAdmin.StatusResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>
-        /// Opens a copy of all groups (`group` is 1) with everything committed before the call. With the index of an earlier copy, it reopens that
-        /// one. A node keeps one such copy, until ten minutes after the last read.
+        /// Opens a copy of all groups (`group` is 1) with everything committed before the call. The id is a hash of its content. With the id of an
+        /// earlier copy, it reopens that one. A node keeps its latest copy until it is finished, or until ten minutes after the last read.
         /// </summary>
         global::System.Threading.Tasks.ValueTask BackupAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.MemberAdmin.BackupParams.Reader, global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Builder> call) => call.UnimplementedAsync();
 
@@ -583,8 +583,8 @@ public static class MemberAdmin
             /// <summary>The field group.</summary>
             public ulong Group => _raw.GetUInt64(0);
 
-            /// <summary>The field index.</summary>
-            public ulong Index => _raw.GetUInt64(1);
+            /// <summary>The field id.</summary>
+            public ulong Id => _raw.GetUInt64(1);
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -609,8 +609,8 @@ public static class MemberAdmin
                 set => _raw.SetUInt64(0, value);
             }
 
-            /// <summary>The field index.</summary>
-            public ulong Index
+            /// <summary>The field id.</summary>
+            public ulong Id
             {
                 get => _raw.GetUInt64(1);
                 set => _raw.SetUInt64(1, value);
@@ -656,6 +656,9 @@ public static class MemberAdmin
             /// <summary>The field size.</summary>
             public ulong Size => _raw.GetUInt64(1);
 
+            /// <summary>The field id.</summary>
+            public ulong Id => _raw.GetUInt64(2);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -695,14 +698,21 @@ public static class MemberAdmin
                 set => _raw.SetUInt64(1, value);
             }
 
+            /// <summary>The field id.</summary>
+            public ulong Id
+            {
+                get => _raw.GetUInt64(2);
+                set => _raw.SetUInt64(2, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 1)));
         }
 
         /// <summary>The capabilities in a BackupResults that has not arrived yet.</summary>
@@ -1630,6 +1640,12 @@ public static class Backup
             return request.Send(cancellationToken);
         }
 
+        /// <summary>The copy is safe, so the node need not keep it for another attempt.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Backup.FinishParams.Builder, global::Wetware.Protocol.Wire.Backup.FinishResults.Reader, global::Wetware.Rpc.NoPipeline> FinishRequest() => new(Capability.NewRequest(TypeId, 1));
+
+        /// <summary>The copy is safe, so the node need not keep it for another attempt.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Backup.FinishResults.Reader, global::Wetware.Rpc.NoPipeline> Finish(global::System.Threading.CancellationToken cancellationToken = default) => FinishRequest().Send(cancellationToken);
+
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());
 
@@ -1647,6 +1663,9 @@ public static class Backup
         /// <summary>Returns fewer bytes than requested only at the end, or if the request is too large for one answer.</summary>
         global::System.Threading.Tasks.ValueTask ReadAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Backup.ReadParams.Reader, global::Wetware.Protocol.Wire.Backup.ReadResults.Builder> call) => call.UnimplementedAsync();
 
+        /// <summary>The copy is safe, so the node need not keep it for another attempt.</summary>
+        global::System.Threading.Tasks.ValueTask FinishAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Backup.FinishParams.Reader, global::Wetware.Protocol.Wire.Backup.FinishResults.Builder> call) => call.UnimplementedAsync();
+
         global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
         {
             TypeId => DispatchAsync(this, methodId, call),
@@ -1657,6 +1676,7 @@ public static class Backup
         static global::System.Threading.Tasks.ValueTask DispatchAsync(IServer server, ushort methodId, global::Wetware.Rpc.CallContext call) => methodId switch
         {
             0 => server.ReadAsync(new(call)),
+            1 => server.FinishAsync(new(call)),
             _ => call.UnimplementedAsync(),
         };
     }
@@ -1790,6 +1810,94 @@ public static class Backup
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
             static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+        }
+    }
+
+    /// <summary>The struct finish$Params.</summary>
+    public static class FinishParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x924c72614e3d622bUL;
+
+        /// <summary>Reads FinishParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes FinishParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.Backup.FinishParams.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct finish$Results.</summary>
+    public static class FinishResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xddc1a655701bd03eUL;
+
+        /// <summary>Reads FinishResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes FinishResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.Backup.FinishResults.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
         }
     }
 }

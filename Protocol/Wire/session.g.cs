@@ -625,6 +625,9 @@ public static class Directions
         /// <summary>Some nodes of this cluster, one entry for each address.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Directions.Node.Reader> Nodes => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Directions.Node.Reader>>();
 
+        /// <summary>Whether the node leads a placement group.</summary>
+        public bool LeadsOthers => _raw.GetBool(65);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -690,6 +693,13 @@ public static class Directions
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownNodes() => _raw.GetPointer(1).Disown();
+
+        /// <summary>Whether the node leads a placement group.</summary>
+        public bool LeadsOthers
+        {
+            get => _raw.GetBool(65);
+            set => _raw.SetBool(65, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Directions.Reader AsReader() => new(_raw.AsReader());

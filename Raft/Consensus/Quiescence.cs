@@ -78,6 +78,11 @@ internal static class Quiescence
             core.RestartChecks();
             Replication.BroadcastHeartbeat(core);
         }
+        else if (core.Config.ReadMode != ReadMode.LeaseBased)
+        {
+            // If the leader is gone, this follower times out and wakes the next one, which must time out too. So each waits half as long.
+            core.ElectionElapsed = Math.Max(core.ElectionElapsed, core.RandomizedElectionTicks / 2);
+        }
     }
 
     private static bool IsIdle(RaftCore core)

@@ -46,33 +46,23 @@ public sealed class SnapshotFile : IDisposable
         }
     }
 
-    /// <summary>Returns the index of an incomplete snapshot, and how many of its bytes are valid.</summary>
-    /// <returns>False if nothing can be reused.</returns>
-    public static bool TryResume(string path, out ulong index, out long bytes)
+    /// <summary>Returns how many bytes at the start of an incomplete backup are valid.</summary>
+    /// <exception cref="IOException">It cannot be read.</exception>
+    public static long CountValidBytes(string path)
     {
-        (index, bytes) = (0, 0);
         using var file = DiskFileSystem.OpenToRead(path);
-        if (file.Length < SnapshotHeader.Bytes)
-        {
-            return false;
-        }
-
-        SnapshotReader reader;
+        var valid = 0L;
         try
         {
-            reader = Read(file, path);
-        }
-        catch (LogFormatException)
-        {
-            return false;
-        }
-
-        var at = 0L;
-        try
-        {
-            while (at < reader.Reference.Bytes)
+            while (valid + SnapshotHeader.Bytes <= file.Length)
             {
-                at += reader.ReadChunk(at).Length;
+                var (start, reader) = (valid, Read(new Tail(file, valid), path));
+                for (var at = 0L; at < reader.Reference.Bytes; at += reader.ReadChunk(at).Length)
+                {
+                    valid = start + SnapshotChunk.OffsetOf(at / LogLimits.SnapshotChunkBytes);
+                }
+
+                valid = Math.Min(start + reader.FileBytes, file.Length);
             }
         }
         catch (LogFormatException)
@@ -80,8 +70,7 @@ public sealed class SnapshotFile : IDisposable
             // The transfer was interrupted here.
         }
 
-        (index, bytes) = (reader.Metadata.Index.Value, SnapshotChunk.OffsetOf(at / LogLimits.SnapshotChunkBytes));
-        return true;
+        return valid;
     }
 
     /// <summary>Reads all snapshots and compares their checksums.</summary>

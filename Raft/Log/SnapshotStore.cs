@@ -11,8 +11,6 @@ public sealed class SnapshotStore
 {
     private readonly IFileSystem _files;
     private readonly List<Stored> _stored = [];
-    private (GroupId Group, LogIndex Index) _held;
-    private bool _isHeldOutdated;
 
     internal SnapshotStore(IFileSystem files) => (_files, Parts) = (files, new PartStore(files));
 
@@ -71,10 +69,6 @@ public sealed class SnapshotStore
         return null;
     }
 
-    /// <summary>Finds a complete snapshot with this index; null if there is none.</summary>
-    public Snapshot? Find(GroupId group, LogIndex index) =>
-        _stored.Find(stored => stored.Group == group && stored.Index == index && !stored.IsPartial).Snapshot;
-
     /// <summary>Opens a complete snapshot for reading.</summary>
     public SnapshotReader Open(GroupId group, Snapshot snapshot)
     {
@@ -100,21 +94,6 @@ public sealed class SnapshotStore
         }
     }
 
-    /// <summary>Keeps a snapshot from being deleted while it is copied. Replaces the previous hold. Index zero only ends that.</summary>
-    public void Hold(GroupId group, LogIndex index)
-    {
-        if (_isHeldOutdated && _held != (group, index))
-        {
-            _isHeldOutdated = false;
-            if (Find(_held.Group, _held.Index) is { } outdated)
-            {
-                Drop(_held.Group, outdated);
-            }
-        }
-
-        _held = (group, index);
-    }
-
     /// <summary>Deletes the group's snapshots that are older than the one in use, and incomplete ones before it.</summary>
     public void Prune(GroupLog group)
     {
@@ -124,11 +103,8 @@ public sealed class SnapshotStore
             return;
         }
 
-        _isHeldOutdated |= _held.Group == group.Id && _held.Index < latest.Metadata.Index;
         var old = _stored.FindAll(s =>
-            s.Group == group.Id
-            && (s.Group, s.Index) != _held
-            && (s.Index < latest.Metadata.Index || (s.IsPartial && s.Index == latest.Metadata.Index))
+            s.Group == group.Id && (s.Index < latest.Metadata.Index || (s.IsPartial && s.Index == latest.Metadata.Index))
         );
         _stored.RemoveAll(old.Contains);
         foreach (var stored in old)

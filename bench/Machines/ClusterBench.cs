@@ -13,6 +13,7 @@ namespace Wetware.Bench.Machines;
 internal static class ClusterBench
 {
     private const string Gaps = "gaps";
+    private const string Groups = "groups";
     private const string State = "state";
     private const string Memory = "memory";
     private const int SmallMessages = 1_000_000;
@@ -20,8 +21,12 @@ internal static class ClusterBench
 
     public static Command Command()
     {
-        var part = new Argument<string?>("part") { Description = "Only a part.", Arity = ArgumentArity.ZeroOrOne };
-        part.AcceptOnlyFromAmong(Gaps, State, Memory);
+        var part = new Argument<string?>("part")
+        {
+            Description = "Only a part. 'groups' measures the gaps of a placement group on four nodes.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        part.AcceptOnlyFromAmong(Gaps, Groups, State, Memory);
         var rounds = new CountOption("--rounds", 3, "How often each fault happens.", min: 1);
         var megabytes = new CountOption("--megabytes", 512, "The size of the state.", min: 8);
         var smoke = new SmokeOption();
@@ -52,7 +57,7 @@ internal static class ClusterBench
         using var cluster = new Cluster(options: [], hasSmallDisks: false);
         try
         {
-            while (cluster.Machines.Count < Nodes)
+            while (cluster.Machines.Count < Nodes + (part == Groups ? 1 : 0))
             {
                 cluster.Add();
             }
@@ -60,7 +65,12 @@ internal static class ClusterBench
             await cluster.SettledAsync(cancellationToken);
             Console.WriteLine("| what | measured | goal |");
             Console.WriteLine("| --- | --- | --- |");
-            if (part is null or Gaps)
+            if (part == Groups)
+            {
+                await cluster.SplitAsync(2, Written.Queue, "other", cancellationToken);
+            }
+
+            if (part is null or Gaps or Groups)
             {
                 await new WriteGaps(cluster).RunAsync(rounds, isSmoke, cancellationToken);
             }

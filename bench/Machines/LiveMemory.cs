@@ -48,6 +48,10 @@ internal sealed class LiveMemory(Cluster cluster)
         Row("before", before);
         Row(string.Create(CultureInfo.InvariantCulture, $"with {messages:N0} messages of 100 bytes"), full);
         Row("a minute after the last of them was acked", after);
+        if (after.Max() > (before.Max() + full.Max()) / 2)
+        {
+            throw new ProcessFailure("a node has kept most of the memory of the messages");
+        }
 
         async Task AckAsync()
         {

@@ -1,12 +1,13 @@
 using System.Globalization;
 using Wetware.Bench.Start;
+using Wetware.Client;
 using Wetware.Fuzz.Processes;
 
 namespace Wetware.Bench.Machines;
 
 /// <summary>
 /// The longest time without a write when the leader is killed, paused or disconnected from the other nodes, for a client of that leader and
-/// for one of a follower.
+/// for those of the other nodes.
 /// </summary>
 internal sealed class WriteGaps(Cluster cluster)
 {
@@ -63,26 +64,47 @@ internal sealed class WriteGaps(Cluster cluster)
         CancellationToken cancellationToken
     )
     {
-        var (ofLeader, ofFollower) = (new double[rounds], new double[rounds]);
+        var (ofLeader, ofOthers) = (new double[rounds], new double[rounds]);
         for (var i = 0; i < rounds; i++)
         {
-            var leader = await cluster.LeaderAsync(cancellationToken);
-            await using var near = await Writer.StartAsync(cluster, leader, _written, cancellationToken);
-            await using var far = await Writer.StartAsync(cluster, Others(leader)[i % 2], _written, cancellationToken);
+            var leader = await FindLeaderAsync(cancellationToken);
+            var writers = await Task.WhenAll(
+                Others(leader).Prepend(leader).Select(node => Writer.StartAsync(cluster, node, _written, cancellationToken))
+            );
             await Task.Delay(s_before, cancellationToken);
-            near.Reset();
-            far.Reset();
+            Array.ForEach(writers, static writer => writer.Reset());
             fail(leader);
 
             // An answer that was under way may still arrive.
             await Task.Delay(s_after, cancellationToken);
-            await Task.WhenAll(near.ProgressAsync(s_patience, cancellationToken), far.ProgressAsync(s_patience, cancellationToken));
-            (ofLeader[i], ofFollower[i]) = (near.Longest.TotalSeconds, far.Longest.TotalSeconds);
+            await Task.WhenAll(writers.Select(writer => writer.ProgressAsync(s_patience, cancellationToken)));
+            (ofLeader[i], ofOthers[i]) = (
+                writers[0].Longest.TotalSeconds,
+                writers.Skip(1).Max(static writer => writer.Longest.TotalSeconds)
+            );
             heal(leader);
+            await Task.WhenAll(writers.Select(static writer => writer.DisposeAsync().AsTask()));
         }
 
         Report.Row($"time without a write when the leader {what}: its own client, median / worst", ofLeader, Goal);
-        Report.Row("the same: client of a follower", ofFollower, Goal);
+        Report.Row("the same: the slowest client of the other nodes", ofOthers, Goal);
+    }
+
+    /// <summary>Finds the leader of the last group, once that is where its place says.</summary>
+    private async Task<Machine> FindLeaderAsync(CancellationToken stop)
+    {
+        var views = await cluster.SettledAsync(stop);
+        await using var client = await WetwareClient.ConnectAsync(cluster.Addresses, WetwareClientOptions.Default, stop);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        for (limit.CancelAfter(s_patience); ; await Task.Delay(s_after, limit.Token))
+        {
+            var group = (await client.Session.Groups.ListAsync(limit.Token))[^1];
+            var place = Array.FindIndex(views, view => view.Node == group.Leader);
+            if (place >= 0 && (cluster.Groups == 1 || (group is { IsMoving: false, Down: [] } && group.Leader == group.Wanted[0])))
+            {
+                return cluster.Machines[place];
+            }
+        }
     }
 
     private List<Machine> Others(Machine machine) => [.. cluster.Machines.Where(other => other != machine)];

@@ -27,8 +27,12 @@ internal sealed class GroupPeers(
     private static readonly TimeSpan s_glance = TimeSpan.FromMilliseconds(200);
 
     private readonly ConcurrentDictionary<NodeId, bool> _silent = new();
+    private readonly ConcurrentDictionary<NodeId, MemberPulse> _pulses = new();
 
     public NodeId Self => first.Status.Node;
+
+    /// <summary>Returns what watches another member while requests wait there.</summary>
+    public MemberPulse PulseOf(NodeId member) => _pulses.TryGetValue(member, out var pulse) ? pulse : AddPulse(member);
 
     /// <summary>Calls another member.</summary>
     /// <exception cref="WetwareException">The call has failed or taken too long.</exception>
@@ -80,9 +84,22 @@ internal sealed class GroupPeers(
     public static GroupStatus? LeaderAmong(IEnumerable<GroupStatus> replicas) =>
         replicas.Where(static replica => replica.IsLeader).MaxBy(static replica => replica.Term);
 
-    private static async Task<List<GroupStatus>> ReadAsync(Wire.Consensus.Client member, CancellationToken limit)
+    private MemberPulse AddPulse(NodeId member)
     {
-        using var answer = member.Status(all: true, limit);
+        foreach (var gone in _pulses.Keys.Where(other => first.Directory.Find(other) is null))
+        {
+            _pulses.TryRemove(gone, out _);
+        }
+
+        return _pulses.GetOrAdd(
+            member,
+            new MemberPulse(time => CallAsync(member, time, static (remote, limit) => ReadAsync(remote, all: false, limit), default))
+        );
+    }
+
+    private static async Task<List<GroupStatus>> ReadAsync(Wire.Consensus.Client member, bool all, CancellationToken limit)
+    {
+        using var answer = member.Status(all, limit);
         return GroupStatus.ReadAll((await answer.ConfigureAwait(false)).Groups);
     }
 
@@ -90,7 +107,8 @@ internal sealed class GroupPeers(
     {
         try
         {
-            var replicas = await CallAsync(member, Patience, ReadAsync, stop).ConfigureAwait(false);
+            var replicas = await CallAsync(member, Patience, static (remote, limit) => ReadAsync(remote, all: true, limit), stop)
+                .ConfigureAwait(false);
             _silent.TryRemove(member, out _);
             // A machine that has lost its disk answers as another member.
             return replicas.FindAll(status => status.Node == member);

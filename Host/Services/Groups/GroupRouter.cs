@@ -131,15 +131,21 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     private async Task<Outcome> PassOnAsync(GroupPlace place, GroupRequest request, CancellationToken stop)
     {
         var (_, turn, failures) = _turns.TryGetValue(place.Id, out var last) && last.Revision == place.Revision ? last : default;
-        // A frozen member is left after about the time of an election. If all are slow, each gets more time than the last.
-        var (holders, patience) = (place.Holders.ToArray(), TimeSpan.FromSeconds(Math.Min(1 + failures, timeout.TotalSeconds)));
-        var sending = holders[turn] == peers.Self ? ServeAsync(request, stop) : CallAsync(holders[turn], request, patience, stop);
+        var (holders, before) = (place.Holders.ToArray(), turn);
+        for (var left = holders.Length; left > 0 && holders[turn] != peers.Self && peers.PulseOf(holders[turn]).IsSilent; left--)
+        {
+            turn = (turn + 1) % holders.Length;
+        }
+
+        // If all have failed, they are probably slow and not frozen.
+        var isPatient = failures >= holders.Length;
+        var sending = holders[turn] == peers.Self ? ServeAsync(request, stop) : CallAsync(holders[turn], request, isPatient, stop);
         var outcome = await sending.ConfigureAwait(false);
         if (outcome.Kind != OutcomeKind.Committed)
         {
             _turns[place.Id] = (place.Revision, (turn + 1) % holders.Length, outcome.Kind == OutcomeKind.Unknown ? failures + 1 : failures);
         }
-        else if (failures > 0)
+        else if (failures > 0 || turn != before)
         {
             _turns[place.Id] = (place.Revision, turn, 0);
         }
@@ -147,9 +153,12 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
         return outcome;
     }
 
-    private async Task<Outcome> CallAsync(NodeId member, GroupRequest request, TimeSpan patience, CancellationToken stop)
+    private async Task<Outcome> CallAsync(NodeId member, GroupRequest request, bool isPatient, CancellationToken stop)
     {
         var (isSent, cost) = (false, request.WaitMilliseconds == 0 ? 0 : WaitBytes + request.Bytes.Length);
+        var pulse = peers.PulseOf(member);
+        var silence = pulse.Enter();
+        using var watched = CancellationTokenSource.CreateLinkedTokenSource(stop, isPatient ? default : silence);
         try
         {
             if (Interlocked.Add(ref _waitingBytes, cost) > WaitingBytesMax && cost > 0)
@@ -158,16 +167,19 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
                 request = request with { WaitMilliseconds = 0 };
             }
 
-            patience += request.Wait + TimeSpan.FromSeconds(request.Bytes.Length >> 20);
-            return await peers.CallAsync(member, patience, AskAsync, stop).ConfigureAwait(false);
+            var patience = timeout + request.Wait + TimeSpan.FromSeconds(request.Bytes.Length >> 20);
+            return await peers.CallAsync(member, patience, AskAsync, watched.Token).ConfigureAwait(false);
         }
-        catch (WetwareException failure)
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
-            var reason = $"group {request.Group}: {failure.Message}; see 'ww group ls'";
+            stop.ThrowIfCancellationRequested();
+            var why = failure is WetwareException ? failure.Message : $"member {member} does not answer";
+            var reason = $"group {request.Group}: {why}; see 'ww group ls'";
             return isSent ? Outcome.Unknown(reason) : Outcome.Dropped(reason);
         }
         finally
         {
+            pulse.Leave();
             Invariant.Check(Interlocked.Add(ref _waitingBytes, -cost) >= 0);
         }
 

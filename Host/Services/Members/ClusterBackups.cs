@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Services.Groups;
@@ -10,58 +12,92 @@ using Wire = Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Members;
 
 /// <summary>Opens backups of all groups, with copies from other members where necessary. Safe for concurrent use.</summary>
-internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, GroupPeers peers, IGroupQueues queues)
+internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, GroupPeers peers, IGroupQueues queues) : IDisposable
 {
     /// <summary>Groups that store their state at the same time, so that clients keep most of the disks.</summary>
     private const int OpeningMax = 4;
 
-    /// <summary>Opens a new backup, or with the index of one that has only the first group, that one again.</summary>
-    /// <returns>The backup, which the caller must dispose, its size, and the index of the first group.</returns>
-    /// <exception cref="WetwareException">A group has no leader, or cannot store its state.</exception>
-    public async Task<(Wire.Backup.Client Copy, ulong Size, LogIndex Index)> OpenAsync(LogIndex index, CancellationToken stop)
-    {
-        if (index != LogIndex.Zero || (await directory.ReadAsync().ConfigureAwait(false)).Count == 0)
-        {
-            var opening = index == LogIndex.Zero ? backups.OpenAsync(GroupInfo.First) : backups.OpenAgainAsync(GroupInfo.First, index);
-            var only = Serve(GroupInfo.First, await opening.ConfigureAwait(false));
-            if (index != LogIndex.Zero || (await directory.ReadAsync(isLinear: false).ConfigureAwait(false)).Count == 0)
-            {
-                return only;
-            }
+    /// <summary>The first bytes of the copy of a group. They have its number, index and size, and the checksum of all others.</summary>
+    private const uint HeadBytes = 4096;
 
-            only.Copy.Dispose();
+    private readonly KeptBackup _kept = new();
+
+    /// <summary>Opens a new backup, or with an id, that one again.</summary>
+    /// <exception cref="WetwareException">A group has no leader or cannot store its state, or the backup is gone.</exception>
+    public async Task<BackupCopy> OpenAsync(ulong id, CancellationToken stop)
+    {
+        if (id != 0 && _kept.Find(id) is { } kept)
+        {
+            return kept;
         }
 
-        var parts = new ConcurrentDictionary<GroupId, (Wire.Backup.Client Copy, ulong Size, LogIndex Index)>();
+        var opened = new ConcurrentDictionary<GroupId, BackupCopy>();
         try
         {
-            await OpenAllAsync(parts, stop).ConfigureAwait(false);
+            if (id == 0)
+            {
+                await OpenNewAsync(opened, stop).ConfigureAwait(false);
+            }
+            else
+            {
+                // A backup of one group outlives a restart, as long as it is the latest snapshot.
+                opened[GroupInfo.First] = Serve(await backups.OpenFromAsync(GroupInfo.First, LogIndex.Zero).ConfigureAwait(false));
+            }
+
+            // The first group comes last. So a file that was cut between two groups is not taken for a backup.
+            BackupCopy[] parts = [.. opened.OrderByDescending(static part => part.Key).Select(static part => part.Value)];
+            var hash = await HashAsync(parts, stop).ConfigureAwait(false);
+            if (id != 0 && hash != id)
+            {
+                throw new WetwareException(FailureReason.NotFound, $"this node does not have the backup {id:x16}");
+            }
+
+            var joined = new JoinedBackup(parts, hash, _kept);
+            var backup = new BackupCopy(Wire.Backup.Client.Serve(joined), joined.Size, parts[^1].Index, hash);
+            _kept.Keep(backup);
+            return backup;
         }
         catch
         {
-            parts.Values.ToList().ForEach(static part => part.Copy.Dispose());
+            opened.Values.ToList().ForEach(static part => part.Dispose());
             throw;
         }
-
-        // The first group comes last. So a file that was cut between two groups is not taken for a backup.
-        var joined = new JoinedBackup([
-            .. parts.OrderByDescending(static part => part.Key).Select(static part => (part.Value.Copy, part.Value.Size)),
-        ]);
-        return (Wire.Backup.Client.Serve(joined), joined.Size, parts[GroupInfo.First].Index);
     }
 
     /// <summary>Opens a copy of this node's replica of a group.</summary>
-    public async Task<(Wire.Backup.Client Copy, ulong Size, LogIndex Index)> OpenOwnAsync(GroupId group) =>
-        Serve(group, await backups.OpenAsync(group).ConfigureAwait(false));
+    public async Task<BackupCopy> OpenOwnAsync(GroupId group) => Serve(await backups.OpenAsync(group).ConfigureAwait(false));
 
-    private (Wire.Backup.Client Copy, ulong Size, LogIndex Index) Serve(GroupId group, SnapshotReader reader) =>
-        (Wire.Backup.Client.Serve(new BackupServer(backups, group, reader)), (ulong)reader.FileBytes, reader.Metadata.Index);
+    public void Dispose() => _kept.Dispose();
 
-    private async Task OpenAllAsync(
-        ConcurrentDictionary<GroupId, (Wire.Backup.Client Copy, ulong Size, LogIndex Index)> parts,
-        CancellationToken stop
-    )
+    private static async Task<ulong> HashAsync(BackupCopy[] parts, CancellationToken stop)
     {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var part in parts)
+        {
+            using var head = part.Client.Read(0, HeadBytes, stop);
+            hash.AppendData((await head.ConfigureAwait(false)).Bytes.Span);
+        }
+
+        return BinaryPrimitives.ReadUInt64BigEndian(hash.GetHashAndReset()) | 1;
+    }
+
+    private BackupCopy Serve(SnapshotReader reader) =>
+        new(Wire.Backup.Client.Serve(new BackupServer(backups, reader.Group, reader)), (ulong)reader.FileBytes, reader.Metadata.Index);
+
+    private async Task OpenNewAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, CancellationToken stop)
+    {
+        if ((await directory.ReadAsync().ConfigureAwait(false)).Count == 0)
+        {
+            parts[GroupInfo.First] = await OpenOwnAsync(GroupInfo.First).ConfigureAwait(false);
+            if ((await directory.ReadAsync(isLinear: false).ConfigureAwait(false)).Count == 0)
+            {
+                return;
+            }
+
+            parts[GroupInfo.First].Dispose();
+            parts.Clear();
+        }
+
         var hold = new DeliveryHold(queues);
         await using (hold.ConfigureAwait(false))
         {
@@ -83,7 +119,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         }
     }
 
-    private async Task<(Wire.Backup.Client Copy, ulong Size, LogIndex Index)> OpenAnyAsync(GroupId group, CancellationToken stop)
+    private async Task<BackupCopy> OpenAnyAsync(GroupId group, CancellationToken stop)
     {
         var (place, trouble) = (directory.Places[group], "");
         foreach (var member in place.Holders.OrderByDescending(member => member == peers.Self && !place.IsMoving))
@@ -102,13 +138,13 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
 
         throw new WetwareException(FailureReason.Unavailable, $"no member provides a copy of group {group}: {trouble}");
 
-        async Task<(Wire.Backup.Client Copy, ulong Size, LogIndex Index)> AskAsync(Wire.Consensus.Client remote, CancellationToken limit)
+        async Task<BackupCopy> AskAsync(Wire.Consensus.Client remote, CancellationToken limit)
         {
             // A frozen member must not hold the deliveries for as long as a copy can take.
             await remote.Status(all: false, limit).WhenDoneAsync().WaitAsync(GroupPeers.Patience, limit).ConfigureAwait(false);
             using var answer = remote.Copy(group.Value, limit);
             var results = await answer.ConfigureAwait(false);
-            return (results.Backup.AddRef(), results.Size, LogIndex.Zero);
+            return new(results.Backup.AddRef(), results.Size);
         }
     }
 }

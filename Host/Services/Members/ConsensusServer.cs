@@ -147,7 +147,10 @@ internal sealed class ConsensusServer(
             throw new WetwareException(FailureReason.Unavailable, "its state is not that of the cluster");
         }
 
-        var reader = await backups.OpenFromAsync(group, new LogIndex(call.Params.From)).ConfigureAwait(false);
+        // After a restart, this member may not know that the entry is committed, and there may be no leader without the caller.
+        var (from, term) = (new LogIndex(call.Params.From), new Term(call.Params.Term));
+        await loop.CallAsync(group, () => loop.Find(group)?.LearnCommitted(from, term)).ConfigureAwait(false);
+        var reader = await backups.OpenFromAsync(group, from).ConfigureAwait(false);
         using var data = Wire.Backup.Client.Serve(new BackupServer(backups, group, reader) { IsBare = true });
         var message = new Message
         {

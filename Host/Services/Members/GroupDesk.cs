@@ -48,12 +48,9 @@ internal sealed class GroupDesk(RaftLoop loop, GroupRouter router, ClusterBackup
 
     public async ValueTask CopyAsync(PeerId peer, CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call)
     {
-        var (copy, size, _) = await backups.OpenOwnAsync(Require(peer, call.Params.Group)).ConfigureAwait(false);
-        using (copy)
-        {
-            call.Results.SetBackup(copy);
-            call.Results.Size = size;
-        }
+        using var copy = await backups.OpenOwnAsync(Require(peer, call.Params.Group)).ConfigureAwait(false);
+        call.Results.SetBackup(copy.Client);
+        call.Results.Size = copy.Size;
     }
 
     /// <exception cref="WetwareException">The caller is not a member, or the number is not that of a placement group.</exception>

@@ -4,24 +4,54 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Members;
 
-/// <summary>The copies of several groups, one after another. They are released with it.</summary>
-internal sealed class JoinedBackup(IReadOnlyList<(Wire.Backup.Client Copy, ulong Size)> parts) : Wire.Backup.IServer, IDisposable
+/// <summary>The copies of all groups, one after another. They are released with it.</summary>
+internal sealed class JoinedBackup(IReadOnlyList<BackupCopy> parts, ulong id, KeptBackup kept) : Wire.Backup.IServer, IDisposable
 {
     public ulong Size { get; } = parts.Aggregate(0UL, static (sum, part) => sum + part.Size);
 
     public async ValueTask ReadAsync(CallContext<Wire.Backup.ReadParams.Reader, Wire.Backup.ReadResults.Builder> call)
     {
+        kept.Renew(id);
+        try
+        {
+            await CopyAsync(call).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (!call.Cancellation.IsCancellationRequested)
+        {
+            kept.Forget(id);
+            // A client must not take the loss of another member for that of its own connection.
+            throw new WetwareException(FailureReason.Unavailable, $"the copy of a group is lost: {failure.Message}");
+        }
+    }
+
+    public ValueTask FinishAsync(CallContext<Wire.Backup.FinishParams.Reader, Wire.Backup.FinishResults.Builder> call)
+    {
+        kept.Forget(id);
+        return ValueTask.CompletedTask;
+    }
+
+    public void Dispose()
+    {
+        foreach (var part in parts)
+        {
+            part.Dispose();
+        }
+    }
+
+    private async Task CopyAsync(CallContext<Wire.Backup.ReadParams.Reader, Wire.Backup.ReadResults.Builder> call)
+    {
         var offset = Math.Min(call.Params.Offset, Size);
         var (count, done) = (Math.Min(Math.Min(call.Params.Count, Consensus.Limits.BackupPieceBytesMax), Size - offset), 0UL);
-        _ = call.Results.InitBytes((int)count);
-        foreach (var (copy, size) in parts)
+        foreach (var (copy, size, _, _) in parts)
         {
             if (offset < size && done < count)
             {
                 var wanted = Math.Min(size - offset, count - done);
                 using var answer = copy.Read(offset, (uint)wanted, call.Cancellation);
                 var piece = await answer.ConfigureAwait(false);
-                piece.Bytes.Span[..(int)wanted].CopyTo(call.Results.Bytes.Span[(int)done..]);
+                // Calls that wait for the rate limit hold no memory for their answers.
+                var bytes = done == 0 ? call.Results.InitBytes((int)count) : call.Results.Bytes;
+                piece.Bytes.Span[..(int)wanted].CopyTo(bytes.Span[(int)done..]);
                 done += wanted;
             }
 
@@ -29,13 +59,5 @@ internal sealed class JoinedBackup(IReadOnlyList<(Wire.Backup.Client Copy, ulong
         }
 
         Invariant.Check(done == count);
-    }
-
-    public void Dispose()
-    {
-        foreach (var (copy, _) in parts)
-        {
-            copy.Dispose();
-        }
     }
 }

@@ -49,10 +49,9 @@ internal sealed class MemberAdminServer(
 
         try
         {
-            var (copy, size, index) = await backups.OpenAsync(new LogIndex(call.Params.Index), call.Cancellation).ConfigureAwait(false);
-            using var client = copy;
-            call.Results.SetBackup(client);
-            (call.Results.Index, call.Results.Size) = (index.Value, size);
+            using var copy = await backups.OpenAsync(call.Params.Id, call.Cancellation).ConfigureAwait(false);
+            call.Results.SetBackup(copy.Client);
+            (call.Results.Index, call.Results.Size, call.Results.Id) = (copy.Index.Value, copy.Size, copy.Id);
         }
         catch (Exception failure) when (failure is LogException or IOException)
         {

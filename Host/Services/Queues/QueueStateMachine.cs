@@ -1,6 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 
@@ -12,6 +13,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 {
     private QueueMachine _machine = new(payloads);
     private long _charged;
+    private long _held;
 
     /// <summary>Called on the machine's thread after each command and each replacement of the state. Set on that thread.</summary>
     public Action<QueueMachine>? Observed { get; set; }
@@ -52,7 +54,12 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
         return QueueCodec.DecodeAnswer(answer.WrittenMemory);
     }
 
-    public bool Compact() => _machine.Compact();
+    public bool Compact()
+    {
+        var hasMore = _machine.Compact();
+        ReportGarbage();
+        return hasMore;
+    }
 
     public IStateCapture Capture() => new QueueStateCapture(_machine.Capture());
 
@@ -68,6 +75,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
         _machine.Dispose();
         _machine = new QueueMachine();
         Charge(0);
+        ReportGarbage();
     }
 
     public void Check(IStoredBytes snapshot)
@@ -93,6 +101,16 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
             Charge(loaded.BytesNeeded);
             Observed?.Invoke(loaded);
         };
+    }
+
+    /// <summary>An idle process does not collect by itself, so it must be told that the state has become smaller.</summary>
+    private void ReportGarbage()
+    {
+        (var before, _held) = (_held, _machine.BytesHeld);
+        if (_held < before)
+        {
+            Heap.Released(before - _held);
+        }
     }
 
     private void Charge(long bytes)

@@ -1,13 +1,39 @@
+using System.Diagnostics;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Core;
 
 namespace Wetware.Cli.Tests.BadInput;
 
-/// <summary>A node with a heap of 256 MiB, and a client that asks for more.</summary>
+/// <summary>The memory of a real node.</summary>
 public sealed class MemoryTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task An_idle_node_returns_the_memory_of_removed_messages()
+    {
+        using var folder = new Folder();
+        using var node = new WwNode("a", folder.FullPath);
+        await node.StartAsync();
+        await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
+        var (queue, payload) = (await client.Session.Queues.OpenAsync("jobs", default, Limit), new byte[250_000]);
+        var empty = await ResidentAsync();
+        for (var i = 0; i < 700; i++)
+        {
+            await queue.PublishAsync(payload, default, Limit);
+        }
+
+        Assert.InRange(await ResidentAsync(), empty + 120, long.MaxValue);
+        await client.Session.Queues.DeleteAsync("jobs", Limit);
+        await Patience.Until(ResidentAsync, megabytes => megabytes < empty + 80, $"about the {empty} MB of the start");
+
+        Task<long> ResidentAsync()
+        {
+            using var process = Process.GetProcessById(node.ProcessId);
+            return Task.FromResult(process.WorkingSet64 >> 20);
+        }
+    }
 
     [Fact]
     public async Task It_refuses_keys_in_time_and_makes_large_answers_in_turns()

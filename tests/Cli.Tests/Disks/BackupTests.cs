@@ -14,6 +14,8 @@ public sealed class BackupTests : IDisposable
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
+    private bool HasPartial => Directory.EnumerateFiles(_folder.FullPath, "*.partial").Any();
+
     public void Dispose() => _folder.Dispose();
 
     [Fact]
@@ -54,30 +56,43 @@ public sealed class BackupTests : IDisposable
         Assert.InRange(Stopwatch.GetElapsedTime(started).TotalSeconds, 4.5, double.MaxValue);
     }
 
-    [Fact]
-    public async Task An_interrupted_backup_continues()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task An_interrupted_backup_continues_in_a_pipe_and_in_a_file(int groups)
     {
-        var (whole, backup) = (_folder.File("whole"), _folder.File("state.backup"));
+        var (piped, backup) = (_folder.File("piped"), _folder.File("state.backup"));
         using var node = new WwNode("node", _folder.FullPath);
         await node.StartAsync();
-        await FillAsync(node);
-        (await Ww.RunAsync("backup", whole, "--join", node.Address)).Succeeded();
-        var bytes = await File.ReadAllBytesAsync(whole, Limit);
-        await File.WriteAllBytesAsync(backup + ".partial", bytes.AsMemory(0, bytes.Length * 2 / 3), Limit);
+        await FillAsync(node, bytesEach: 50_000);
+        if (groups > 1)
+        {
+            (await Ww.RunAsync("group", "split", $"{groups}", "--join", node.Address)).Succeeded();
+        }
 
+        var cut = await PipeAsync("| head -c 700001 >");
+        Assert.Equal(ExitCode.Failure, cut.Code);
+        var id = cut.Error.Split("--resume ")[1].Split(':')[0];
+        File.Copy(piped, $"{backup}.{id}.partial");
+        await FillAsync(node, bytesEach: 1);
+        if (groups == 1)
+        {
+            node.Kill();
+            await node.StartAsync();
+        }
+
+        (await PipeAsync(">>", "--resume", "1234:700001")).Refused(ExitCode.Failure, "does not have the backup");
+        (await PipeAsync(">>", "--resume", $"{id}:700001")).Succeeded();
         var told = (await Ww.RunAsync("backup", backup, "--join", node.Address)).Succeeded();
-        Assert.Contains("continuing after", told.Error, StringComparison.Ordinal);
-        Assert.Equal(bytes, await File.ReadAllBytesAsync(backup, Limit));
-        Assert.False(File.Exists(backup + ".partial"));
+        Assert.Matches(@"continuing after \d{6} ", told.Error);
+        Assert.Equal(await File.ReadAllBytesAsync(piped, Limit), await File.ReadAllBytesAsync(backup, Limit));
+        Assert.False(HasPartial);
 
-        using var copy = new MemoryStream();
-        using var piped = Ww.Start(Ww.StartInfo(["backup", "-", "--join", node.Address]));
-        var errors = piped.StandardError.ReadToEndAsync(Limit);
-        await piped.StandardOutput.BaseStream.CopyToAsync(copy, Limit);
-        Assert.True(bytes.AsSpan().SequenceEqual(copy.ToArray()), await errors);
-
-        string[] closing = ["bash", "-o", "pipefail", "-c", "\"$@\" | true", "bash"];
-        (await Ww.RunUnderAsync(closing, "backup", "-", "--join", node.Address)).Refused(ExitCode.Failure, "pipe");
+        Task<Ended> PipeAsync(string to, params string[] more) =>
+            Ww.RunUnderAsync(
+                ["bash", "-o", "pipefail", "-c", $"\"$@\" {to} \"$0\"", piped],
+                ["backup", "-", "--join", node.Address, .. more]
+            );
     }
 
     [Fact]
@@ -89,7 +104,7 @@ public sealed class BackupTests : IDisposable
         );
         await FillAsync(trio.Nodes[0], bytesEach: 100_000);
         var running = Ww.RunAsync(["backup", backup, .. trio.Join]);
-        await Patience.Until(() => Task.FromResult(File.Exists(backup + ".partial") || running.IsCompleted), static has => has, "the copy");
+        await Patience.Until(() => Task.FromResult(HasPartial || running.IsCompleted), static has => has, "the copy");
         trio.Nodes[0].Kill();
         (await running).Succeeded();
     }

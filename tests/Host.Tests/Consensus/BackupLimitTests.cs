@@ -30,8 +30,8 @@ public sealed class BackupLimitTests : IDisposable
         backups.ForEach(static backup => backup.Dispose());
         for (var i = 0; i < 3 * ConsensusLimits.BackupsMax; i++)
         {
-            using var next = await node.Session.OpenBackupAsync(backups[0].Index, Limit);
-            Assert.Equal(backups[0].Bytes, next.Bytes);
+            using var next = await node.Session.OpenBackupAsync(backups[^1].Id, Limit);
+            Assert.Equal(backups[^1].Bytes, next.Bytes);
         }
     }
 }

@@ -79,27 +79,14 @@ public sealed class ForkTests
         bytes[^1] ^= 1;
         await File.WriteAllBytesAsync(snapshot, bytes);
         await cluster.StartAsync(2);
-        // The addresses of the members are in the damaged snapshot.
-        var options = cluster.Options(0) with { Join = [.. cluster.Options(1).Listen, .. cluster.Options(2).Listen] };
-        using var stop = new CancellationTokenSource();
-        var repair = WetwareNode.StartAsync(options, cancellationToken: stop.Token);
-        await Processes.Dialogue.UntilAsync(async () =>
-        {
-            Assert.False(repair.IsCompleted);
-            var refused = await Assert.ThrowsAnyAsync<WetwareException>(() =>
-                WetwareClient.ConnectAsync(cluster.Options(0).Listen, WetwareClientOptions.Default)
-            );
-            await Task.WhenAny(repair, Task.Delay(200));
-            return refused.Message.Contains("which this node has committed", StringComparison.Ordinal);
-        });
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => repair);
+        var repair = cluster.StartAsync(0);
+        await cluster.UntilRefusedAsync(0, "which this node has committed", repair);
         await cluster.StopAsync(2);
         await cluster.StartAsync(1);
-        await using var repaired = await WetwareNode.StartAsync(options);
-        await repaired.WhenReadyAsync().WaitAsync(TimeSpan.FromSeconds(90));
-        Assert.NotNull(await repaired.Session.Keys.GetAsync("later"));
-        await cluster.StopAsync(1);
+        await repair;
+        await cluster.UntilAsync(0, static status => status.IsReady);
+        Assert.True(await cluster.HasAsync(0, "later"));
+        await cluster.StopAsync(0, 1);
     }
 
     private static async Task RecoverAsync(RestartedCluster cluster, int node)

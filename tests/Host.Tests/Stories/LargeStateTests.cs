@@ -50,6 +50,47 @@ public sealed class LargeStateTests : IDisposable
     }
 
     [Fact]
+    public async Task A_repair_that_found_no_member_is_repeated_when_one_returns()
+    {
+        var options = Options("first");
+        await using (var first = await WetwareNode.StartAsync(options, cancellationToken: Limit))
+        {
+            await using (var second = await JoinAsync(first))
+            {
+                await second.WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
+                var queue = await first.Session.Queues.OpenAsync("jobs", cancellationToken: Limit);
+                await Task.WhenAll(Enumerable.Range(0, Messages).Select(i => queue.PublishAsync(Payload(i), default, Limit).AsTask()));
+                (await first.Session.OpenBackupAsync(cancellationToken: Limit)).Dispose();
+                await RequireAllAsync(second);
+            }
+
+            using (
+                var file = File.OpenHandle(
+                    Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Order().ElementAt(9),
+                    access: FileAccess.Write,
+                    share: FileShare.ReadWrite
+                )
+            )
+            {
+                RandomAccess.Write(file, "damage"u8, 1000);
+            }
+
+            await Assert.ThrowsAnyAsync<WetwareException>(() => BackUpAsync(first, Path.Combine(_folder, "backup")));
+            await Assert.ThrowsAsync<RestartException>(() => first.Completion.WaitAsync(s_patience, Limit));
+        }
+
+        await using var damaged = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        Assert.Contains("not repaired yet", damaged.Note, StringComparison.Ordinal);
+        await using var returned = await JoinAsync(damaged);
+        await Assert.ThrowsAsync<RestartException>(() => damaged.Completion.WaitAsync(s_patience, Limit));
+        await using var repaired = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        await RequireAllAsync(repaired);
+
+        Task<WetwareNode> JoinAsync(WetwareNode node) =>
+            WetwareNode.StartAsync(Options("second") with { Votes = false, Join = [node.Addresses[0].ToString()] }, null, Limit);
+    }
+
+    [Fact]
     public async Task Its_last_copy_is_recovered_without_the_damaged_messages()
     {
         var options = Options("only");

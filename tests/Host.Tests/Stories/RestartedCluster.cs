@@ -1,4 +1,6 @@
 using System.Text;
+using Wetware.Client;
+using Wetware.Core;
 using Wetware.Fuzz.Processes;
 using Wetware.Protocol;
 
@@ -77,6 +79,18 @@ internal sealed class RestartedCluster(WetwareOptions options) : IAsyncDisposabl
             await Task.WhenAny(this[node].GroupsChanged, Task.Delay(100, Limit));
         }
     }
+
+    /// <summary>Waits until a node that is starting refuses logins for a reason.</summary>
+    public Task UntilRefusedAsync(int node, string reason, Task start) =>
+        Processes.Dialogue.UntilAsync(async () =>
+        {
+            Assert.False(start.IsCompleted);
+            var refused = await Assert.ThrowsAnyAsync<WetwareException>(() =>
+                WetwareClient.ConnectAsync(Options(node).Listen, WetwareClientOptions.Default)
+            );
+            await Task.WhenAny(start, Task.Delay(200));
+            return refused.Message.Contains(reason, StringComparison.Ordinal);
+        });
 
     public async ValueTask DisposeAsync()
     {

@@ -347,8 +347,8 @@ public sealed class MembershipTests
         cluster.Settle();
         cluster.Cut(1);
         cluster[2].Raft.ReportUnreachable(new(1));
-        cluster[3].Raft.ReportUnreachable(new(1));
-        cluster.Tick(60);
+        // One follower has to wake the other, and yet it takes no longer than any election.
+        cluster.Tick(20);
         Assert.Contains(cluster.Leaders, id => id != 1);
     }
 

@@ -1,0 +1,85 @@
+using System.Globalization;
+using Wetware.Client;
+using Wetware.Raft.Log;
+
+namespace Wetware.Cli.Backups;
+
+/// <summary>Writes <c>FILE.ID.partial</c>. Only a complete and verified backup gets the final name.</summary>
+internal sealed class FileTarget : IBackupTarget
+{
+    private const string Suffix = ".partial";
+    private const int IdChars = 16;
+
+    private readonly string _file;
+    private FileStream? _output;
+
+    public FileTarget(string file)
+    {
+        _file = Path.Exists(file) ? throw new CommandException($"{file} already exists; choose another name, or remove it") : file;
+        var prefix = Path.GetFullPath(file) + ".";
+        foreach (var found in Directory.EnumerateFiles(Path.GetDirectoryName(prefix)!, "*" + Suffix))
+        {
+            if (
+                found.Length == prefix.Length + IdChars + Suffix.Length
+                && found.StartsWith(prefix, StringComparison.Ordinal)
+                && ulong.TryParse(found.AsSpan(prefix.Length, IdChars), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var id)
+            )
+            {
+                Id = id;
+            }
+        }
+    }
+
+    public ulong Id { get; private set; }
+
+    public bool CanRewind => true;
+
+    public string Advice => "run the same command again to resume the backup";
+
+    private string Partial => $"{_file}.{Id:x16}{Suffix}";
+
+    public long Begin(RemoteBackup backup)
+    {
+        Dispose();
+        if (backup.Id != Id)
+        {
+            File.Delete(Partial);
+            Id = backup.Id;
+        }
+
+        var from = File.Exists(Partial) ? SnapshotFile.CountValidBytes(Partial) : 0;
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.OpenOrCreate,
+            Access = FileAccess.Write,
+            Share = FileShare.None,
+            BufferSize = 0,
+        };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        _output = new FileStream(Partial, options);
+        _output.SetLength(from);
+        return _output.Position = from;
+    }
+
+    public ValueTask WriteAsync(byte[] piece, CancellationToken cancellationToken) => _output!.WriteAsync(piece, cancellationToken);
+
+    public bool End(RemoteBackup backup)
+    {
+        _output!.Flush(flushToDisk: true);
+        Dispose();
+        using (var written = SnapshotFile.Open(Partial))
+        {
+            written.Verify();
+        }
+
+        File.Move(Partial, _file);
+        Console.WriteLine($"backup of index {backup.Index}: {backup.Bytes} bytes in {_file}");
+        return true;
+    }
+
+    public void Dispose() => _output?.Dispose();
+}

@@ -1,0 +1,62 @@
+using System.Globalization;
+using Microsoft.Win32.SafeHandles;
+using Wetware.Client;
+
+namespace Wetware.Cli.Backups;
+
+/// <summary>Writes to standard output. Only the user knows how much of it has arrived.</summary>
+internal sealed class PipeTarget(ulong id, long written) : IBackupTarget
+{
+    private readonly Stream _output = OpenOutput();
+
+    public ulong Id { get; private set; } = id;
+
+    public bool CanRewind => written == 0;
+
+    public string Advice =>
+        $"to get the rest, run 'ww backup - --resume {Id:x16}:BYTES' against the same node, with the bytes that have arrived";
+
+    /// <summary>Reads <c>ID:BYTES</c>; null if the text has another form.</summary>
+    public static (ulong Id, long Bytes)? ParseResume(string? text) =>
+        text?.Split(':') is [var left, var right]
+        && ulong.TryParse(left, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var id)
+        && id != 0
+        && long.TryParse(right, NumberStyles.AllowLeadingWhite, CultureInfo.InvariantCulture, out var bytes)
+            ? (id, bytes)
+            : null;
+
+    public long Begin(RemoteBackup backup)
+    {
+        if (backup.Id != Id)
+        {
+            Id = backup.Id;
+            // A command that is killed cannot name it later.
+            Console.Error.WriteLine($"backup {Id:x16} of index {backup.Index}: {backup.Bytes} bytes");
+        }
+
+        return written <= backup.Bytes ? written : throw new CommandException($"--resume: the backup has only {backup.Bytes} bytes");
+    }
+
+    public async ValueTask WriteAsync(byte[] piece, CancellationToken cancellationToken)
+    {
+        await _output.WriteAsync(piece, cancellationToken).ConfigureAwait(false);
+        written += piece.Length;
+    }
+
+    public bool End(RemoteBackup backup) => false;
+
+    public void Dispose() => _output.Dispose();
+
+    /// <summary>The stream of the console ignores a closed pipe. A backup that was not delivered must fail.</summary>
+    private static Stream OpenOutput()
+    {
+        var pipe = OperatingSystem.IsWindows() ? null : new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, 0);
+        if (pipe is { CanSeek: false })
+        {
+            return pipe;
+        }
+
+        pipe?.Dispose();
+        return Console.OpenStandardOutput();
+    }
+}
