@@ -16,10 +16,13 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     private static readonly TimeSpan s_pulse = TimeSpan.FromSeconds(0.5);
 
     /// <summary>After this time without an answer of a leader, the link asks other nodes whether they have another one.</summary>
-    private static readonly TimeSpan s_lateMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_lateMin = TimeSpan.FromSeconds(0.9);
     private static readonly TimeSpan s_successorPause = TimeSpan.FromSeconds(0.25);
 
-    /// <summary>How long a node may take to answer a check. A busy node is slow, but a frozen one must not block its clients.</summary>
+    /// <summary>How long a check may wait behind other calls while the node answers these.</summary>
+    private static readonly TimeSpan s_busyMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>How long a node may send nothing while a check waits. A frozen one must not block its clients.</summary>
     private static readonly TimeSpan s_silenceMax = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -145,11 +148,11 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 
             await pause.ConfigureAwait(false);
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            limit.CancelAfter(s_silenceMax);
+            limit.CancelAfter(s_busyMax);
             try
             {
                 var answer = remote.AskAsync(limit.Token);
-                if (leads is { } own && await FindSuccessorAsync(remote, own, answer).ConfigureAwait(false) is { } successor)
+                if (await FindSuccessorAsync(remote, leads, answer, limit).ConfigureAwait(false) is { } successor)
                 {
                     await limit.CancelAsync().ConfigureAwait(false);
                     await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -193,25 +196,35 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits for the answer of a leader. If it is late, the other nodes may have elected another one meanwhile: a frozen leader must not
-    /// hold its clients longer than an election takes.
+    /// Waits for the answer to a check, and cancels it if the node is silent. The other nodes may have replaced a silent leader meanwhile:
+    /// it must not hold its clients longer than an election takes.
     /// </summary>
-    /// <returns>A node that knows the new leader; null if there was an answer.</returns>
-    private async Task<RemoteNode?> FindSuccessorAsync(RemoteNode remote, NodeId leader, Task answer)
+    /// <returns>A node that knows the new leader; null if the check has ended.</returns>
+    private async Task<RemoteNode?> FindSuccessorAsync(RemoteNode remote, NodeId? leads, Task answer, CancellationTokenSource check)
     {
-        for (var patience = s_lateMin; ; patience = s_successorPause)
+        var (received, heard) = (remote.ReceiveCount, Stopwatch.GetTimestamp());
+        while (await Task.WhenAny(answer, Task.Delay(s_successorPause, _stop.Token)).ConfigureAwait(false) != answer)
         {
-            if (await Task.WhenAny(answer, Task.Delay(patience, _stop.Token)).ConfigureAwait(false) == answer)
-            {
-                return null;
-            }
-
             _stop.Token.ThrowIfCancellationRequested();
-            if (await FindLedAsync(remote, leader).ConfigureAwait(false) is { } successor)
+            if (remote.ReceiveCount != received)
+            {
+                (received, heard) = (remote.ReceiveCount, Stopwatch.GetTimestamp());
+            }
+            else if (Stopwatch.GetElapsedTime(heard) > s_silenceMax)
+            {
+                await check.CancelAsync().ConfigureAwait(false);
+            }
+            else if (
+                leads is { } own
+                && Stopwatch.GetElapsedTime(heard) > s_lateMin
+                && await FindLedAsync(remote, own).ConfigureAwait(false) is { } successor
+            )
             {
                 return successor;
             }
         }
+
+        return null;
     }
 
     /// <summary>Searches for a node that knows a leader, because the current one does not.</summary>

@@ -157,7 +157,7 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
     {
         var bytes = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(command, session, number, bytes);
-        QueueFailures.Require("a command", bytes.WrittenCount, ExceededLimit.Of(QueueLimits.CommandBytesMax));
+        PeerText.Require("a command", bytes.WrittenCount, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         var started = time.GetTimestamp();
         var (isInDoubt, refused) = (false, 0L);
         while (true)

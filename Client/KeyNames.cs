@@ -1,5 +1,6 @@
 using System.Text;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -12,7 +13,7 @@ internal static class KeyNames
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
         var bytes = Encoding.UTF8.GetBytes(key);
-        QueueFailures.Require("a key", bytes.Length, ExceededLimit.Of(QueueLimits.KeyNameBytesMax));
+        PeerText.Require("a key", bytes.Length, ExceededLimit.Of(QueueLimits.KeyNameBytesMax));
         return bytes;
     }
 

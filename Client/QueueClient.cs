@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
@@ -87,7 +88,7 @@ public sealed class QueueClient
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(partitions);
-        QueueFailures.Require("the number of partitions", partitions, ExceededLimit.Of(PartitionedQueue.PartitionsMax));
+        PeerText.Require("the number of partitions", partitions, ExceededLimit.Of(PartitionedQueue.PartitionsMax));
         var names = PartitionNames.Of(name, partitions);
         QueueFailures.RequireName(names[^1]);
         var queues = new List<MessageQueue>();

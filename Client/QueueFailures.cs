@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -11,14 +12,14 @@ internal static class QueueFailures
 {
     /// <exception cref="WetwareException">The name is too long.</exception>
     public static void RequireName(string name) =>
-        Require("the name of a queue", Encoding.UTF8.GetByteCount(name), ExceededLimit.Of(QueueLimits.QueueNameBytesMax));
+        PeerText.Require("the name of a queue", Encoding.UTF8.GetByteCount(name), ExceededLimit.Of(QueueLimits.QueueNameBytesMax));
 
     /// <summary>Checks a message and creates its operation.</summary>
     /// <exception cref="WetwareException">A part exceeds a limit, or the queue requires a key and the message has none.</exception>
     public static QueueOperation Publish(MessageQueue queue, ReadOnlyMemory<byte> payload, in PublishOptions options)
     {
-        Require("a message's payload", payload.Length, ExceededLimit.Of(QueueLimits.PayloadBytesMax));
-        Require("a message's priority", options.Priority, ExceededLimit.Of(QueueLimits.PriorityMax));
+        PeerText.Require("a message's payload", payload.Length, ExceededLimit.Of(QueueLimits.PayloadBytesMax));
+        PeerText.Require("a message's priority", options.Priority, ExceededLimit.Of(QueueLimits.PriorityMax));
         ArgumentOutOfRangeException.ThrowIfNegative(options.Priority, nameof(options));
         var delay = LongMilliseconds(options.Delay, "a message's delay");
         var headers = HeaderCodec.Encode(options.Headers);
@@ -26,7 +27,7 @@ internal static class QueueFailures
         {
             const int LengthBytes = 4;
             var bytes = payload.Length + headers.Length + LengthBytes;
-            Require("a message's payload with its headers", bytes, ExceededLimit.Of(QueueLimits.PayloadBytesMax));
+            PeerText.Require("a message's payload with its headers", bytes, ExceededLimit.Of(QueueLimits.PayloadBytesMax));
         }
 
         if (queue.Options.Dedupe != (options.Key is not null))
@@ -47,7 +48,7 @@ internal static class QueueFailures
             );
         }
 
-        Require("a message's key", options.Key?.Length ?? 0, ExceededLimit.Of(QueueLimits.KeyBytesMax));
+        PeerText.Require("a message's key", options.Key?.Length ?? 0, ExceededLimit.Of(QueueLimits.KeyBytesMax));
         var operation = options.Key is { } key
             ? QueueOperation.Enqueue(queue.Id, key, payload, delay)
             : QueueOperation.Enqueue(queue.Id, payload, delay);
@@ -70,7 +71,7 @@ internal static class QueueFailures
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         var milliseconds = (long)Math.Ceiling(time.TotalMilliseconds);
-        Require(what, milliseconds, ExceededLimit.Of((long)QueueLimits.TimeToLiveMillisecondsMax));
+        PeerText.Require(what, milliseconds, ExceededLimit.Of((long)QueueLimits.TimeToLiveMillisecondsMax));
         return (ulong)milliseconds;
     }
 
@@ -94,7 +95,7 @@ internal static class QueueFailures
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         var milliseconds = Math.Ceiling(time.TotalMilliseconds);
-        Require(what, (long)milliseconds, ExceededLimit.Of((long)QueueLimits.DelayMillisecondsMax));
+        PeerText.Require(what, (long)milliseconds, ExceededLimit.Of((long)QueueLimits.DelayMillisecondsMax));
         return (uint)milliseconds;
     }
 
@@ -158,13 +159,4 @@ internal static class QueueFailures
 
     private static WetwareException Exhausted(string message, string limit, long value) =>
         new(FailureReason.Exhausted, $"{message} ({new ExceededLimit(limit, value)})") { Limit = new ExceededLimit(limit, value) };
-
-    /// <exception cref="WetwareException">It exceeds the limit, which is named.</exception>
-    public static void Require(string what, long actual, ExceededLimit limit)
-    {
-        if (actual > limit.Value)
-        {
-            throw WetwareException.TooLarge(what, actual, limit);
-        }
-    }
 }

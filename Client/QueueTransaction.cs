@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -83,7 +84,7 @@ public sealed class QueueTransaction
     /// <exception cref="WetwareException">The key or its value exceeds a limit, which is named.</exception>
     public QueueTransaction Put(string key, ReadOnlyMemory<byte> value, TimeSpan timeToLive = default)
     {
-        QueueFailures.Require("the value of a key", value.Length, ExceededLimit.Of(QueueLimits.ValueBytesMax));
+        PeerText.Require("the value of a key", value.Length, ExceededLimit.Of(QueueLimits.ValueBytesMax));
         var milliseconds = QueueFailures.LongMilliseconds(timeToLive, "the lifetime of a key");
         return Add(QueueOperation.Put(KeyNames.Encode(key), value, milliseconds), null);
     }

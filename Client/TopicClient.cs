@@ -23,7 +23,7 @@ public sealed class TopicClient
         RpcFailures.TranslateAsync(
             async () =>
             {
-                QueueFailures.Require("a message of a topic", message.Length, ExceededLimit.Of(ProtocolLimits.TopicMessageBytesMax));
+                PeerText.Require("a message of a topic", message.Length, ExceededLimit.Of(ProtocolLimits.TopicMessageBytesMax));
                 using var joined = await JoinAsync(topic, cancellationToken).ConfigureAwait(false);
                 await joined.PublishAsync(message.Span, cancellationToken).ConfigureAwait(false);
                 await joined.Capability.WhenStreamIdleAsync().WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Host.Consensus;
 using Wetware.Host.Net;
 using Wetware.Host.Repair;
 using Wetware.Host.Sessions;
@@ -46,8 +47,9 @@ internal sealed class Reception
     public ConnectionServer[] Servers { get; }
 
     /// <summary>Serves logins until the node stops.</summary>
-    public Task RunAsync(Func<PeerConnection, Action<bool>, Capability> terminal)
+    public Task RunAsync(Func<PeerConnection, Action<bool>, Capability> terminal, MemberDirectory directory)
     {
+        Array.ForEach(Servers, server => server.IsMember = peer => directory.Members.Any(member => member.Peer == peer));
         _terminal = terminal;
         return _running.Value;
     }

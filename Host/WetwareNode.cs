@@ -243,7 +243,7 @@ public sealed class WetwareNode : IAsyncDisposable
         _services.Open(_key, Server, _consensus, _membership, _pool);
         Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
         var servers = reception.Servers;
-        _tasks.Add(reception.RunAsync(_services.NewTerminal));
+        _tasks.Add(reception.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
         _tasks.Add(StateMemory.WatchAsync(_logger, _stop.Token));
         _tasks.Add(WatchAdmission(servers).RunAsync(_stop.Token));
         _tasks.Add(Heap.WatchAsync(_stop.Token));

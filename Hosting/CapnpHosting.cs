@@ -30,7 +30,10 @@ public static class CapnpHosting
             .AddOptions<CapnpServerOptions>()
             .Configure(options => configure?.Invoke(options))
             .Validate(options => options.ConnectionsMax > 0, "ConnectionsMax must be at least 1")
-            .Validate(options => options.Connection.Validated().Memory is null, "a MemoryQuota cannot be shared by connections");
+            .Validate(
+                options => options.Connection.Validated() is { Memory: null, Pace: null },
+                "a CallPace or a MemoryQuota cannot be shared by connections"
+            );
         services.TryAddScoped<TServer>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<CapnpServer>(provider, typeof(TServer)));
         return services.AddHostedService<LeakLog>().AddHostedService(provider => provider.GetRequiredService<CapnpServer>());

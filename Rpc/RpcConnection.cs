@@ -28,6 +28,9 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     /// <summary>Completes when the connection has ended, with the first reason.</summary>
     public Task<CloseReason> Closed => _closed.Task;
 
+    /// <summary>How often bytes have arrived. While it grows, a peer that answers late is busy and not frozen.</summary>
+    public long ReceiveCount => _core.Received;
+
     /// <summary>Why the connection ended; null while it is open.</summary>
     public CloseReason? CloseReason
     {

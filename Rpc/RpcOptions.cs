@@ -61,6 +61,9 @@ public sealed record RpcOptions
     /// </summary>
     public MemoryQuota? Memory { get; init; }
 
+    /// <summary>Slows down a peer whose calls fail or pile up. It belongs to one connection. Null for no limit.</summary>
+    public CallPace? Pace { get; init; }
+
     /// <summary>
     /// Whether code after the await of an answer or of a stream's window runs on the thread pool. If false, it runs on the receiving
     /// thread, which saves a thread switch per call. While it runs there, that thread receives nothing: the code must not

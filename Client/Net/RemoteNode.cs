@@ -66,6 +66,9 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// <summary>Completes when the connection has ended.</summary>
     public Task<CloseReason> Closed => _connection.Closed;
 
+    /// <inheritdoc cref="RpcConnection.ReceiveCount"/>
+    public long ReceiveCount => _connection.ReceiveCount;
+
     /// <summary>Connects to a node and logs in.</summary>
     /// <param name="dialer">The identity and the options of the connection.</param>
     /// <param name="address">The address of the node.</param>

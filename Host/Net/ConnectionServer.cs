@@ -31,11 +31,15 @@ internal sealed class ConnectionServer(
     private readonly Strangers _strangers = new(Limits.StrangersPerAddressMax, Limits.StrangersMax);
     private readonly LogPace _refusals = new(linesAtOnce: 20, secondsEach: 10, TimeProvider.System);
     private readonly LogPace _shortages = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+    private readonly LogPace _pauses = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
     private int _open;
     private int _clients;
 
     /// <summary>The number of open connections, including those without a login.</summary>
     public int Open => Volatile.Read(ref _open);
+
+    /// <summary>Returns whether a peer is a member of the consensus.</summary>
+    public Func<PeerId, bool> IsMember { get; set; } = static _ => false;
 
     /// <summary>Runs until it is cancelled, and then closes all connections.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -163,24 +167,17 @@ internal sealed class ConnectionServer(
                 SilenceMax = TimeSpan.FromSeconds(Limits.SilenceSecondsMax),
                 SendQueueBytesMax = Limits.SendQueueBytesMax,
                 Memory = memory,
+                Pace = new CallPace(Limits.WastedCallsPerSecondMax, TimeProvider.System)
+                {
+                    MayPause = () => MayPause(secured.Peer, remote, isNode: login.Task is { IsCompletedSuccessfully: true, Result: true }),
+                },
             };
             connection = RpcConnection.Start(secured.Transport, options);
         }
 
         Invariant.Check(_connections.TryAdd(connection, (secured.Peer, remote)));
         Metrics.ConnectionsAccepted.Add(1);
-        if (stop.IsCancellationRequested)
-        {
-            // All connections may have been closed before this one was added.
-            connection.Dispose();
-        }
-
-        if (!secured.Peer.IsNone && _connections.Values.Count(other => other.Peer == secured.Peer) > Limits.ConnectionsPerPeerMax)
-        {
-            Refuse(remote, $"peer {secured.Peer} already has {Limits.ConnectionsPerPeerMax} connections");
-            connection.Dispose();
-        }
-
+        CloseIfUnwanted(connection, secured.Peer, remote, stop);
         stranger.Expect(Limits.LoginSecondsMax);
         Task first = Task.WhenAny(login.Task, connection.Closed);
         await first.WaitAsync(stranger.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -201,6 +198,38 @@ internal sealed class ConnectionServer(
             memory.BytesMax = Limits.PeerBytesMax;
             login.TrySetResult(isNode);
         }
+    }
+
+    private void CloseIfUnwanted(RpcConnection connection, PeerId peer, string remote, CancellationToken stop)
+    {
+        if (stop.IsCancellationRequested)
+        {
+            // All connections may have been closed before this one was added.
+            connection.Dispose();
+        }
+
+        if (!peer.IsNone && _connections.Values.Count(other => other.Peer == peer) > Limits.ConnectionsPerPeerMax)
+        {
+            Refuse(remote, $"peer {peer} already has {Limits.ConnectionsPerPeerMax} connections");
+            connection.Dispose();
+        }
+    }
+
+    private bool MayPause(PeerId peer, string remote, bool isNode)
+    {
+        // A pause would stop Raft too, and clients could cause it with calls that a member relays.
+        if (isNode && (peer.IsNone || IsMember(peer)))
+        {
+            return false;
+        }
+
+        Metrics.Pauses.Add(1);
+        if (_pauses.TryTake(out _))
+        {
+            Log.Paused(logger, remote, Limits.WastedCallsPerSecondMax);
+        }
+
+        return true;
     }
 
     private async Task WhileOpenAsync(RpcConnection connection, string remote, bool isClient)

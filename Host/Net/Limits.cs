@@ -80,4 +80,9 @@ internal static class Limits
 
     /// <summary>Descriptors that are reserved at most, if the process has a high limit.</summary>
     public const int DescriptorsReservedMax = 256;
+
+    /// <summary>
+    /// Calls per second of a client that fail or pile up. They take some percent of a processor. Beyond it, the connection pauses.
+    /// </summary>
+    public const int WastedCallsPerSecondMax = 2_000;
 }

@@ -30,4 +30,7 @@ internal static partial class Log
             + "{Address} wait, and those without a login are closed"
     )]
     public static partial void DescriptorsScarce(ILogger logger, int max, int reserve, string address);
+
+    [LoggerMessage(391, LogLevel.Warning, "connection from {Remote} is slowed down: more than {Rate} calls per second fail or pile up")]
+    public static partial void Paused(ILogger logger, string remote, int rate);
 }

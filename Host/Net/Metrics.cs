@@ -15,4 +15,11 @@ internal static class Metrics
             "{connection}",
             "Connections closed for a failed handshake, a protocol error or a refused login."
         );
+
+    public static Counter<long> Pauses { get; } =
+        WetwareTelemetry.Meter.CreateCounter<long>(
+            "wetware.connection.pauses",
+            "{pause}",
+            "Pauses of clients whose calls fail or pile up."
+        );
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Host.Loops;
 
 namespace Wetware.Host.Sessions;
 
@@ -22,10 +23,16 @@ internal sealed class AnswerTurns
     /// <summary>Accounts that can use all their turns at once in this process. Then calls wait.</summary>
     private const int BusyAccountsMax = 8;
 
+    /// <summary>Bytes that a call takes while it waits, and while it is canceled after the end of its connection.</summary>
+    private const int WaitBytes = 4 << 10;
+
+    private static readonly long s_waitingMax = Heap.Limit(256L << 20, share: 16) / WaitBytes;
+    private static int s_waiting;
     private static readonly SemaphoreSlim s_lists = new(BusyAccountsMax * ListsMax);
     private static readonly SemaphoreSlim s_items = new(BusyAccountsMax * ItemsMax);
     private readonly SemaphoreSlim _lists = new(ListsMax);
     private readonly SemaphoreSlim _items = new(ItemsMax);
+    private int _waiting;
 
     /// <summary>Waits until a list can be made. Its holder must not wait for another turn, or for a client.</summary>
     public ValueTask<Turn> ForListAsync(CancellationToken stop) => TakeAsync(_lists, s_lists, stop);
@@ -34,9 +41,27 @@ internal sealed class AnswerTurns
     public ValueTask<Turn> ForItemAsync(CancellationToken stop) => TakeAsync(_items, s_items, stop);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private static async ValueTask<Turn> TakeAsync(SemaphoreSlim own, SemaphoreSlim all, CancellationToken stop)
+    private async ValueTask<Turn> TakeAsync(SemaphoreSlim own, SemaphoreSlim all, CancellationToken stop)
     {
-        await own.WaitAsync(stop).ConfigureAwait(false);
+        var (mine, total) = (Interlocked.Increment(ref _waiting), Interlocked.Increment(ref s_waiting));
+        try
+        {
+            if (total > s_waitingMax && mine > ItemsMax)
+            {
+                throw new WetwareException(
+                    FailureReason.Exhausted,
+                    $"{s_waitingMax} queries already wait at this node; send fewer at once"
+                );
+            }
+
+            await own.WaitAsync(stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref s_waiting);
+            Invariant.Check(Interlocked.Decrement(ref _waiting) >= 0);
+        }
+
         try
         {
             await all.WaitAsync(stop).ConfigureAwait(false);

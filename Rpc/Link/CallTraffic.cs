@@ -80,6 +80,11 @@ internal sealed class CallTraffic(LinkCore core)
             results = null;
         }
 
+        if (error is not null && !call.IsCanceled)
+        {
+            core.Options.Pace?.Failed();
+        }
+
         var told = core.Options.SendTraces ? error?.WithTrace() : error;
         lock (core.Gate)
         {

@@ -73,6 +73,8 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
         core.Transport.Flush();
     }
 
+    public TimeSpan NextPause() => core.Options.Pace?.NextPause(core.Tables.Answers.Count) ?? TimeSpan.Zero;
+
     public void Ended(CloseReason reason)
     {
         LinkCore.LoopStops();

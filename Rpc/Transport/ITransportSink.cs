@@ -23,6 +23,9 @@ internal interface ITransportSink
     /// <param name="partialBytes">The memory of the frame that has partly arrived.</param>
     void BatchEnds(int partialBytes);
 
+    /// <summary>Called after a batch. Returns how long not to receive.</summary>
+    TimeSpan NextPause();
+
     /// <summary>The transport has ended.</summary>
     void Ended(CloseReason reason);
 

@@ -31,12 +31,9 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
             Interlocked.Increment(ref s_threads);
             new Thread(() => ReceiveOnThread(frames)) { IsBackground = true, Name = "rpc " + Peer }.Start();
         }
-        else if (
-            stream.NextPoller() is not { } poller
-            || !poller.TryAdd(stream.Socket, () => ReceiveOnPoller(poller, frames), stream.HasMore)
-        )
+        else
         {
-            _ = Task.Run(() => ReceiveOnPoolAsync(frames));
+            ReceiveShared(frames);
         }
     }
 
@@ -59,13 +56,24 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         }
     }
 
+    private void ReceiveShared(FrameAssembler frames)
+    {
+        if (stream.NextPoller() is not { } poller || !poller.TryAdd(stream.Socket, () => ReceiveOnPoller(poller, frames), stream.HasMore))
+        {
+            _ = Task.Run(() => ReceiveOnPoolAsync(frames));
+        }
+    }
+
     private void ReceiveOnThread(FrameAssembler frames)
     {
         CloseReason? reason;
-        do
+        while ((reason = ReceiveBatch(frames)) is null)
         {
-            reason = ReceiveBatch(frames);
-        } while (reason is null);
+            if (_sink!.NextPause() is { Ticks: > 0 } pause)
+            {
+                Thread.Sleep(pause);
+            }
+        }
 
         Invariant.Check(Interlocked.Decrement(ref s_threads) >= 0);
         End(frames, reason);
@@ -81,7 +89,18 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         else
         {
             frames.Rest();
+            if (_sink!.NextPause() is { Ticks: > 0 } pause)
+            {
+                poller.Remove(stream.Socket);
+                _ = ReceiveLaterAsync(frames, pause);
+            }
         }
+    }
+
+    private async Task ReceiveLaterAsync(FrameAssembler frames, TimeSpan pause)
+    {
+        await Task.Delay(pause).ConfigureAwait(false);
+        ReceiveShared(frames);
     }
 
     private async Task ReceiveOnPoolAsync(FrameAssembler frames)
@@ -90,6 +109,7 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         while (reason is null)
         {
             frames.Rest();
+            await Task.Delay(_sink!.NextPause()).ConfigureAwait(false);
             try
             {
                 _ = await stream.Socket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.None).ConfigureAwait(false);

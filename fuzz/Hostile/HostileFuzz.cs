@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Fuzz.Processes;
 using Wetware.Tooling;
@@ -105,6 +106,7 @@ internal static class HostileFuzz
                 return 0;
             }
 
+            await FillAsync(cluster, cancellationToken).ConfigureAwait(false);
             var rounds = each > TimeSpan.Zero ? InTurn(attacks, each) : AtRandom(attacks, time, random.Fork());
             await WithHonestClientsAsync(cluster, rounds, random, cancellationToken).ConfigureAwait(false);
             return 0;
@@ -122,6 +124,18 @@ internal static class HostileFuzz
             );
             return 1;
         }
+    }
+
+    /// <summary>Adds queues and keys, so that small calls have large answers.</summary>
+    private static async Task FillAsync(Cluster cluster, CancellationToken stop)
+    {
+        await using var client = await WetwareClient.ConnectAsync(cluster.Addresses, WetwareClientOptions.Default, stop);
+        var value = new byte[16 << 10];
+        await Parallel.ForAsync(0, 200, stop, async (i, limit) =>
+        {
+            await client.Session.Keys.PutAsync($"filler/{i}", value, cancellationToken: limit);
+            await (await client.Session.Queues.OpenAsync($"filler/{i}", default, limit)).PublishAsync(value, default, limit);
+        });
     }
 
     private static IEnumerable<Round> InTurn(Attack[] attacks, TimeSpan each) =>

@@ -31,12 +31,12 @@ internal sealed class Pair : IAsyncDisposable
         return Over(client, Transports.FromSocket(await accepting), server, null, null);
     }
 
-    public static async Task<Pair> TlsAsync(ICapabilityServer server, Receiver receiver = Receiver.Thread)
+    public static async Task<Pair> TlsAsync(ICapabilityServer server, Receiver receiver = Receiver.Thread, CallPace? pace = null)
     {
         using var listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
         var connecting = Transports.ConnectTlsAsync(listener.EndPoint, Certificates.Client());
         var accepted = await SecureAsync(await listener.AcceptAsync(), receiver);
-        return Over(await connecting, accepted, server, OptionsFor(receiver), OptionsFor(receiver));
+        return Over(await connecting, accepted, server, OptionsFor(receiver), OptionsFor(receiver) with { Pace = pace });
     }
 
     public static RpcOptions OptionsFor(Receiver receiver) => new() { ReceiveThreadsMax = receiver == Receiver.Thread ? int.MaxValue : 0 };

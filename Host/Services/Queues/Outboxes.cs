@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
 
@@ -41,7 +42,7 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
         }
 
         var redirected = Rewrite(group, command, outboxes, account);
-        QueueFailures.Require("a command", redirected.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
+        PeerText.Require("a command", redirected.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         return redirected;
     }
 
@@ -80,11 +81,7 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
         using var builder = new MessageBuilder();
         builder.InitRoot<Wire.Operation.Builder>().Raw.CopyFrom(operation.Raw);
         var wrapped = builder.ToArray();
-        QueueFailures.Require(
-            "a message for another group, with its options",
-            wrapped.Length,
-            ExceededLimit.Of(QueueLimits.PayloadBytesMax)
-        );
+        PeerText.Require("a message for another group, with its options", wrapped.Length, ExceededLimit.Of(QueueLimits.PayloadBytesMax));
         return wrapped;
     }
 

@@ -222,7 +222,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     private QueueId[] Read(GroupId group, Wire.Command.Across.Reader wire, HashSet<(QueueId Queue, string Action)> uses)
     {
         var (operations, groups) = (wire.Operations, wire.Groups);
-        QueueFailures.Require("a transaction's number of operations", operations.Count, ExceededLimit.Of(QueueLimits.OperationsMax));
+        PeerText.Require("a transaction's number of operations", operations.Count, ExceededLimit.Of(QueueLimits.OperationsMax));
         for (var i = 0; i < operations.Count; i++)
         {
             var home = i < groups.Count ? new GroupId(groups[i]) : throw new DecodeException("an operation has no group");

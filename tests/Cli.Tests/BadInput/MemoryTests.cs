@@ -36,6 +36,21 @@ public sealed class MemoryTests
     }
 
     [Fact]
+    public async Task A_client_whose_calls_fail_keeps_its_connection_while_they_wait()
+    {
+        using var folder = new Folder();
+        using var node = new WwNode("a", folder.FullPath);
+        await node.StartAsync();
+        await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
+        var (closed, few) = (client.Closed, await client.OpenSessionAsync(["queues=one"], Limit));
+        var calls = Enumerable
+            .Range(0, 16_000)
+            .Select(_ => Assert.ThrowsAnyAsync<WetwareException>(() => few.Keys.GetAsync("other", Limit)));
+        Assert.All(await Task.WhenAll(calls), static failure => Assert.Equal(FailureReason.Denied, failure.Reason));
+        Assert.False(closed.IsCompleted);
+    }
+
+    [Fact]
     public async Task It_refuses_keys_in_time_and_makes_large_answers_in_turns()
     {
         using var folder = new Folder();

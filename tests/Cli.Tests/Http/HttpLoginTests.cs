@@ -49,6 +49,32 @@ public sealed class HttpLoginTests
         Assert.Equal(0, await node.StopAsync());
     }
 
+    [Fact]
+    public async Task One_account_cannot_take_all_streams()
+    {
+        using var folder = new Folder();
+        using var node = new WwNode("a", folder.FullPath);
+        using PeerKey alice = PeerKey.Create(),
+            bob = PeerKey.Create();
+        await node.StartAsync(null, "--http", "http://0.0.0.0:0", "--allow", alice.Peer.ToString(), "--allow", bob.Peer.ToString());
+        List<HttpResponseMessage> streams = [await OpenAsync(alice)];
+        while (streams[^1].IsSuccessStatusCode)
+        {
+            streams.Add(await OpenAsync(alice));
+        }
+
+        streams.Add((await OpenAsync(bob)).EnsureSuccessStatusCode());
+        streams.ForEach(static stream => stream.Dispose());
+
+        Task<HttpResponseMessage> OpenAsync(PeerKey key) =>
+            SendAsync(
+                node,
+                "GET /api/node",
+                "Authorization: Bearer " + LoginToken.Sign(key, "ww", DateTimeOffset.UtcNow.AddDays(1)),
+                "Accept: text/event-stream"
+            );
+    }
+
     [Theory]
     [InlineData("http://0.0.0.0:0", "--open")]
     [InlineData("8823", "such as http://127.0.0.1:8823")]
