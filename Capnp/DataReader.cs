@@ -1,30 +1,44 @@
+using System.Runtime.CompilerServices;
+
 namespace Wetware.Capnp;
 
 /// <summary>Bytes in a message. Valid while its message is open. The default value is empty.</summary>
 public readonly struct DataReader : IPointerReader<DataReader>
 {
-    private readonly byte[]? _bytes;
+    private readonly Segment? _segment;
     private readonly int _start;
     private readonly int _length;
+    private readonly ushort _generation;
 
-    internal DataReader(byte[] bytes, int start, int length)
+    internal DataReader(Segment segment, int start, int length)
     {
-        _bytes = bytes;
+        _segment = segment;
+        _generation = segment.Generation;
         _start = start;
         _length = length;
     }
 
     /// <summary>The bytes.</summary>
-    public ReadOnlySpan<byte> Span => _bytes is null ? default : _bytes.AsSpan(_start, _length);
+    public ReadOnlySpan<byte> Span => new(Bytes, _start, _length);
 
     /// <summary>The bytes, for use across await.</summary>
-    public ReadOnlyMemory<byte> Memory => new(_bytes, _start, _length);
+    public ReadOnlyMemory<byte> Memory => new(Bytes, _start, _length);
 
     /// <summary>The number of bytes.</summary>
     public int Length => _length;
 
     /// <summary>Whether there are no bytes.</summary>
     public bool IsEmpty => _length == 0;
+
+    private byte[]? Bytes
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get
+        {
+            _segment?.Check(_generation);
+            return _segment?.Bytes;
+        }
+    }
 
     /// <inheritdoc/>
     public static DataReader Read(PointerReader pointer) => pointer.GetData();

@@ -16,6 +16,7 @@ public readonly struct ListBuilder : IPointerBuilder<ListBuilder>
     private readonly int _dataBits;
     private readonly ushort _pointers;
     private readonly ElementSize _elementSize;
+    private readonly ushort _generation;
 
     internal ListBuilder(
         Segment segment,
@@ -29,6 +30,7 @@ public readonly struct ListBuilder : IPointerBuilder<ListBuilder>
     )
     {
         _segment = segment;
+        _generation = segment.Generation;
         _bytes = bytes;
         _start = start;
         _count = count;
@@ -59,6 +61,16 @@ public readonly struct ListBuilder : IPointerBuilder<ListBuilder>
 
     internal int PointerCount => _pointers;
 
+    private byte[] Bytes
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get
+        {
+            _segment!.Check(_generation);
+            return _bytes;
+        }
+    }
+
     /// <inheritdoc/>
     public static ListBuilder Get(PointerBuilder pointer) => pointer.GetList();
 
@@ -66,7 +78,7 @@ public readonly struct ListBuilder : IPointerBuilder<ListBuilder>
     public ListReader AsReader() =>
         _segment is null
             ? default
-            : new(_segment, _bytes, _start, _count, _stepBits, _dataBits, _pointers, (ushort)_segment.Arena.Nesting, _elementSize);
+            : new(_segment, Bytes, _start, _count, _stepBits, _dataBits, _pointers, (ushort)_segment.Arena.Nesting, _elementSize);
 
     /// <summary>An element as a struct.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -78,7 +90,7 @@ public readonly struct ListBuilder : IPointerBuilder<ListBuilder>
             ThrowIncompatible();
         }
 
-        return new StructBuilder(_segment!, _bytes, _start + (int)(((long)index * _stepBits) >> 3), _dataBits >> 3, _pointers);
+        return new StructBuilder(_segment!, Bytes, _start + (int)(((long)index * _stepBits) >> 3), _dataBits >> 3, _pointers);
     }
 
     /// <summary>An element as a pointer.</summary>
@@ -91,31 +103,31 @@ public readonly struct ListBuilder : IPointerBuilder<ListBuilder>
             ThrowIncompatible();
         }
 
-        return new PointerBuilder(_segment!, _bytes, _start + (int)(((long)index * _stepBits) >> 3) + (_dataBits >> 3));
+        return new PointerBuilder(_segment!, Bytes, _start + (int)(((long)index * _stepBits) >> 3) + (_dataBits >> 3));
     }
 
     /// <summary>An element as a scalar.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public T GetScalar<T>(int index)
-        where T : unmanaged => Wire.Read<T>(_bytes, At<T>(index));
+        where T : unmanaged => Wire.Read<T>(Bytes, At<T>(index));
 
     /// <summary>Writes an element as a scalar.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void SetScalar<T>(int index, T value)
-        where T : unmanaged => Wire.Write(_bytes, At<T>(index), value);
+        where T : unmanaged => Wire.Write(Bytes, At<T>(index), value);
 
     /// <summary>An element of a list of Bool.</summary>
     public bool GetBool(int index)
     {
         CheckBit(index);
-        return ((_bytes[_start + (index >> 3)] >> (index & 7)) & 1) != 0;
+        return ((Bytes[_start + (index >> 3)] >> (index & 7)) & 1) != 0;
     }
 
     /// <summary>Writes an element of a list of Bool.</summary>
     public void SetBool(int index, bool value)
     {
         CheckBit(index);
-        ref var place = ref _bytes[_start + (index >> 3)];
+        ref var place = ref Bytes[_start + (index >> 3)];
         var mask = 1 << (index & 7);
         place = (byte)(value ? place | mask : place & ~mask);
     }
@@ -151,7 +163,7 @@ public readonly struct ListBuilder : IPointerBuilder<ListBuilder>
     }
 
     /// <summary>The bytes of the elements, which must be contiguous.</summary>
-    internal Span<byte> Packed(int elementBytes) => _segment is null ? default : _bytes.AsSpan(_start, _count * elementBytes);
+    internal Span<byte> Packed(int elementBytes) => _segment is null ? default : Bytes.AsSpan(_start, _count * elementBytes);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int At<T>(int index)

@@ -17,7 +17,9 @@ public readonly struct ListReader : IPointerReader<ListReader>
     private readonly ushort _pointers;
     private readonly ushort _nesting;
     private readonly ElementSize _elementSize;
+    private readonly ushort _generation;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal ListReader(
         Segment segment,
         byte[] bytes,
@@ -31,6 +33,7 @@ public readonly struct ListReader : IPointerReader<ListReader>
     )
     {
         _segment = segment;
+        _generation = segment.Generation;
         _bytes = bytes;
         _start = start;
         _count = count;
@@ -50,13 +53,21 @@ public readonly struct ListReader : IPointerReader<ListReader>
     /// <summary>The size of the elements if they are structs or can be read as structs.</summary>
     public StructSize StructSize => new((ushort)((_dataBits + 63) >> 6), _pointers);
 
-    internal byte[] Bytes => _bytes;
-
     internal int Start => _start;
 
     internal int StepBits => _stepBits;
 
     internal bool IsDefault => _segment is null;
+
+    internal byte[] Bytes
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get
+        {
+            _segment!.Check(_generation);
+            return _bytes;
+        }
+    }
 
     /// <inheritdoc/>
     public static ListReader Read(PointerReader pointer) => pointer.GetList();
@@ -79,7 +90,7 @@ public readonly struct ListReader : IPointerReader<ListReader>
 
         return new StructReader(
             _segment!,
-            _bytes,
+            Bytes,
             _start + (int)(((long)index * _stepBits) >> 3),
             _dataBits >> 3,
             _pointers,
@@ -98,7 +109,13 @@ public readonly struct ListReader : IPointerReader<ListReader>
             ThrowIncompatible();
         }
 
-        return new PointerReader(_segment, _bytes, _start + (int)(((long)index * _stepBits) >> 3) + (_dataBits >> 3), _nesting);
+        return new PointerReader(
+            _segment!,
+            _generation,
+            _bytes,
+            _start + (int)(((long)index * _stepBits) >> 3) + (_dataBits >> 3),
+            _nesting
+        );
     }
 
     /// <summary>An element as a scalar. Structs read as the start of their data section.</summary>
@@ -113,7 +130,7 @@ public readonly struct ListReader : IPointerReader<ListReader>
             ThrowIncompatible();
         }
 
-        return Wire.Read<T>(_bytes, _start + (int)(((long)index * _stepBits) >> 3));
+        return Wire.Read<T>(Bytes, _start + (int)(((long)index * _stepBits) >> 3));
     }
 
     /// <summary>An element of a list of Bool.</summary>
@@ -126,7 +143,7 @@ public readonly struct ListReader : IPointerReader<ListReader>
             ThrowIncompatible();
         }
 
-        return ((Wire.Read<byte>(_bytes, _start + (index >> 3)) >> (index & 7)) & 1) != 0;
+        return ((Wire.Read<byte>(Bytes, _start + (index >> 3)) >> (index & 7)) & 1) != 0;
     }
 
     /// <summary>Checks that the elements can be read as scalars of this many bits.</summary>
@@ -171,7 +188,7 @@ public readonly struct ListReader : IPointerReader<ListReader>
     }
 
     /// <summary>The bytes of the elements, which must be contiguous.</summary>
-    internal ReadOnlySpan<byte> Packed(int elementBytes) => _segment is null ? default : _bytes.AsSpan(_start, _count * elementBytes);
+    internal ReadOnlySpan<byte> Packed(int elementBytes) => _segment is null ? default : Bytes.AsSpan(_start, _count * elementBytes);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void CheckIndex(int index)

@@ -85,6 +85,6 @@ public abstract class MessageArena : IDisposable
     {
         // Stays just below zero, so that further reads fail too and the counter cannot wrap.
         _budgetWords = 0;
-        DecodeException.Throw(SegmentCount == 0 ? "the message is closed" : "reading the message exceeds its traversal limit");
+        throw new DecodeException("reading the message exceeds its traversal limit");
     }
 }

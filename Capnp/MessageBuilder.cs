@@ -116,6 +116,7 @@ public sealed class MessageBuilder : MessageArena
     {
         var segment = _last;
         var position = Allocate(ref segment, 1);
+        Wire.Write(segment.Bytes, position, 0UL);
         return new PointerBuilder(segment, segment.Bytes, position);
     }
 
@@ -212,6 +213,7 @@ public sealed class MessageBuilder : MessageArena
 
         if (SegmentCount == 1 && first.Bytes.Length <= Math.Max(Limits.RetainedBytesMax, _firstSegmentBytes))
         {
+            first.Generation++;
             Begin(first);
             return;
         }
@@ -221,7 +223,7 @@ public sealed class MessageBuilder : MessageArena
         Start(wanted);
     }
 
-    /// <summary>Allocates zeroed words, in the preferred segment if possible.</summary>
+    /// <summary>Allocates words, in the preferred segment if possible. They are not cleared.</summary>
     /// <param name="near">The preferred segment. Receives the segment that was used.</param>
     /// <param name="words">The number of words.</param>
     /// <returns>The position of the first word.</returns>
@@ -229,13 +231,7 @@ public sealed class MessageBuilder : MessageArena
     internal int Allocate(ref Segment near, int words)
     {
         var position = near.TryAllocate(words);
-        if (position < 0)
-        {
-            position = AllocateElsewhere(out near, words);
-        }
-
-        near.Bytes.AsSpan(position, words << 3).Clear();
-        return position;
+        return position >= 0 ? position : AllocateElsewhere(out near, words);
     }
 
     /// <inheritdoc/>
@@ -310,6 +306,7 @@ public sealed class MessageBuilder : MessageArena
         {
             var segment = SegmentAt(i);
             ByteArrays.Return(segment.Bytes);
+            segment.Generation++;
             segment.Bytes = [];
             segment.Start = 0;
             segment.End = 0;

@@ -41,7 +41,7 @@ public sealed class MessageReader : MessageArena
                 DecodeException.Throw("the message has no root pointer");
             }
 
-            return new PointerReader(first, first.Bytes, first.Start, Nesting);
+            return new PointerReader(first, first.Generation, first.Bytes, first.Start, Nesting);
         }
     }
 
@@ -157,6 +157,7 @@ public sealed class MessageReader : MessageArena
             for (var i = 0; i < SegmentCount; i++)
             {
                 Attach(i, []);
+                SegmentAt(i).Generation++;
             }
 
             SegmentCount = 0;

@@ -12,11 +12,13 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
     private readonly Segment _segment;
     private readonly byte[] _bytes;
     private readonly int _position;
+    private readonly ushort _generation;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal PointerBuilder(Segment segment, byte[] bytes, int position)
     {
         _segment = segment;
+        _generation = segment.Generation;
         _bytes = bytes;
         _position = position;
     }
@@ -25,7 +27,7 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
     public bool IsNull => Wire.Read<ulong>(_bytes, _position) == 0;
 
     /// <summary>The kind of object that the pointer refers to.</summary>
-    public PointerKind Kind => WireReader.KindOf(_segment, _bytes, _position);
+    public PointerKind Kind => WireReader.KindOf(Live, _bytes, _position);
 
     /// <summary>The message that contains the pointer.</summary>
     public MessageBuilder Message => WireBuilder.BuilderOf(Live);
@@ -38,11 +40,7 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
-            if (!ReferenceEquals(_segment.Bytes, _bytes))
-            {
-                ThrowStale();
-            }
-
+            _segment.Check(_generation);
             return _segment;
         }
     }
@@ -51,7 +49,7 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
     public static PointerBuilder Get(PointerBuilder pointer) => pointer;
 
     /// <summary>The pointer as a reader.</summary>
-    public PointerReader AsReader() => new(Live, _bytes, _position, Live.Arena.Nesting);
+    public PointerReader AsReader() => new(Live, _generation, _bytes, _position, Live.Arena.Nesting);
 
     /// <summary>The object behind the pointer, for changes in place.</summary>
     public T Get<T>()
@@ -216,6 +214,4 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
 
         throw new InvalidOperationException("text has 2^29 - 2 bytes at most");
     }
-
-    private static void ThrowStale() => throw new ObjectDisposedException(nameof(MessageBuilder), "the message was reset or disposed");
 }

@@ -11,26 +11,38 @@ public readonly struct PointerReader : IPointerReader<PointerReader>
     private readonly Segment? _segment;
     private readonly byte[] _bytes;
     private readonly int _position;
-    private readonly int _nesting;
+    private readonly ushort _nesting;
+    private readonly ushort _generation;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal PointerReader(Segment? segment, byte[] bytes, int position, int nesting)
+    internal PointerReader(Segment segment, ushort generation, byte[] bytes, int position, int nesting)
     {
         _segment = segment;
+        _generation = generation;
         _bytes = bytes;
         _position = position;
-        _nesting = nesting;
+        _nesting = (ushort)nesting;
     }
 
     /// <summary>Whether the pointer is null.</summary>
-    public bool IsNull => _segment is null || Wire.Read<ulong>(_bytes, _position) == 0;
+    public bool IsNull => Live is null || Wire.Read<ulong>(_bytes, _position) == 0;
 
     /// <summary>The kind of object that the pointer refers to.</summary>
     /// <exception cref="DecodeException">The pointer is malformed.</exception>
-    public PointerKind Kind => WireReader.KindOf(_segment, _bytes, _position);
+    public PointerKind Kind => WireReader.KindOf(Live, _bytes, _position);
 
     /// <summary>The message that contains the pointer; null for the default value.</summary>
-    public MessageArena? Message => _segment?.Arena;
+    public MessageArena? Message => Live?.Arena;
+
+    private Segment? Live
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get
+        {
+            _segment?.Check(_generation);
+            return _segment;
+        }
+    }
 
     /// <inheritdoc/>
     public static PointerReader Read(PointerReader pointer) => pointer;
@@ -42,33 +54,35 @@ public readonly struct PointerReader : IPointerReader<PointerReader>
     /// <summary>Follows the pointer to a struct; the empty struct if it is null.</summary>
     /// <exception cref="DecodeException">The pointer is malformed or refers to another type.</exception>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public StructReader GetStruct() => WireReader.ReadStruct(_segment, _bytes, _position, _nesting);
+    public StructReader GetStruct() => WireReader.ReadStruct(Live, _bytes, _position, _nesting);
 
     /// <summary>Follows the pointer to a list of any kind; the empty list if it is null.</summary>
     /// <exception cref="DecodeException">The pointer is malformed or refers to another type.</exception>
-    public ListReader GetList() => WireReader.ReadList(_segment, _bytes, _position, _nesting);
+    public ListReader GetList() => WireReader.ReadList(Live, _bytes, _position, _nesting);
 
     /// <summary>Follows the pointer to text; empty if it is null.</summary>
     /// <exception cref="DecodeException">The pointer is malformed or refers to another type, or the text does not end in NUL.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TextReader GetText()
     {
-        var bytes = _bytes;
-        var count = WireReader.ReadBytes(_segment, ref bytes, _position, _nesting, out var start);
+        var (segment, bytes) = (Live, _bytes);
+        var count = WireReader.ReadBytes(ref segment, ref bytes, _position, _nesting, out var start);
         if (count <= 0)
         {
             return count < 0 ? default : Unterminated();
         }
 
-        return Wire.Read<byte>(bytes, start + count - 1) == 0 ? new TextReader(bytes, start, count - 1) : Unterminated();
+        return Wire.Read<byte>(bytes, start + count - 1) == 0 ? new TextReader(new(segment!, start, count - 1)) : Unterminated();
     }
 
     /// <summary>Follows the pointer to bytes; empty if it is null.</summary>
     /// <exception cref="DecodeException">The pointer is malformed or refers to another type.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public DataReader GetData()
     {
-        var bytes = _bytes;
-        var count = WireReader.ReadBytes(_segment, ref bytes, _position, _nesting, out var start);
-        return count < 0 ? default : new DataReader(bytes, start, count);
+        var (segment, bytes) = (Live, _bytes);
+        var count = WireReader.ReadBytes(ref segment, ref bytes, _position, _nesting, out var start);
+        return count < 0 ? default : new DataReader(segment!, start, count);
     }
 
     /// <summary>The capability that the pointer refers to, borrowed from the message.</summary>

@@ -1,9 +1,11 @@
+using System.Runtime.CompilerServices;
+
 namespace Wetware.Capnp;
 
 /// <summary>
 /// A window of an array that contains one segment of a message. Invariant: 0 &lt;= Start &lt;= End &lt;= Bytes.Length while the message is
 /// open; if the segment can grow, also End &lt;= Capacity &lt;= Bytes.Length. Each use of a pointer checks the bounds again, because a
-/// reader may be used after its message by mistake.
+/// reader may be used by mistake while another thread closes its message.
 /// </summary>
 internal sealed class Segment(MessageArena arena, int id)
 {
@@ -18,11 +20,24 @@ internal sealed class Segment(MessageArena arena, int id)
     public int End;
     public int Capacity;
 
+    /// <summary>Counts the messages that have ended here. Readers and builders keep a copy in their padding (decision 0116).</summary>
+    public ushort Generation;
+
     /// <summary>Bytes in use.</summary>
     public int Length => End - Start;
 
     /// <summary>The bytes in use.</summary>
     public ReadOnlyMemory<byte> Memory => new(Bytes, Start, End - Start);
+
+    /// <summary>Refuses a reader or builder of an earlier message. Its bytes may belong to another one now.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Check(ushort generation)
+    {
+        if (generation != Generation)
+        {
+            ThrowStale();
+        }
+    }
 
     /// <summary>Allocates words at the end. They are not cleared.</summary>
     /// <returns>The position of the first word; -1 if there is no room.</returns>
@@ -37,4 +52,10 @@ internal sealed class Segment(MessageArena arena, int id)
         End = position + (words << 3);
         return position;
     }
+
+    private static void ThrowStale() =>
+        throw new ObjectDisposedException(
+            null,
+            "the message has ended; copy what you need before its answer is disposed or its call returns"
+        );
 }

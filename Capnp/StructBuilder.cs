@@ -13,11 +13,13 @@ public readonly struct StructBuilder : IStructBuilder<StructBuilder>
     private readonly int _data;
     private readonly int _dataBytes;
     private readonly ushort _pointers;
+    private readonly ushort _generation;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal StructBuilder(Segment segment, byte[] bytes, int data, int dataBytes, ushort pointers)
     {
         _segment = segment;
+        _generation = segment.Generation;
         _bytes = bytes;
         _data = data;
         _dataBytes = dataBytes;
@@ -31,7 +33,7 @@ public readonly struct StructBuilder : IStructBuilder<StructBuilder>
     public StructSize StructSize => new((ushort)((_dataBytes + 7) >> 3), _pointers);
 
     /// <summary>The data section.</summary>
-    public Span<byte> Data => _dataBytes == 0 ? default : _bytes.AsSpan(_data, _dataBytes);
+    public Span<byte> Data => _dataBytes == 0 ? default : Bytes.AsSpan(_data, _dataBytes);
 
     /// <inheritdoc/>
     public StructBuilder Raw => this;
@@ -39,6 +41,16 @@ public readonly struct StructBuilder : IStructBuilder<StructBuilder>
     internal Segment Segment => _segment;
 
     internal int PointerPosition => _data + _dataBytes;
+
+    private byte[] Bytes
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get
+        {
+            _segment.Check(_generation);
+            return _bytes;
+        }
+    }
 
     /// <inheritdoc/>
     public static StructBuilder Wrap(StructBuilder raw) => raw;
@@ -48,14 +60,14 @@ public readonly struct StructBuilder : IStructBuilder<StructBuilder>
 
     /// <summary>The struct as a reader.</summary>
     public StructReader AsReader() =>
-        _bytes is null ? default : new(_segment, _bytes, _data, _dataBytes, _pointers, (ushort)_segment.Arena.Nesting);
+        _bytes is null ? default : new(_segment, Bytes, _data, _dataBytes, _pointers, (ushort)_segment.Arena.Nesting);
 
     /// <summary>Reads a Bool.</summary>
     /// <param name="offset">The offset in bits.</param>
     /// <param name="fallback">The field's default.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool GetBool(int offset, bool fallback = false) =>
-        (((Wire.Read<byte>(_bytes, At<byte>(offset >> 3)) >> (offset & 7)) & 1) != 0) ^ fallback;
+        (((Wire.Read<byte>(Bytes, At<byte>(offset >> 3)) >> (offset & 7)) & 1) != 0) ^ fallback;
 
     /// <summary>Reads an Int8.</summary>
     /// <param name="offset">In units of the type's size, as in all methods below.</param>
@@ -110,8 +122,8 @@ public readonly struct StructBuilder : IStructBuilder<StructBuilder>
     {
         var position = At<byte>(offset >> 3);
         var mask = 1 << (offset & 7);
-        var old = Wire.Read<byte>(_bytes, position);
-        Wire.Write(_bytes, position, (byte)(value ^ fallback ? old | mask : old & ~mask));
+        var old = Wire.Read<byte>(Bytes, position);
+        Wire.Write(Bytes, position, (byte)(value ^ fallback ? old | mask : old & ~mask));
     }
 
     /// <summary>Writes an Int8.</summary>
@@ -169,7 +181,7 @@ public readonly struct StructBuilder : IStructBuilder<StructBuilder>
             ThrowTooSmall();
         }
 
-        return new PointerBuilder(_segment, _bytes, _data + _dataBytes + (index << 3));
+        return new PointerBuilder(_segment, Bytes, _data + _dataBytes + (index << 3));
     }
 
     /// <summary>A pointer field for changes in place. If it is null, its default is copied first.</summary>
@@ -215,11 +227,11 @@ public readonly struct StructBuilder : IStructBuilder<StructBuilder>
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private T Load<T>(int offset)
-        where T : unmanaged => Wire.Read<T>(_bytes, At<T>(offset));
+        where T : unmanaged => Wire.Read<T>(Bytes, At<T>(offset));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Store<T>(int offset, T value)
-        where T : unmanaged => Wire.Write(_bytes, At<T>(offset), value);
+        where T : unmanaged => Wire.Write(Bytes, At<T>(offset), value);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int At<T>(int offset)

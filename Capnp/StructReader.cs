@@ -14,11 +14,13 @@ public readonly struct StructReader : IStructReader<StructReader>
     private readonly int _dataBytes;
     private readonly ushort _pointers;
     private readonly ushort _nesting;
+    private readonly ushort _generation;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal StructReader(Segment segment, byte[] bytes, int data, int dataBytes, ushort pointers, ushort nesting)
     {
         _segment = segment;
+        _generation = segment.Generation;
         _bytes = bytes;
         _data = data;
         _dataBytes = dataBytes;
@@ -36,10 +38,20 @@ public readonly struct StructReader : IStructReader<StructReader>
     public StructSize StructSize => new((ushort)((_dataBytes + 7) >> 3), _pointers);
 
     /// <summary>The data section.</summary>
-    public ReadOnlySpan<byte> Data => _dataBytes == 0 ? default : _bytes.AsSpan(_data, _dataBytes);
+    public ReadOnlySpan<byte> Data => _dataBytes == 0 ? default : Bytes.AsSpan(_data, _dataBytes);
 
     /// <inheritdoc/>
     public StructReader Raw => this;
+
+    private byte[] Bytes
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get
+        {
+            _segment!.Check(_generation);
+            return _bytes;
+        }
+    }
 
     /// <inheritdoc/>
     public static StructReader Wrap(StructReader raw) => raw;
@@ -53,7 +65,7 @@ public readonly struct StructReader : IStructReader<StructReader>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool GetBool(int offset, bool fallback = false) =>
         (uint)offset >> 3 < (uint)_dataBytes
-            ? (((Wire.Read<byte>(_bytes, _data + (offset >> 3)) >> (offset & 7)) & 1) != 0) ^ fallback
+            ? (((Wire.Read<byte>(Bytes, _data + (offset >> 3)) >> (offset & 7)) & 1) != 0) ^ fallback
             : fallback;
 
     /// <summary>Reads an Int8.</summary>
@@ -104,7 +116,7 @@ public readonly struct StructReader : IStructReader<StructReader>
     /// <param name="index">The index in the pointer section.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public PointerReader GetPointer(int index) =>
-        (uint)index < _pointers ? new PointerReader(_segment, _bytes, _data + _dataBytes + (index << 3), _nesting) : default;
+        (uint)index < _pointers ? new PointerReader(_segment!, _generation, _bytes, _data + _dataBytes + (index << 3), _nesting) : default;
 
     /// <summary>A pointer field, or its default if it is null.</summary>
     /// <param name="index">The index in the pointer section.</param>
@@ -117,12 +129,12 @@ public readonly struct StructReader : IStructReader<StructReader>
 
     /// <summary>Whether a pointer field exists and is not null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public bool HasPointer(int index) => (uint)index < _pointers && Wire.Read<ulong>(_bytes, _data + _dataBytes + (index << 3)) != 0;
+    public bool HasPointer(int index) => (uint)index < _pointers && Wire.Read<ulong>(Bytes, _data + _dataBytes + (index << 3)) != 0;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private T Load<T>(int offset)
         where T : unmanaged =>
         (uint)((offset + 1) * Unsafe.SizeOf<T>()) <= (uint)_dataBytes
-            ? Wire.Read<T>(_bytes, _data + (offset * Unsafe.SizeOf<T>()))
+            ? Wire.Read<T>(Bytes, _data + (offset * Unsafe.SizeOf<T>()))
             : default;
 }

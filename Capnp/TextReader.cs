@@ -7,34 +7,27 @@ namespace Wetware.Capnp;
 /// </summary>
 public readonly struct TextReader : IPointerReader<TextReader>, IEquatable<string>
 {
-    private readonly byte[]? _bytes;
-    private readonly int _start;
-    private readonly int _length;
+    private readonly DataReader _bytes;
 
-    internal TextReader(byte[] bytes, int start, int length)
-    {
-        _bytes = bytes;
-        _start = start;
-        _length = length;
-    }
+    internal TextReader(DataReader bytes) => _bytes = bytes;
 
     /// <summary>The bytes, without the NUL at the end.</summary>
-    public ReadOnlySpan<byte> Utf8 => _bytes is null ? default : _bytes.AsSpan(_start, _length);
+    public ReadOnlySpan<byte> Utf8 => _bytes.Span;
 
     /// <summary>The bytes, without the NUL at the end, for use across await.</summary>
-    public ReadOnlyMemory<byte> Memory => new(_bytes, _start, _length);
+    public ReadOnlyMemory<byte> Memory => _bytes.Memory;
 
     /// <summary>Bytes, without the NUL at the end.</summary>
-    public int Length => _length;
+    public int Length => _bytes.Length;
 
     /// <summary>Whether the text is empty.</summary>
-    public bool IsEmpty => _length == 0;
+    public bool IsEmpty => _bytes.IsEmpty;
 
     /// <inheritdoc/>
     public static TextReader Read(PointerReader pointer) => pointer.GetText();
 
     /// <summary>The text as a string. Invalid UTF-8 becomes U+FFFD.</summary>
-    public override string ToString() => _length == 0 ? "" : Encoding.UTF8.GetString(Utf8);
+    public override string ToString() => _bytes.IsEmpty ? "" : Encoding.UTF8.GetString(Utf8);
 
     /// <summary>Whether the texts are equal.</summary>
     public bool Equals(string? other) => other is not null && Equals(other.AsSpan());

@@ -56,6 +56,7 @@ internal static class WireBuilder
     }
 
     /// <summary>Makes a list of bytes and zeroes only the last word. The caller must write the content at once.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int InitBytes(ref Segment segment, int position, int count)
     {
         CheckCount(count);
@@ -66,14 +67,12 @@ internal static class WireBuilder
 
         var words = (int)(((uint)count + 7) >> 3);
         var pointer = WirePointer.List(0, ElementSize.Byte, count);
-        var start = words == 0 ? -1 : segment.TryAllocate(words);
-        if (start < 0)
+        var start = Reserve(ref segment, position, words, pointer);
+        if (words > 0)
         {
-            return Allocate(ref segment, position, words, pointer);
+            Wire.Write(segment.Bytes, start + (words << 3) - 8, 0UL);
         }
 
-        Wire.Write(segment.Bytes, start + (words << 3) - 8, 0UL);
-        pointer.At((start - position - 8) >> 3).Store(segment.Bytes, position);
         return start;
     }
 
@@ -86,18 +85,7 @@ internal static class WireBuilder
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Allocate(ref Segment segment, int position, int words, WirePointer pointer)
     {
-        if (words == 0)
-        {
-            PointAtNothing(segment, position, pointer);
-            return position;
-        }
-
-        var start = segment.TryAllocate(words);
-        if (start < 0)
-        {
-            return AllocateFar(ref segment, position, words, pointer);
-        }
-
+        var start = Reserve(ref segment, position, words, pointer);
         var bytes = segment.Bytes;
         if (words <= 8)
         {
@@ -111,7 +99,6 @@ internal static class WireBuilder
             bytes.AsSpan(start, words << 3).Clear();
         }
 
-        pointer.At((start - position - 8) >> 3).Store(bytes, position);
         return start;
     }
 
@@ -196,16 +183,36 @@ internal static class WireBuilder
     // off. With an offset of zero, a struct's pointer would be the null pointer. An offset of -1 also works for lists.
     private static void PointAtNothing(Segment segment, int position, WirePointer pointer) => pointer.At(-1).Store(segment.Bytes, position);
 
+    /// <summary>Like <see cref="Allocate"/>, but the words are not cleared.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int Reserve(ref Segment segment, int position, int words, WirePointer pointer)
+    {
+        if (words == 0)
+        {
+            PointAtNothing(segment, position, pointer);
+            return position;
+        }
+
+        var start = segment.TryAllocate(words);
+        if (start < 0)
+        {
+            (segment, start) = ReserveFar(segment, position, words, pointer);
+            return start;
+        }
+
+        pointer.At((start - position - 8) >> 3).Store(segment.Bytes, position);
+        return start;
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static int AllocateFar(ref Segment segment, int position, int words, WirePointer pointer)
+    private static (Segment Segment, int Start) ReserveFar(Segment segment, int position, int words, WirePointer pointer)
     {
         // The landing pad is placed directly before the object.
         var target = segment;
         var pad = BuilderOf(segment).Allocate(ref target, checked(words + 1));
         pointer.At(0).Store(target.Bytes, pad);
         WirePointer.Far((pad - target.Start) >> 3, (uint)target.Id, false).Store(segment.Bytes, position);
-        segment = target;
-        return pad + 8;
+        return (target, pad + 8);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]

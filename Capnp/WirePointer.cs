@@ -28,7 +28,12 @@ internal readonly struct WirePointer(ulong word)
     /// <summary>The number of elements. For inline composites, the number of words without the tag.</summary>
     public int ListCount => (int)(word >> 35);
 
-    public bool IsByteList => (word & 0x0000_0007_0000_0003UL) == (ListKind | ((ulong)ElementSize.Byte << 32));
+    // A call would take the address of the pointer, and so keep it out of a register.
+    public bool IsByteList
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => (word & 0x0000_0007_0000_0003UL) == (ListKind | ((ulong)ElementSize.Byte << 32));
+    }
 
     /// <summary>In the tag of inline composites: the number of elements.</summary>
     public int TagCount => (int)((uint)word >> 2);
@@ -58,6 +63,7 @@ internal readonly struct WirePointer(ulong word)
     public static WirePointer Tag(int count, StructSize size) => Struct(count, size.DataWords, size.PointerCount);
 
     /// <summary>The same pointer with another offset.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public WirePointer At(int offset) => new((word & 0xFFFF_FFFF_0000_0003UL) | (uint)(offset << 2));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -80,14 +80,14 @@ internal static class WireReader
     }
 
     /// <summary>Follows a pointer to a list of bytes: text or data.</summary>
-    /// <param name="segment">The segment of the pointer.</param>
+    /// <param name="segment">The segment of the pointer. Receives the segment of the list.</param>
     /// <param name="bytes">The array of that segment. Receives the array of the list.</param>
     /// <param name="position">The position of the pointer.</param>
     /// <param name="nesting">The remaining levels of nesting.</param>
     /// <param name="start">Receives the position of the bytes.</param>
     /// <returns>The number of bytes; -1 if the pointer is null.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static int ReadBytes(Segment? segment, ref byte[] bytes, int position, int nesting, out int start)
+    public static int ReadBytes(ref Segment? segment, ref byte[] bytes, int position, int nesting, out int start)
     {
         start = 0;
         if (segment is null)
@@ -157,8 +157,18 @@ internal static class WireReader
     /// <param name="pointer">The pointer.</param>
     /// <param name="target">Receives the position of the object, which is not checked yet.</param>
     /// <returns>The pointer with the kind and size of the object.</returns>
-    [MethodImpl(MethodImplOptions.NoInlining)]
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static WirePointer FollowFar(ref Segment segment, ref byte[] bytes, WirePointer pointer, ref long target)
+    {
+        // The call takes the addresses of copies, so the variables of the caller can stay in registers.
+        var (farSegment, farTarget) = (segment, target);
+        pointer = Land(ref farSegment, pointer, ref farTarget);
+        (segment, bytes, target) = (farSegment, farSegment.Bytes, farTarget);
+        return pointer;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WirePointer Land(ref Segment segment, WirePointer pointer, ref long target)
     {
         if (pointer.Kind != WirePointer.FarKind)
         {
@@ -167,7 +177,7 @@ internal static class WireReader
 
         var isDouble = pointer.IsDoubleFar;
         segment = segment.Arena.GetSegment(pointer.FarSegment);
-        bytes = segment.Bytes;
+        var bytes = segment.Bytes;
         var pad = Bound(segment, bytes, segment.Start + ((long)pointer.FarOffset << 3), isDouble ? 2 : 1);
         segment.Arena.Charge(isDouble ? 2 : 1);
         var landing = WirePointer.Load(bytes, pad);
@@ -189,7 +199,6 @@ internal static class WireReader
         }
 
         segment = segment.Arena.GetSegment(landing.FarSegment);
-        bytes = segment.Bytes;
         target = segment.Start + ((long)landing.FarOffset << 3);
         return tag;
     }
@@ -258,6 +267,8 @@ internal static class WireReader
         return (int)target;
     }
 
-    private static void ThrowOutside(int words) =>
-        throw new DecodeException($"a pointer refers to {(words == 0 ? "an empty object" : "a place")} outside its segment");
+    private static void ThrowOutside(int words) => throw Outside(words);
+
+    private static DecodeException Outside(int words) =>
+        new($"a pointer refers to {(words == 0 ? "an empty object" : "a place")} outside its segment");
 }

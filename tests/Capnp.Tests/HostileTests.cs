@@ -181,7 +181,7 @@ public class HostileTests
         message.OpenSegment(new byte[] { 0, 0, 0, 0, 1, 0, 1, 0, 9, 9, 9, 9, 9, 9, 9, 9, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0 });
         var root = message.Root.GetStruct();
         message.Close();
-        Assert.Throws<DecodeException>(() => root.GetPointer(0).GetStruct());
+        Assert.Throws<ObjectDisposedException>(() => root.GetPointer(0).GetStruct());
         Assert.Throws<DecodeException>(() => message.Root);
     }
 
