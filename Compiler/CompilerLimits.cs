@@ -12,8 +12,17 @@ internal static class CompilerLimits
     /// <summary>Levels of blocks and expressions. The compiler uses the stack for them.</summary>
     public const int NestingMax = 128;
 
-    /// <summary>Types inside one type, after aliases are replaced. Each alias can double the number.</summary>
-    public const int TypePartsMax = 512;
+    /// <summary>Parts inside the types of all uses, after aliases are replaced. Each alias can double their number.</summary>
+    public const int TypePartsMax = 4 << 20;
+
+    /// <summary>Levels of a type, after aliases are replaced. The compiler uses the stack for them.</summary>
+    public const int TypeDepthMax = 1024;
+
+    /// <summary>Characters of the arguments of one C# type. Generated code repeats them, and each level can double them.</summary>
+    public const int TypeCharactersMax = 64 << 10;
+
+    /// <summary>Interfaces that one extends, also through others. Its C# repeats all their methods, so the generator refuses more.</summary>
+    public const int SuperclassesMax = 256;
 
     /// <summary>Bytes of all lists and structs in values. Each constant can double the size of another.</summary>
     public const long ValueBytesMax = 256 << 20;

@@ -17,8 +17,8 @@ internal sealed class SchemaCompiler(
     private readonly Dictionary<string, SourceText> _files = [];
     private readonly Dictionary<string, SourceText> _standard = [];
 
-    /// <summary>The full paths of all files that were read, for incremental builds.</summary>
-    public IEnumerable<string> Inputs => _files.Keys;
+    /// <summary>The mistakes in the files that were read which do not stop a compilation.</summary>
+    public List<CompileError> Warnings => [.. _files.Values.SelectMany(file => file.Warnings)];
 
     /// <summary>Reads a stream to its end.</summary>
     /// <exception cref="IOException">It is longer than the limit.</exception>

@@ -14,6 +14,7 @@ internal static class CommandLine
           capnpc-csharp compile [option] x.capnp ...          compiles the schemas itself; needs no capnp
           capnpc-csharp manifest FILE [--root FOLDER] [--check] [x.capnp ...]
                                                               rewrites, or compares, all code that a manifest lists
+          capnpc-csharp project FILE                          compiles the CapnpSchema items that MSBuild has listed
 
           --output FOLDER             where to write x.g.cs                                  (default: the current folder)
           --namespace NAME            of files that set none by $CSharp.namespace            (default: the file's name)
@@ -21,7 +22,6 @@ internal static class CommandLine
           --access public|internal    of the types                                           (default: public)
           -I FOLDER                   for compile: where imports that begin with / are looked for
           --src-prefix FOLDER         for compile: cut off the names of the files that are written
-          --inputs FILE               for compile: list the files that were read, for a build system
 
         The environment variable CAPNPC_CSHARP_NAMESPACE is the same as --namespace, for use as a plugin.
         """;
@@ -61,9 +61,6 @@ internal static class CommandLine
                     break;
                 case "--src-prefix" when compiles:
                     options = options with { SourcePrefixes = [.. options.SourcePrefixes, ValueOf(arguments, ref at)] };
-                    break;
-                case "--inputs" when compiles:
-                    options = options with { InputsFile = ValueOf(arguments, ref at) };
                     break;
                 case var file when compiles && !file.StartsWith('-'):
                     files.Add(file);

@@ -22,20 +22,22 @@ try
         return ManifestCommand.Run(args.AsSpan(1));
     }
 
+    if (args is ["project", var list])
+    {
+        ProjectCommand.Run(list);
+        return 0;
+    }
+
     var options = CommandLine.Parse(args);
     var compiler = new SchemaCompiler(options.ImportFolders, options.SourcePrefixes);
     var request =
         options.Schemas.Count > 0
             ? RequestWriter.Write(compiler.Compile(options.Schemas))
             : SchemaCompiler.ReadAll(Console.OpenStandardInput(), "the request", CompilerLimits.InputBytesMax);
+    compiler.Warnings.ForEach(Console.Error.WriteLine);
     foreach (var file in CodeGenerator.Generate(request, options with { NamespacesByFile = compiler.ByName(options.NamespacesByFile) }))
     {
         file.WriteTo(options.Output);
-    }
-
-    if (options.InputsFile is not null)
-    {
-        await File.WriteAllLinesAsync(options.InputsFile, compiler.Inputs);
     }
 
     return 0;

@@ -12,8 +12,10 @@ internal sealed record InputFile(AdditionalText Text, string Namespace, string A
 
     public bool IsRequested => Access.Length > 0;
 
+    public ProjectSchema Item => new(FullPath, Namespace, Access, ImportFolders);
+
     /// <summary>The build separates them by bars, because a semicolon starts a comment in the compiler's configuration.</summary>
-    public string[] ImportFolders =>
+    private string[] ImportFolders =>
         [.. ImportPath.Split('|', StringSplitOptions.RemoveEmptyEntries).Select(folder => Path.Combine(ProjectFolder, folder))];
 
     public static InputFile Of(AdditionalText text, AnalyzerConfigOptions options)

@@ -27,6 +27,14 @@ public sealed class SchemaGenerator : IIncrementalGenerator
         DiagnosticSeverity.Error,
         true
     );
+    private static readonly DiagnosticDescriptor s_warning = new(
+        "CAPNP0004",
+        "A schema has a mistake",
+        "{0}",
+        "Capnp",
+        DiagnosticSeverity.Warning,
+        true
+    );
 
     /// <inheritdoc/>
     public void Initialize(IncrementalGeneratorInitializationContext context)
@@ -45,7 +53,7 @@ public sealed class SchemaGenerator : IIncrementalGenerator
         {
             try
             {
-                var generated = Generate(schema, files, context.CancellationToken);
+                var generated = Generate(schema, files, errors, context.CancellationToken);
                 var name = string.Concat(generated.Path.Select(letter => char.IsLetterOrDigit(letter) || letter == '.' ? letter : '-'));
                 while (!names.Add(name))
                 {
@@ -66,16 +74,21 @@ public sealed class SchemaGenerator : IIncrementalGenerator
 
         foreach (var error in errors)
         {
-            Report(context, s_error, error);
+            Report(context, error.IsWarning ? s_warning : s_error, error);
         }
     }
 
-    private static GeneratedFile Generate(InputFile schema, Dictionary<string, InputFile> files, CancellationToken cancellationToken)
+    private static GeneratedFile Generate(
+        InputFile schema,
+        Dictionary<string, InputFile> files,
+        HashSet<CompileError> warnings,
+        CancellationToken cancellationToken
+    )
     {
-        var compiler = new SchemaCompiler(schema.ImportFolders, [Path.GetDirectoryName(schema.FullPath)!], Read);
-        var request = RequestWriter.Write(compiler.Compile([schema.FullPath]));
-        var namespaces = files.Values.Where(file => file.Namespace.Length > 0).ToDictionary(file => file.FullPath, file => file.Namespace);
-        return CodeGenerator.Generate(request, new() { Access = schema.Access, NamespacesByFile = compiler.ByName(namespaces) })[0];
+        var items = files.Values.Where(file => file.IsRequested || file.Namespace.Length > 0).Select(file => file.Item);
+        var (generated, found) = schema.Item.Generate(items, Read);
+        warnings.UnionWith(found);
+        return generated;
 
         // The build would not notice a change of a file that it does not know.
         byte[]? Read(string path) =>

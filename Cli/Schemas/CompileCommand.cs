@@ -38,7 +38,9 @@ internal static class CompileCommand
                 throw new WetwareOptionsException($"'{given}' is not a C# namespace");
             }
 
-            var schema = new SchemaCompiler(parsed.GetValue(imports)!, parsed.GetValue(prefixes)!).Compile(parsed.GetValue(files)!);
+            var compiler = new SchemaCompiler(parsed.GetValue(imports)!, parsed.GetValue(prefixes)!);
+            var schema = compiler.Compile(parsed.GetValue(files)!);
+            compiler.Warnings.ForEach(Console.Error.WriteLine);
             if (!parsed.GetValue(check))
             {
                 Write(RequestWriter.Write(schema), options);

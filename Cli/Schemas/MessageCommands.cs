@@ -82,8 +82,13 @@ internal static class MessageCommands
 
     private static Option<bool> ShortOption() => new("--short") { Description = "Print each message of text or json on one line." };
 
-    private static LoadedSchema Load(string path, string[] imports) =>
-        new(new SchemaCompiler(imports, []).Compile([path], requiresIds: false));
+    private static LoadedSchema Load(string path, string[] imports)
+    {
+        var compiler = new SchemaCompiler(imports, []);
+        var schema = compiler.Compile([path], requiresIds: false);
+        compiler.Warnings.ForEach(Console.Error.WriteLine);
+        return new(schema);
+    }
 
     private static string Format(string name) =>
         Formats.Split(", ").Contains(name) ? name : throw new WetwareOptionsException($"'{name}' is not one of {Formats}");

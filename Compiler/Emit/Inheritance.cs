@@ -1,5 +1,6 @@
 using Wetware.Compiler.Model;
 using Wetware.Compiler.Naming;
+using Wetware.Compiler.Request;
 
 namespace Wetware.Compiler.Emit;
 
@@ -9,9 +10,12 @@ internal static class Inheritance
     /// <summary>All base interfaces, each once, in the order of the schema's text, and after their own base interfaces.</summary>
     public static IReadOnlyList<(Symbol Interface, SchemaBrand Brand)> Of(SymbolTable symbols, Symbol symbol)
     {
-        var found = new List<(Symbol, SchemaBrand)>();
+        var found = new List<(Symbol Interface, SchemaBrand Brand)>();
         Collect(symbols, symbol, brand => brand, found, [symbol.Node.Id]);
-        return found;
+        var all = found.Select(above => above.Interface).Append(symbol).SelectMany(above => above.Node.Superclasses);
+        return all.Any(above => above.Id == symbol.Node.Id)
+            ? throw new RequestException($"{symbol.Node.DisplayName} extends itself; for C#, move the common methods to another interface")
+            : found;
     }
 
     private static void Collect(
@@ -22,6 +26,13 @@ internal static class Inheritance
         HashSet<ulong> seen
     )
     {
+        if (seen.Count > 1 + CompilerLimits.SuperclassesMax)
+        {
+            throw new RequestException(
+                $"an interface extends {symbol.Node.DisplayName} and {CompilerLimits.SuperclassesMax} others; that is too many for C#"
+            );
+        }
+
         foreach (var superclass in symbol.Node.Superclasses)
         {
             if (seen.Add(superclass.Id))

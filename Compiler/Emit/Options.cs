@@ -23,9 +23,6 @@ internal sealed record Options
     /// <summary>Folders that are cut off the names of the schemas.</summary>
     public IReadOnlyList<string> SourcePrefixes { get; init; } = [];
 
-    /// <summary>The file that gets the paths of all files that were read; null for none.</summary>
-    public string? InputsFile { get; init; }
-
     /// <summary>The schemas to compile. Without any, a request is read from standard input.</summary>
     public IReadOnlyList<string> Schemas { get; init; } = [];
 }

@@ -1,5 +1,6 @@
 using Wetware.Compiler.Model;
 using Wetware.Compiler.Naming;
+using Wetware.Compiler.Request;
 
 namespace Wetware.Compiler.Emit;
 
@@ -120,6 +121,11 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
             return "";
         }
 
+        if (brand.Depth > CompilerLimits.NestingMax || brand.Size > CompilerLimits.TypeCharactersMax)
+        {
+            throw TooLarge(target);
+        }
+
         var arguments = new List<string>();
         foreach (var parameter in target.Parameters)
         {
@@ -135,8 +141,11 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
             }
         }
 
-        return $"<{string.Join(", ", arguments)}>";
+        return $"<{string.Join(", ", arguments)}>" is { Length: <= CompilerLimits.TypeCharactersMax } text ? text : throw TooLarge(target);
     }
+
+    private RequestException TooLarge(Symbol target) =>
+        new($"{self.Node.DisplayName} gives '{target.Node.Name}' type arguments that are too large for C#; put a part of them in a struct");
 
     private static bool HasReader(GenericParameter parameter, View view) => view != View.Builder || parameter.OfInterface;
 

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Wetware.Compiler.Model;
 
 /// <summary>The type arguments of a reference, for a declaration and its enclosing declarations.</summary>
@@ -5,6 +7,11 @@ internal sealed record SchemaBrand(IReadOnlyList<BrandScope> Scopes)
 {
     /// <summary>No type arguments: all type parameters are AnyPointer.</summary>
     public static SchemaBrand None { get; } = new([]);
+
+    /// <summary>The scopes and the sizes of their arguments. It stops growing before it can overflow.</summary>
+    public long Size { get; } = Math.Min(int.MaxValue, Scopes.Sum(scope => 1 + scope.Bindings.Sum(type => type?.Size ?? 0)));
+
+    public int Depth { get; } = Scopes.SelectMany(scope => scope.Bindings).Max(type => type?.Depth) ?? 0;
 
     /// <summary>The arguments for one declaration; null if the reference does not contain any.</summary>
     public BrandScope? Find(ulong scopeId)
@@ -23,6 +30,7 @@ internal sealed record SchemaBrand(IReadOnlyList<BrandScope> Scopes)
     /// <summary>Converts a type inside a declaration to its meaning for a reference with this brand.</summary>
     public SchemaType Substitute(SchemaType type)
     {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
         switch (type.Kind)
         {
             case TypeKind.List when type.Element is not null:

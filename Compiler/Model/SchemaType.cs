@@ -3,8 +3,22 @@ namespace Wetware.Compiler.Model;
 /// <summary>A type in the request.</summary>
 internal sealed record SchemaType(TypeKind Kind)
 {
+    /// <summary>The size of the largest type whose arguments a message spells out.</summary>
+    private const int DescribedSizeMax = 64;
+
+    private readonly (long Size, int Depth) _element;
+
     /// <summary>The element of a list.</summary>
-    public SchemaType? Element { get; init; }
+    public SchemaType? Element
+    {
+        get;
+        init => (field, _element) = (value, (value?.Size ?? 0, value?.Depth ?? 0));
+    }
+
+    /// <summary>The types and scopes that a request needs for it. Here they are shared, so they can be too many to visit.</summary>
+    public long Size => 1 + _element.Size + Brand.Size;
+
+    public int Depth => 1 + Math.Max(_element.Depth, Brand.Depth);
 
     /// <summary>The declaration of an enum, struct or interface type.</summary>
     public ulong TypeId { get; init; }
@@ -50,7 +64,21 @@ internal sealed record SchemaType(TypeKind Kind)
         Element is null ? Brand.Scopes.SelectMany(scope => scope.Bindings).OfType<SchemaType>() : [Element];
 
     /// <summary>This type and all types inside it.</summary>
-    public IEnumerable<SchemaType> Parts => Arguments.SelectMany(argument => argument.Parts).Prepend(this);
+    public IEnumerable<SchemaType> Parts
+    {
+        get
+        {
+            var waiting = new Stack<SchemaType>([this]);
+            while (waiting.TryPop(out var part))
+            {
+                yield return part;
+                foreach (var argument in part.Arguments.Reverse())
+                {
+                    waiting.Push(argument);
+                }
+            }
+        }
+    }
 
     /// <summary>The type parameter with a name; null if there is none. The scope of a method's parameters is zero.</summary>
     public static SchemaType? Parameter(ulong scope, IReadOnlyList<string> names, string name) =>
@@ -63,6 +91,14 @@ internal sealed record SchemaType(TypeKind Kind)
             }
             : null;
 
+    public bool IsSameAs(SchemaType other)
+    {
+        return ReferenceEquals(this, other) || Parts.Select(Head).SequenceEqual(other.Parts.Select(Head));
+
+        static (TypeKind, AnyKind, ulong, int, int) Head(SchemaType part) =>
+            (part.Kind, part.Any, part.TypeId, part.ParameterIndex, part.Arguments.Count());
+    }
+
     /// <summary>The type in the notation of schemas.</summary>
     public string Describe(Func<ulong, string> nameOf)
     {
@@ -73,6 +109,8 @@ internal sealed record SchemaType(TypeKind Kind)
             AnyKind.Capability => "Capability",
             _ => $"type parameter {ParameterIndex + 1}",
         };
-        return Arguments.Any() ? $"{name}({string.Join(", ", Arguments.Select(argument => argument.Describe(nameOf)))})" : name;
+        return Size > DescribedSizeMax ? $"{name}(...)"
+            : Arguments.Any() ? $"{name}({string.Join(", ", Arguments.Select(argument => argument.Describe(nameOf)))})"
+            : name;
     }
 }

@@ -7,6 +7,9 @@ namespace Wetware.Compiler.Request;
 /// <summary>Converts the message that <c>capnp</c> passes to its plugins to the generator's model.</summary>
 internal static class RequestReader
 {
+    /// <summary>Each level of a type takes six of a message, so the usual limit is too low for types that a schema can spell.</summary>
+    public static ReaderLimits Limits { get; } = ReaderLimits.Default with { NestingMax = 8 * CompilerLimits.NestingMax };
+
     /// <summary>Reads a request.</summary>
     /// <param name="framed">The message with its segment table.</param>
     /// <exception cref="RequestException">The bytes are not a valid request.</exception>
@@ -14,7 +17,7 @@ internal static class RequestReader
     {
         try
         {
-            using var message = new MessageReader();
+            using var message = new MessageReader(Limits);
             message.Open(framed);
             return Read(message.GetRoot<CodeGeneratorRequest.Reader>());
         }

@@ -43,6 +43,6 @@ internal sealed record Constant(SchemaType Type, SchemaValue Value)
             {
                 Kind = wanted.Kind,
             },
-            _ => Type.Describe(id => $"{id}") == wanted.Describe(id => $"{id}") ? Value : null,
+            _ => Type.IsSameAs(wanted) ? Value : null,
         };
 }

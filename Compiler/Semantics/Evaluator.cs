@@ -102,7 +102,7 @@ internal sealed class Evaluator
             ? throw scope.Error(name, $"the name of a constant needs its scope: write '{target.Parent!.Syntax.Name}.{target.Syntax.Name}'")
             : ValueOf(target) with
             {
-                Type = brand.Substitute(ValueOf(target).Type),
+                Type = _resolver.Substitute(scope, name, brand, ValueOf(target).Type),
             };
     }
 
@@ -171,7 +171,9 @@ internal sealed class Evaluator
         }
 
         single ??= Literal(scope, value, type);
-        return shape.Fields.Values.FirstOrDefault() is { Type: { } first } field && single.As(type.Brand.Substitute(first)) is { } fits
+        return
+            shape.Fields.Values.FirstOrDefault() is { Type: { } first } field
+            && single.As(_resolver.Substitute(scope, value, type.Brand, first)) is { } fits
             ? [(field, fits)]
             : throw scope.Error(value, $"expected a value of '{shape.Syntax.Name}', as in (field = value)");
     }
@@ -186,7 +188,7 @@ internal sealed class Evaluator
             );
         return field.Type is null
             ? Assignments(scope, item, type, field, null).Prepend((field, SchemaValue.Void))
-            : [(field, Evaluate(scope, item, type.Brand.Substitute(field.Type)))];
+            : [(field, Evaluate(scope, item, _resolver.Substitute(scope, item, type.Brand, field.Type)))];
     }
 
     private StructSize SizeOf(SchemaType type)

@@ -15,9 +15,12 @@ internal sealed class Memo<T>(Func<Scope, T> compute)
         {
             try
             {
-                _known[scope] = RuntimeHelpers.TryEnsureSufficientExecutionStack()
-                    ? (compute(scope), null)
-                    : (null, scope.Error(scope.Syntax, "the chain of definitions is too long"));
+                RuntimeHelpers.EnsureSufficientExecutionStack();
+                _known[scope] = (compute(scope), null);
+            }
+            catch (InsufficientExecutionStackException)
+            {
+                _known[scope] = (null, scope.Error(scope.Syntax, "the chain of definitions is too long"));
             }
             catch (CompileException error)
             {

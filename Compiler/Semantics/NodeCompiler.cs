@@ -105,16 +105,7 @@ internal sealed class NodeCompiler(Scope scope, FileSet files, Resolver resolver
     private SchemaSuperclass Superclass(Expression name)
     {
         var (target, brand) = resolver.Find(DeclarationKind.Interface, scope, name);
-        var (seen, waiting) = (new HashSet<Scope>(), new Queue<Scope>([target]));
-        while (waiting.TryDequeue(out var next))
-        {
-            foreach (var above in seen.Add(next) ? next.Syntax.Superclasses : [])
-            {
-                waiting.Enqueue(resolver.Find(DeclarationKind.Interface, next, above).Target);
-            }
-        }
-
-        return seen.Contains(scope) ? throw scope.Error(name, $"'{_syntax.Name}' extends itself") : new(target.Id, brand);
+        return new(target.Id, brand);
     }
 
     private SchemaMethod Method(Declaration syntax, int codeOrder)
@@ -168,7 +159,7 @@ internal sealed class NodeCompiler(Scope scope, FileSet files, Resolver resolver
             throw scope.Error(use, $"the targets of '{use.Value}' do not include {on.Kind.ToString().ToLowerInvariant()}");
         }
 
-        var type = brand.Substitute(resolver.TypeOf(target, target.Syntax.Type!));
+        var type = resolver.Substitute(scope, use, brand, resolver.TypeOf(target, target.Syntax.Type!));
         var value =
             use.Kind == ExpressionKind.Application ? values.Evaluate(scope, use.Content, type)
             : type.Kind == TypeKind.Void ? SchemaValue.Void

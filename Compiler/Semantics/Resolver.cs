@@ -25,6 +25,8 @@ internal sealed class Resolver
 
     private readonly FileSet _files;
     private readonly Memo<SchemaType> _aliases;
+    private long _parts;
+    private CompileException? _tooLarge;
 
     public Resolver(FileSet files)
     {
@@ -74,10 +76,32 @@ internal sealed class Resolver
             : throw scope.Error(name, $"'{name.Value}' is not declared as {kind.ToString().ToLowerInvariant()}");
     }
 
+    /// <summary>Binds the parameters in a type, within the limits.</summary>
+    public SchemaType Substitute(Scope scope, Expression use, SchemaBrand brand, SchemaType type) =>
+        Charge(scope, use, brand.Substitute(Charge(scope, use, type)));
+
+    /// <summary>Counts a use of a type against the limits. Only then may its parts be visited.</summary>
+    private SchemaType Charge(Scope scope, Expression use, SchemaType type)
+    {
+        if ((_parts += type.Size - 1) > CompilerLimits.TypePartsMax)
+        {
+            throw _tooLarge ??= scope.Error(use, $"the types have more than {CompilerLimits.TypePartsMax} parts when aliases are replaced");
+        }
+
+        return type.Depth <= CompilerLimits.TypeDepthMax
+            ? type
+            : throw scope.Error(use, $"the type has more than {CompilerLimits.TypeDepthMax} levels when aliases are replaced");
+    }
+
     private Scope? ScopeOf(SchemaType type) => _files.Scopes.GetValueOrDefault(type.TypeId);
 
     private SchemaType Resolve(Scope scope, Expression name, Func<string, SchemaType?>? locals)
     {
+        if (_tooLarge is not null)
+        {
+            throw _tooLarge;
+        }
+
         var left = name.Left is null ? null : Resolve(scope, name.Left, locals);
         var type = name.Kind switch
         {
@@ -99,9 +123,7 @@ internal sealed class Resolver
             scope.File.Uses.Add(new(name.Start, name.End, type.TypeId == 0 ? builtIn : type.TypeId));
         }
 
-        return type.Parts.Skip(CompilerLimits.TypePartsMax).Any()
-            ? throw scope.Error(name, $"the type has more than {CompilerLimits.TypePartsMax} parts")
-            : type;
+        return Charge(scope, name, type);
     }
 
     private SchemaType Lookup(Scope from, Expression name)
@@ -142,6 +164,12 @@ internal sealed class Resolver
 
     private SchemaType Apply(Scope scope, Expression use, SchemaType generic, SchemaType[] arguments)
     {
+        if (generic.IsParameter)
+        {
+            scope.Source.Warn(use.Start, $"'{use.Value}' is a type parameter, so its type arguments are ignored");
+            return generic;
+        }
+
         if (generic.Element is not null || generic.Brand.Find(generic.TypeId) is not null)
         {
             throw scope.Error(use, $"'{use.Value}' has its type arguments already");

@@ -88,10 +88,14 @@ internal sealed class Lexer(SourceText source)
             : 10;
         if (digits.Length > 0 && digits.All(c => Digit(c) < radix))
         {
-            var value = digits.Aggregate(Int128.Zero, (sum, c) => sum > ulong.MaxValue ? sum : (sum * radix) + Digit(c));
-            return value <= ulong.MaxValue
-                ? (TokenKind.Integer, value.ToString(CultureInfo.InvariantCulture))
-                : throw source.Error(start, "the integer does not fit in 64 bits");
+            // The reference compiler wraps around. Defaults are XORed into the wire, so both must read the same number.
+            var value = digits.Aggregate(0UL, (sum, c) => unchecked((sum * (ulong)radix) + (ulong)Digit(c)));
+            if (digits.Aggregate(Int128.Zero, (sum, c) => sum > ulong.MaxValue ? sum : (sum * radix) + Digit(c)) != value)
+            {
+                source.Warn(start, $"the integer does not fit in 64 bits, and counts as {value}");
+            }
+
+            return (TokenKind.Integer, value.ToString(CultureInfo.InvariantCulture));
         }
 
         return !isHex && !digits.All(char.IsAsciiDigit) && double.TryParse(digits, CultureInfo.InvariantCulture, out _)

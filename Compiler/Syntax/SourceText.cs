@@ -8,6 +8,10 @@ namespace Wetware.Compiler.Syntax;
 /// <param name="bytes">Its content.</param>
 internal sealed class SourceText(string path, string name, ReadOnlySpan<byte> bytes)
 {
+    private readonly Dictionary<int, CompileError> _warnings = [];
+
+    public IEnumerable<CompileError> Warnings => _warnings.Values;
+
     public string Path => path;
 
     public string Name => name;
@@ -22,6 +26,15 @@ internal sealed class SourceText(string path, string name, ReadOnlySpan<byte> by
     public static string Decode(string part) => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(part));
 
     public int LineOf(int offset) => Text.AsSpan(0, offset).Count('\n') + 1;
+
+    /// <summary>Notes a mistake that the reference compiler accepts.</summary>
+    public void Warn(int offset, string message)
+    {
+        if (_warnings.Count < CompilerLimits.ErrorsMax && !_warnings.ContainsKey(offset))
+        {
+            _warnings[offset] = Error(offset, message).Errors[0] with { IsWarning = true };
+        }
+    }
 
     public CompileException Error(int offset, string message)
     {

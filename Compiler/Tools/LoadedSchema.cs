@@ -8,7 +8,7 @@ namespace Wetware.Compiler.Tools;
 /// <summary>Finds the structs and constants of a compiled file by the names that a user types.</summary>
 internal sealed class LoadedSchema(Model.SchemaRequest schema)
 {
-    private readonly SchemaRegistry _registry = SchemaRegistry.Load(RequestWriter.Write(schema));
+    private readonly SchemaRegistry _registry = SchemaRegistry.Load(RequestWriter.Write(schema), RequestReader.Limits);
 
     public StructSchema Struct(string name) =>
         Find(new(name.Split('.'))) as StructSchema ?? throw new SchemaException($"'{name}' is not a struct");

@@ -116,8 +116,24 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
         }
     }
 
-    private bool Extends(SchemaNode node, SchemaType above) =>
-        node.Superclasses.Any(own => Fits(above, own.Type) || Extends(newer.Nodes[own.Id], above));
+    private bool Extends(SchemaNode node, SchemaType above)
+    {
+        var (seen, waiting) = (new HashSet<ulong>(), new Queue<SchemaSuperclass>(node.Superclasses));
+        while (waiting.TryDequeue(out var own))
+        {
+            if (Fits(above, own.Type))
+            {
+                return true;
+            }
+
+            foreach (var next in seen.Add(own.Id) ? newer.Nodes[own.Id].Superclasses : [])
+            {
+                waiting.Enqueue(next);
+            }
+        }
+
+        return false;
+    }
 
     private bool Fits(SchemaType was, SchemaType now)
     {

@@ -58,6 +58,18 @@ public sealed class CompilerOracleTests
         TestContext.Current.SendDiagnosticMessage($"{accepted} of {files.Count()} schemas are accepted by both compilers");
     }
 
+    [Theory]
+    [InlineData("interface A extends(A) {} interface B(T) extends(C) {} interface C extends(B(C)) {}")]
+    [InlineData("const a :UInt64 = 18446744073709551617; const b :Float64 = 100000000000000000000000;")]
+    [InlineData("struct S(T) { a @0 :T(Text); b @1 :T(Int8)(); }")]
+    [InlineData("struct P(A, B) {} using T0 = Text; struct S { a @0 :T10; }", "using T{1} = P(T{0}, T{0});", 10)]
+    public void OddSchemasGiveTheSameRequest(string start, string part = "", int count = 0)
+    {
+        Capnp.RequireRelease();
+        using var folder = new SchemaFolder();
+        Assert.True(Compare(folder.Write(SchemaFolder.Id + CompilerErrorTests.Repeat(start, part, count)), [folder.Root], start));
+    }
+
     [Fact]
     public void RandomUnionsGetTheSameLayout()
     {
@@ -176,7 +188,7 @@ public sealed class CompilerOracleTests
     // The canonical form of each part. The C++ compiler lists them in the order of its hash tables.
     private static (string Hex, string Text)[] Parts(byte[] framed)
     {
-        using var message = new MessageReader();
+        using var message = new MessageReader(RequestReader.Limits);
         message.Open(framed);
         using var copy = new MessageBuilder();
         copy.Root.Set(message.Root);

@@ -46,7 +46,7 @@ public sealed class MSBuildTests : IDisposable
         );
         File.WriteAllText(Path.Combine(_folder.FullName, "lib", "units.capnp"), "@0x9000000000000003;\nusing Meters = Int32;");
         File.WriteAllText(
-            Path.Combine(_folder.FullName, "point.capnp"),
+            Path.Combine(_folder.FullName, "point `x` $y.capnp"),
             "@0x9000000000000001;\nusing import \"shape.capnp\".Shape;\n"
                 + "struct Point { x @0 :import \"/units.capnp\".Meters; shape @1 :Shape; }"
         );
@@ -55,7 +55,7 @@ public sealed class MSBuildTests : IDisposable
             Path.Combine(_folder.FullName, "Program.cs"),
             "var message = new Wetware.Capnp.MessageBuilder();\n"
                 + "var point = message.InitRoot<Shapes.Points.Point.Builder>();\n"
-                + "point.Shape = Sample.Shape.Square;\n_ = Other.Shape.Flat;\n"
+                + "point.Shape = my_app.Shape.Square;\n_ = Other.Shape.Flat;\n"
         );
         File.WriteAllText(
             Path.Combine(_folder.FullName, "sample.csproj"),
@@ -64,7 +64,7 @@ public sealed class MSBuildTests : IDisposable
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
                 <TargetFramework>net10.0</TargetFramework>
-                <RootNamespace>Sample</RootNamespace>
+                <RootNamespace>my-app</RootNamespace>
                 <CapnpSourceGenerator>{inCompiler}</CapnpSourceGenerator>
                 <Nullable>enable</Nullable>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
@@ -72,10 +72,10 @@ public sealed class MSBuildTests : IDisposable
                 <CapnpcCSharp>{Path.Combine(built, "capnpc-csharp.dll")}</CapnpcCSharp>
               </PropertyGroup>
               <ItemGroup>
-                <CapnpSchema Include="point.capnp" Namespace="Shapes.Points" ImportPath="absent;lib" />
+                <CapnpSchema Include="point `x` $y.capnp" Namespace="Shapes.Points" ImportPath="absent;lib" />
                 <CapnpSchema Include="shape.capnp" Access="internal" />
                 <CapnpSchema Include="lib/shape.capnp" Namespace="Other" />
-                <CapnpSchema Update="shape.capnp" Access="public" />
+                <CapnpSchema Update="shape.capnp" Access="Public" />
                 <Reference Include="{Path.Combine(built, "Wetware.Core.dll")}" />
                 <Reference Include="{Path.Combine(built, "Wetware.Capnp.dll")}" />
               </ItemGroup>

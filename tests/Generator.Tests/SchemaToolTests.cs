@@ -27,6 +27,7 @@ public sealed class SchemaToolTests : IDisposable
     [InlineData("interface A {}", "interface B {}", "A: was removed")]
     [InlineData("interface A { m @0 (a :Text); }", "interface A { m @0 (a :Data); }", "A.m$Params.a: its type")]
     [InlineData("interface B {} interface A extends(B) {}", "interface B {} interface A {}", "A: no longer extends B")]
+    [InlineData("interface A extends(B) {} interface B {}", "interface A extends(A) {} interface B {}", "A: no longer extends B")]
     public void DiffNamesIncompatibleChanges(string older, string newer, string? first)
     {
         var changes = new SchemaDiff(_folder.Compile(SchemaFolder.Id + older), _folder.Compile(SchemaFolder.Id + newer)).Compare();

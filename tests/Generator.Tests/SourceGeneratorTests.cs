@@ -3,6 +3,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Text;
+using Wetware.Compiler;
 using Wetware.SourceGenerator;
 
 namespace Wetware.Generator.Tests;
@@ -43,6 +44,17 @@ public sealed class SourceGeneratorTests : IDisposable
         var embedded = new Unsaved(_folder.Write("hello", "a.txt"), "");
         Assert.Contains("<AdditionalFiles", Run(schema).GetRunResult().Diagnostics.Single().ToString(), StringComparison.Ordinal);
         Assert.Contains("hello", Run(schema, embedded).GetRunResult().GeneratedTrees.Single().ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void AnImportHasTheNamespaceOfItsProjectOrAWarning()
+    {
+        var own = new ProjectSchema(_folder.Write(SchemaFolder.Id + "struct A { b @0 :import \"b.capnp\".B; }"), "App", "public", []);
+        var other = new ProjectSchema(_folder.Write("@0x9000000000000002; struct B {}", "b.capnp"), "Contracts", "", []);
+        Assert.Contains("b.capnp", Assert.Single(own.Generate([own], SchemaCompiler.ReadFile).Warnings).Message, StringComparison.Ordinal);
+        var (file, warnings) = own.Generate([own, other], SchemaCompiler.ReadFile);
+        Assert.Contains("global::Contracts.B", file.Text, StringComparison.Ordinal);
+        Assert.Empty(warnings);
     }
 
     private static GeneratorDriver Run(params AdditionalText[] files) =>

@@ -1,0 +1,33 @@
+using Wetware.Compiler;
+
+namespace Wetware.Generator;
+
+/// <summary>The build step. MSBuild lists its items in a file, so no name of a schema passes through a shell.</summary>
+internal static class ProjectCommand
+{
+    /// <summary>Generates the code of all items, and writes the paths of the files that it has read beside the list.</summary>
+    public static void Run(string list)
+    {
+        var items = Array.ConvertAll(File.ReadAllLines(list), Parse);
+        var inputs = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var (folder, schema) in items.Where(item => item.Schema.IsOwn))
+        {
+            var (file, warnings) = schema.Generate(items.Select(item => item.Schema), Read);
+            warnings.ForEach(Console.Error.WriteLine);
+            file.WriteTo(folder);
+        }
+
+        File.WriteAllLines(list + ".inputs", inputs.Where(File.Exists));
+
+        byte[]? Read(string path)
+        {
+            inputs.Add(path);
+            return SchemaCompiler.ReadFile(path);
+        }
+    }
+
+    private static (string Folder, ProjectSchema Schema) Parse(string line) =>
+        line.Split('|', 5) is [var folder, var name, var access, var imports, var path]
+            ? (folder, new(path, name, access, imports.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)))
+            : throw new UsageException($"'{line}' is not like OUTPUT|NAMESPACE|ACCESS|IMPORTS|SCHEMA");
+}
