@@ -78,4 +78,7 @@ internal static partial class Log
             + "the node is ready"
     )]
     public static partial void LogSetAside(ILogger logger, string folder);
+
+    [LoggerMessage(1707, LogLevel.Error, "disposing an RPC server or canceling a call failed")]
+    public static partial void CleanupFailed(ILogger logger, Exception failure);
 }

@@ -246,6 +246,7 @@ public sealed class WetwareNode : IAsyncDisposable
         _tasks.Add(reception.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
         _tasks.Add(StateMemory.WatchAsync(_logger, _stop.Token));
         _tasks.Add(WatchAdmission(servers).RunAsync(_stop.Token));
+        _tasks.Add(Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), _stop.Token));
         _tasks.Add(Heap.WatchAsync(_stop.Token));
         _readings = Gauges.Add(Readings(_consensus, servers));
         var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _dialer, _pool, _logger);

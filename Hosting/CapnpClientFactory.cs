@@ -11,6 +11,7 @@ public sealed class CapnpClientFactory<TClient>(Uri address, CapnpClientOptions 
 {
     private readonly Lock _gate = new();
     private readonly ConnectionGroup _connections = new();
+    private readonly CancellationTokenSource _stop = new();
     private Task<RpcConnection>? _connecting;
     private Capability? _bootstrap;
     private bool _isDisposed;
@@ -45,6 +46,7 @@ public sealed class CapnpClientFactory<TClient>(Uri address, CapnpClientOptions 
 
         _bootstrap?.Dispose();
         _connections.Dispose();
+        _stop.Cancel();
     }
 
     private static async Task<Capability> BootstrapAsync(Task<RpcConnection> connecting) =>
@@ -52,19 +54,21 @@ public sealed class CapnpClientFactory<TClient>(Uri address, CapnpClientOptions 
 
     private async Task<RpcConnection> ConnectAsync()
     {
-        using var limit = new CancellationTokenSource(options.ConnectTimeout);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        limit.CancelAfter(options.ConnectTimeout);
         try
         {
             return _connections.Start(await options.Connect(address, limit.Token).ConfigureAwait(false), options.Connection);
         }
         catch (Exception failure)
         {
-            var reason = limit.IsCancellationRequested
-                ? $"no answer within {options.ConnectTimeout.TotalSeconds:0.###} s"
+            var reason =
+                _stop.IsCancellationRequested ? "the factory was disposed"
+                : limit.IsCancellationRequested ? $"no answer within {options.ConnectTimeout.TotalSeconds:0.###} s"
                 : failure.Message;
             throw new RpcException(
                 RpcErrorType.Disconnected,
-                $"cannot connect to {address.GetLeftPart(UriPartial.Path)}: {reason}",
+                $"cannot connect to {address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)}: {reason}",
                 null,
                 failure
             );

@@ -4,7 +4,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Hosting;
 
-/// <summary>Logs lost references: the first, second, fourth and so on, so that a leak in a loop does not flood the log.</summary>
+/// <summary>Logs failed cleanups, and lost references: the first, second, fourth and so on, because leaks come in loops.</summary>
 internal sealed class LeakLog(ILogger<LeakLog> logger) : BackgroundService
 {
     private long _count;
@@ -12,7 +12,7 @@ internal sealed class LeakLog(ILogger<LeakLog> logger) : BackgroundService
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         LeakDetector.Found += Report;
-        await Task.Delay(Timeout.Infinite, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await CleanupFailures.WatchAsync(failure => Log.CleanupFailed(logger, failure), stoppingToken).ConfigureAwait(false);
         LeakDetector.Found -= Report;
     }
 

@@ -295,7 +295,7 @@ public abstract class CallContext
             waitsFor = _waitsFor;
         }
 
-        source?.Cancel();
+        CleanupFailures.Cancel(source);
         tail?.Abort(version);
         waitsFor?.Dismiss(this);
     }

@@ -118,6 +118,7 @@ public sealed class Capability : ICapability
     /// calls were sent, not that they arrived.
     /// </summary>
     /// <exception cref="RpcException">A call of the stream failed.</exception>
+    /// <exception cref="ObjectDisposedException">The last reference was disposed first.</exception>
     public Task WhenStreamIdleAsync() => Hook.WhenStreamIdleAsync();
 
     /// <summary>Starts a request. Generated clients call this.</summary>

@@ -18,6 +18,7 @@ public sealed class Inflow<T>(int itemsMax)
     private readonly Lock _gate = new();
     private readonly Queue<TaskCompletionSource> _held = new();
     private int _unread;
+    private bool _isRead;
 
     /// <summary>Adds the item of a call. Call it before the handler's first await, with a copy of what the parameters contain.</summary>
     /// <returns>Completes when the sender may continue.</returns>
@@ -73,11 +74,16 @@ public sealed class Inflow<T>(int itemsMax)
     /// <exception cref="WetwareException">The call failed. Thrown after the received items.</exception>
     public async IAsyncEnumerable<T> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        if (Interlocked.Exchange(ref _isRead, true))
+        {
+            throw new InvalidOperationException("the items of a stream can be read once");
+        }
+
         try
         {
             while (await HasMoreAsync(cancellationToken).ConfigureAwait(false))
             {
-                while (_items.Reader.TryRead(out var item))
+                while (!cancellationToken.IsCancellationRequested && _items.Reader.TryRead(out var item))
                 {
                     MakeRoom();
                     yield return item;

@@ -31,16 +31,7 @@ public static class LeakDetector
     {
         var report = origin?.ToString() ?? $"the runtime switch {Switch} shows where it was created";
         Interlocked.Increment(ref s_found);
-        try
-        {
-            reference.Dispose();
-        }
-        catch (Exception failure)
-        {
-            // The server may use other references that were lost and released with it.
-            report += $"; disposing its server failed: {failure.Message}";
-        }
-
+        reference.Dispose();
         Found?.Invoke(report);
     }
 }

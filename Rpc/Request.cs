@@ -37,7 +37,11 @@ public readonly struct Request : IDisposable
         }
 
         call.Send();
-        call.CancelWith(cancellationToken);
+        if (cancellationToken.CanBeCanceled)
+        {
+            call.CancelWith(cancellationToken);
+        }
+
         return answer;
     }
 

@@ -71,6 +71,8 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     public static RpcConnection Start(FrameTransport transport, RpcOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(transport);
+        // A connection outlives the request that opens it. Its handlers must not see the AsyncLocal values of that one.
+        using var flow = ExecutionContext.SuppressFlow();
         var connection = new RpcConnection(transport, options ?? RpcOptions.Default);
         connection._core.Quota.Enter(connection.EndWithAbort);
         transport.Start(new FrameSink(connection._core));
@@ -120,8 +122,8 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         {
             await WhenQuietAsync().ConfigureAwait(false);
 
-            // A peer that has sent nothing, such as a check of the port, waits for no answer and would give none.
-            if (_core.Received == 0)
+            // A peer that has sent no message, such as a check of the port, waits for no answer and would give none.
+            if (!_core.HasSpoken)
             {
                 break;
             }

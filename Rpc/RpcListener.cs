@@ -99,7 +99,7 @@ public sealed class RpcListener : IDisposable
         return _connections.DrainAsync(cancellationToken);
     }
 
-    /// <summary>Stops listening. Accepted connections stay open.</summary>
+    /// <summary>Stops listening. That ends <see cref="ServeAsync"/> with its connections. Other accepted sockets stay open.</summary>
     public void Dispose()
     {
         _socket.Dispose();

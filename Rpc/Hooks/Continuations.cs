@@ -35,7 +35,12 @@ internal struct Continuations
 
         if (isElsewhere || !Nesting.TryEnter())
         {
-            WorkItem.Queue(continuations);
+            // One that blocks must not hold up the others.
+            foreach (var continuation in Delegate.EnumerateInvocationList(continuations))
+            {
+                WorkItem.Queue(continuation);
+            }
+
             return;
         }
 

@@ -57,21 +57,28 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
     {
         if (Interlocked.Decrement(ref _uses) == 0)
         {
-            DisposeServer();
+            _ = DisposeServerAsync();
         }
     }
 
     protected override void LetGo() => EndUse();
 
-    private void DisposeServer()
+    private async Task DisposeServerAsync()
     {
-        if (server is IDisposable disposable)
+        try
         {
-            disposable.Dispose();
+            if (server is IDisposable disposable)
+            {
+                disposable.Dispose();
+            }
+            else if (server is IAsyncDisposable asyncDisposable)
+            {
+                await asyncDisposable.DisposeAsync().ConfigureAwait(false);
+            }
         }
-        else if (server is IAsyncDisposable asyncDisposable)
+        catch (Exception failure)
         {
-            _ = DisposeAsync(asyncDisposable);
+            CleanupFailures.Report(failure);
         }
     }
 
@@ -93,6 +100,4 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
         var made = new CallTurns(this);
         return Interlocked.CompareExchange(ref _turns, made, null) ?? made;
     }
-
-    private static async Task DisposeAsync(IAsyncDisposable server) => await server.DisposeAsync().ConfigureAwait(false);
 }

@@ -98,6 +98,8 @@ internal sealed class LocalRun
 
     private ValueTask Dispatch(LocalHook target)
     {
+        // An async handler restores the context itself. Any other one would leave its AsyncLocal values to later calls.
+        var context = ExecutionContext.Capture();
         try
         {
             return target.Server.DispatchAsync(_call.InterfaceId, _call.MethodId, _call);
@@ -105,6 +107,13 @@ internal sealed class LocalRun
         catch (Exception error)
         {
             return ValueTask.FromException(error);
+        }
+        finally
+        {
+            if (context is not null)
+            {
+                ExecutionContext.Restore(context);
+            }
         }
     }
 

@@ -140,11 +140,15 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>The target of the request. The window of a stream belongs to it.</summary>
     public ClientHook Destination => _destination!;
 
-    /// <summary>Cancels the call when the token is canceled.</summary>
+    /// <summary>Cancels the call when the token is canceled before the answer. Later, the token does not keep it alive.</summary>
     public void CancelWith(CancellationToken token)
     {
         (_token, _abortVersion) = (token, Version);
-        _abort = token.UnsafeRegister(static state => ((OutgoingCall)state!).AbortRegistered(), this);
+        var abort = token.UnsafeRegister(static state => ((OutgoingCall)state!).AbortRegistered(), this);
+        lock (Gate)
+        {
+            _abort = _hasOutcome && abort.Unregister() ? default : abort;
+        }
     }
 
     private void AbortRegistered()
@@ -287,6 +291,7 @@ internal sealed class OutgoingCall : CallContext
         lock (Gate)
         {
             Invariant.Check(!_hasOutcome);
+            _abort.Unregister();
             _response = response;
             _error = error;
             _link = null;

@@ -64,6 +64,11 @@ internal sealed class StreamGate(IFlowController flow)
     {
         lock (_gate)
         {
+            if (_unanswered > 0 && _isReleased)
+            {
+                return Task.FromException(Disposed());
+            }
+
             if (_unanswered > 0)
             {
                 _idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -113,6 +118,8 @@ internal sealed class StreamGate(IFlowController flow)
         {
             Invariant.Check(!_isReleased);
             _isReleased = true;
+            _idle?.SetException(Disposed());
+            _idle = null;
         }
 
         while (NextTurn() is { } turn)
@@ -129,6 +136,8 @@ internal sealed class StreamGate(IFlowController flow)
             return open && _waiting.Count > 0 ? _waiting.Dequeue() : null;
         }
     }
+
+    private static ObjectDisposedException Disposed() => new(null, "the client was disposed before its stream was answered");
 
     private static long Now() => (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));
 

@@ -25,7 +25,7 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
     public void Received(Frame frame)
     {
         // If a frame had partly arrived, it is this one. From here on, its message is charged.
-        core.PartialBytes = 0;
+        (core.PartialBytes, core.HasSpoken) = (0, true);
         try
         {
             var message = RpcMessage.FromFrame(frame);

@@ -92,6 +92,9 @@ internal sealed class LinkCore : IVatLink
     /// <summary>How often bytes have arrived. Written by the loop.</summary>
     public long Received { get; set; }
 
+    /// <summary>Whether a whole message has arrived.</summary>
+    public bool HasSpoken { get; set; }
+
     BuildBudget ILink.Building => Calls.Building;
 
     bool ILink.ContinuesElsewhere => Calls.ContinuesElsewhere;

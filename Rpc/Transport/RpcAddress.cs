@@ -67,13 +67,13 @@ public static class RpcAddress
             { Scheme: "tcp" or "tls", Port: >= 0 } => IPAddress.TryParse(address.IdnHost, out var ip)
                 ? new IPEndPoint(ip, address.Port)
                 : new DnsEndPoint(address.IdnHost, address.Port),
-            _ => throw new ArgumentException($"'{address}' is not like tcp://host:port, tls://host:port or unix:///path", nameof(address)),
+            _ => throw new ArgumentException("the address is not like tcp://host:port, tls://host:port or unix:///path", nameof(address)),
         };
 
     private static string PipeName(Uri address) =>
         address is { Scheme: "pipe", Host: "", LocalPath.Length: > 1 }
             ? address.LocalPath[1..]
-            : throw new ArgumentException($"'{address}' is not like pipe:///name", nameof(address));
+            : throw new ArgumentException("the address is not like pipe:///name", nameof(address));
 
     private static async Task OpenAsync(IDisposable resource, Task opening)
     {

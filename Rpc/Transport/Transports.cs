@@ -187,7 +187,10 @@ public static class Transports
     private sealed class StreamPipe(Stream stream) : IDuplexPipe
     {
         public PipeReader Input { get; } =
-            PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: Limits.ReceiveBytes, useZeroByteReads: stream is SslStream));
+            PipeReader.Create(
+                stream is SslStream ? stream : new ReadAheadStream(stream),
+                new StreamPipeReaderOptions(bufferSize: Limits.ReceiveBytes, useZeroByteReads: true)
+            );
 
         public PipeWriter Output { get; } =
             PipeWriter.Create(stream, new StreamPipeWriterOptions(minimumBufferSize: Limits.SendBatchBytes));

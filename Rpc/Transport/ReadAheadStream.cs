@@ -1,0 +1,75 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core;
+
+namespace Wetware.Rpc.Transport;
+
+/// <summary>
+/// Makes a read of no bytes wait for input, which not every stream does. It reads ahead into a small buffer, so an idle connection needs
+/// no large one.
+/// </summary>
+/// <param name="stream">Owned.</param>
+internal sealed class ReadAheadStream(Stream stream) : Stream
+{
+    /// <summary>Bytes that most calls fit in. Frames are whole words, so more bytes follow when this odd number is reached.</summary>
+    private const int AheadBytes = 1023;
+
+    private readonly byte[] _ahead = new byte[AheadBytes];
+    private Memory<byte>? _unread;
+    private bool _expectsMore;
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        if (buffer.IsEmpty)
+        {
+            if (_unread is null && !_expectsMore)
+            {
+                var ahead = await stream.ReadAsync(_ahead, cancellationToken).ConfigureAwait(false);
+                (_unread, _expectsMore) = (_ahead.AsMemory(0, ahead), ahead == AheadBytes);
+            }
+
+            return 0;
+        }
+
+        if (_unread is not { } unread)
+        {
+            _expectsMore = false;
+            return await stream.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        }
+
+        // The pipe that reads always offers at least 1 KiB.
+        Invariant.Check(unread.TryCopyTo(buffer));
+        _unread = null;
+        return unread.Length;
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Flush() { }
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override async ValueTask DisposeAsync()
+    {
+        await stream.DisposeAsync().ConfigureAwait(false);
+        await base.DisposeAsync().ConfigureAwait(false);
+    }
+}
