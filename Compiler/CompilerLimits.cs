@@ -21,7 +21,7 @@ internal static class CompilerLimits
     /// <summary>Characters of the arguments of one C# type. Generated code repeats them, and each level can double them.</summary>
     public const int TypeCharactersMax = 64 << 10;
 
-    /// <summary>Interfaces that one extends, also through others. Its C# repeats all their methods, so the generator refuses more.</summary>
+    /// <summary>Interfaces that one extends, also through others. Its C# repeats all their methods, so more are refused.</summary>
     public const int SuperclassesMax = 256;
 
     /// <summary>Bytes of all lists and structs in values. Each constant can double the size of another.</summary>

@@ -62,16 +62,12 @@ public sealed class CapnpClientFactory<TClient>(Uri address, CapnpClientOptions 
         }
         catch (Exception failure)
         {
+            var shown = address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
             var reason =
                 _stop.IsCancellationRequested ? "the factory was disposed"
                 : limit.IsCancellationRequested ? $"no answer within {options.ConnectTimeout.TotalSeconds:0.###} s"
                 : failure.Message;
-            throw new RpcException(
-                RpcErrorType.Disconnected,
-                $"cannot connect to {address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)}: {reason}",
-                null,
-                failure
-            );
+            throw new RpcException(RpcErrorType.Disconnected, $"cannot connect to {shown}: {reason}", null, failure);
         }
     }
 }

@@ -25,7 +25,7 @@ internal struct Continuations
     /// <summary>Returns what waits; null if nothing does. Later continuations are refused.</summary>
     public Action? Take() => Interlocked.Exchange(ref _waiting, s_taken);
 
-    /// <summary>Runs continuations on this thread, or on the pool if they belong there or the stack is deep.</summary>
+    /// <summary>Runs continuations on this thread, or on the pool if they belong there, are several, or the stack is deep.</summary>
     public static void Run(Action? continuations, bool isElsewhere)
     {
         if (continuations is null)
@@ -33,7 +33,7 @@ internal struct Continuations
             return;
         }
 
-        if (isElsewhere || !Nesting.TryEnter())
+        if (isElsewhere || !continuations.HasSingleTarget || !Nesting.TryEnter())
         {
             // One that blocks must not hold up the others.
             foreach (var continuation in Delegate.EnumerateInvocationList(continuations))
