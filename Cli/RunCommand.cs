@@ -2,11 +2,8 @@ using System.CommandLine;
 using Wetware.Cli.Configuration;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Core.Multiformats;
 using Wetware.Host.Services.Processes;
-using Wetware.Wasm;
 using Wetware.Wasm.Wasi;
-using Wetware.Wasmtime;
 
 namespace Wetware.Cli;
 
@@ -62,9 +59,7 @@ internal static class RunCommand
                     parsed,
                     client is null ? null : await rom.SessionAsync(parsed, client, client.Session, cancellationToken)
                 );
-                return WasmtimeComponent.IsComponent(bytecode)
-                    ? await RunComponentAsync(bytecode, request, options, cancellationToken)
-                    : await RunAsync(bytecode, request, options, cancellationToken);
+                return await RunAsync(bytecode, request, options, cancellationToken);
             }
         );
         return command;
@@ -97,52 +92,5 @@ internal static class RunCommand
         };
         using var process = await host.Processes.StartAsync(bytecode, request, cancellationToken);
         return await ProgramRun.FollowAsync(process, "the program", cancellationToken);
-    }
-
-    private static async Task<int> RunComponentAsync(
-        byte[] bytecode,
-        ProcessRequest request,
-        ProcessOptions options,
-        CancellationToken cancellationToken
-    )
-    {
-        var engine = new WasmtimeEngine();
-        if ((options.Engine.Length > 0 && options.Engine != engine.Name ? $"--engine is {options.Engine}" : engine.Load()) is { } reason)
-        {
-            throw new CommandException($"a component needs the engine {engine.Name}, but {reason}");
-        }
-
-        if (request.Grant.Count > 0 || request.Function.Length > 0)
-        {
-            throw new CommandException("--grant and --invoke need a module, but this is a component");
-        }
-
-        using var warnings = new WarningLines();
-        var wasi = new WasiOptions
-        {
-            Arguments = [Cid.Of(bytecode).ToString(), .. request.Arguments],
-            Environment = request.Environment,
-            Preopens = options.Folders,
-        };
-        try
-        {
-            var run = WasmtimeComponent.RunAsync(
-                bytecode,
-                wasi,
-                options.StoreLimits(options.MemoryBytesMax, null),
-                ProgramCompiler.Options(options, warnings)
-            );
-            return (byte)await run.WaitAsync(options.WallTimeMax ?? Timeout.InfiniteTimeSpan, cancellationToken);
-        }
-        catch (Exception refused) when (refused is ModuleException or LinkException)
-        {
-            throw new CommandException("the component was rejected: " + refused.Message);
-        }
-        catch (Exception stopped) when (stopped is TrapException or TimeoutException)
-        {
-            var end = ProcessEnd.Trapped(stopped is TrapException ? stopped.Message : "time exhausted");
-            await Console.Error.WriteLineAsync("ww: the program trapped: " + end.Reason);
-            return (int)end.ExitCode;
-        }
     }
 }

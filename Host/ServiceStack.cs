@@ -214,10 +214,10 @@ internal sealed class ServiceStack : IAsyncDisposable
 
     /// <summary>Opens a session for an account that has proved its key outside a connection. The caller must dispose it.</summary>
     /// <exception cref="WetwareException">The account is not admitted, or has no rights.</exception>
-    public async Task<(HeldSession Session, SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate)
+    public async Task<(HeldSession Session, SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate, params IReadOnlyList<string> part)
     {
         Invariant.Check(_services is not null);
-        var rights = await AdmitAsync(account, certificate).ConfigureAwait(false);
+        var rights = (await AdmitAsync(account, certificate).ConfigureAwait(false)).Restrict(part);
         using var session = _services.Open(rights);
         return (HeldSession.Make(session.Write), rights);
     }

@@ -1,3 +1,5 @@
+using Wetware.Wasm.Platform;
+
 namespace Wetware.Wasm;
 
 /// <summary>How a module is compiled.</summary>
@@ -17,9 +19,17 @@ public sealed record CompileOptions
     /// <summary>Whether modules may use the features of WebAssembly 3.0 that the engine has. Tail calls are always allowed.</summary>
     public bool Version3 { get; init; } = true;
 
+    /// <summary>
+    /// The number of live instances, of all modules, for which the process must have room. If Linux allows too few memory mappings for
+    /// that, instances copy their initial memory instead of mapping it copy-on-write.
+    /// </summary>
+    public int ExpectedInstances { get; init; }
+
     /// <summary>Where an engine keeps machine code for later processes; null for nowhere. The managed engine keeps none.</summary>
     public CodeCache? Cache { get; init; }
 
     /// <summary>Ends a compilation with an <see cref="OperationCanceledException"/>.</summary>
     public CancellationToken Cancellation { get; init; }
+
+    internal bool UsesImages => ExpectedInstances <= MappingBudget.Process.GuestsWithImages;
 }

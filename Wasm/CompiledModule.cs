@@ -23,7 +23,7 @@ public sealed class CompiledModule : IModule
         Definition = definition;
         _code = code;
         Options = options;
-        _image = new Lazy<MemoryImage?>(() => MemoryImage.Of(definition));
+        _image = new Lazy<MemoryImage?>(() => options.UsesImages ? MemoryImage.Of(definition) : null);
         GuestTrace.Register(code.Type, this);
     }
 

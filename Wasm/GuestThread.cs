@@ -27,7 +27,7 @@ public static unsafe class GuestThread
     {
         ArgumentNullException.ThrowIfNull(body);
         ArgumentNullException.ThrowIfNull(options);
-        var size = options.StackBytes + HeadroomBytes + StartBytes;
+        var size = options.StackBytes + HeadroomBytes + StartBytes + SignalStack.Bytes;
         return new Thread(() => Run(body, size), size) { IsBackground = true, Name = "guest" };
     }
 
@@ -68,8 +68,9 @@ public static unsafe class GuestThread
     private static void Run(Action body, int size)
     {
         byte here;
-        _floor = (nuint)(&here) - (nuint)size + StartBytes;
+        _floor = (nuint)(&here) - (nuint)size + StartBytes + SignalStack.Bytes;
         Invariant.Check(_floor < (nuint)(&here));
+        using var signals = new SignalStack(_floor - SignalStack.Bytes);
         MappingBudget.Process.Add(MappingBudget.PerThread);
         body();
         MappingBudget.Process.Add(-MappingBudget.PerThread);

@@ -11,6 +11,9 @@ public sealed class Imports
 {
     private readonly Dictionary<(string Module, string Name), object> _items = [];
 
+    /// <summary>What WASI offers, for a component, which brings its own implementation.</summary>
+    internal object? WasiOptions { get; set; }
+
     /// <summary>Offers a host function.</summary>
     public Imports Function(string module, string name, Delegate function)
     {

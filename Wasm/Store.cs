@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Wasm.Platform;
 using Wetware.Wasm.Runtime;
 
 namespace Wetware.Wasm;
@@ -57,6 +58,9 @@ public sealed unsafe class Store : IDisposable
 
     /// <summary>The number of instances in the store.</summary>
     public int Instances { get; private set; }
+
+    /// <summary>The id of the child process in which a component of the store runs now; 0 for none. Any thread can read it.</summary>
+    public int ChildProcessId { get; internal set; }
 
     internal Fuel Fuel { get; }
 
@@ -122,6 +126,8 @@ public sealed unsafe class Store : IDisposable
             throw new LinkException($"more than {nameof(StoreOptions.InstancesMax)} = {Options.InstancesMax} allows");
         }
 
+        // Also an instance without a memory can keep a thread.
+        MappingBudget.Process.Take(0);
         Instances++;
     }
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Globalization;
 using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Wasm;
@@ -10,7 +11,7 @@ namespace Wetware.Wasmtime;
 internal static class ChildProgram
 {
     public const string Missing =
-        "a self-contained or single-file application cannot start its compiler process; set WasmtimeEngine.CompilesInProcess";
+        "a self-contained or single-file application cannot start its child process; for modules, set WasmtimeEngine.CompilesInProcess";
 
     private static readonly string s_assembly = typeof(ChildProgram).Assembly.Location;
     private static readonly string s_libraries = (AppContext.GetData("APP_CONTEXT_DEPS_FILES") as string ?? "").Split(';')[0];
@@ -21,12 +22,47 @@ internal static class ChildProgram
 
     public static bool CanStart { get; } = Array.TrueForAll([s_assembly, s_libraries, s_runtime, s_dotnet], File.Exists);
 
+    /// <summary>The entry of the child. With the id of its parent, it runs a component. Otherwise it is a compiler.</summary>
+    public static void Main(string[] arguments)
+    {
+        if (arguments is [var parent])
+        {
+            ComponentMain.Run(int.Parse(parent, CultureInfo.InvariantCulture));
+        }
+        else
+        {
+            CompilerMain.Run();
+        }
+    }
+
+    /// <summary>Kills a child, and releases its pipes.</summary>
+    public static void End(Process child)
+    {
+        child.Kill();
+        child.WaitForExit();
+        child.StandardInput.BaseStream.Dispose();
+        child.StandardOutput.Dispose();
+        child.StandardError.Dispose();
+        child.Dispose();
+    }
+
+    /// <summary>Says how a child ended that has not answered.</summary>
+    public static string Crash(Process child)
+    {
+        child.Kill();
+        child.WaitForExit();
+        return $"ended with code {child.ExitCode} {child.StandardError.ReadToEnd().Trim().Split('\n')[0]}".TrimEnd();
+    }
+
     /// <summary>All standard streams of the child are pipes.</summary>
     /// <exception cref="ModuleException">The system refuses the process.</exception>
-    public static Process Start()
+    public static Process Start(params string[] arguments)
     {
-        Invariant.Check(typeof(ChildProgram).Assembly.EntryPoint?.Name == nameof(CompilerMain.Main));
-        var start = new ProcessStartInfo(s_dotnet, ["exec", "--runtimeconfig", s_runtime, "--depsfile", s_libraries, s_assembly])
+        Invariant.Check(typeof(ChildProgram).Assembly.EntryPoint?.Name == nameof(Main));
+        var start = new ProcessStartInfo(
+            s_dotnet,
+            ["exec", "--runtimeconfig", s_runtime, "--depsfile", s_libraries, s_assembly, .. arguments]
+        )
         {
             UseShellExecute = false,
             RedirectStandardInput = true,

@@ -20,13 +20,10 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
     /// <summary>The caller owns the result.</summary>
     public nint Compile(ReadOnlySpan<byte> bytes, EngineSettings settings, CompileOptions options, bool isInProcess)
     {
-        var cache = options.Cache;
+        var (cache, platform) = (options.Cache, RuntimeInformation.RuntimeIdentifier);
         var key = cache is null
             ? ""
-            : CodeCache.Key(
-                bytes,
-                $"wasmtime {Library.Version} {RuntimeInformation.RuntimeIdentifier} {settings.Fuel} {settings.Version3}"
-            );
+            : CodeCache.Key(bytes, $"wasmtime {Library.Version} {platform} {settings.Fuel} {settings.Version3} {settings.UsesImages}");
 
         // The library refuses code for a processor with other features. That code is then replaced.
         if (
@@ -57,6 +54,11 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
         }
 
         using var owned = new Owned(compiled, delete);
+        return Serialize(compiled);
+    }
+
+    public byte[] Serialize(nint compiled)
+    {
         Faults.ThrowIfUnlinked(serialize(compiled, out var code));
         var copy = code.Bytes.ToArray();
         ModuleApi.DeleteBytes(ref code);

@@ -10,25 +10,28 @@ internal static class CompilerMain
     private const int Niceness = 5;
 
     /// <summary>This thread keeps reading, so that it notices the end of the parent during a compilation too.</summary>
-    public static void Main()
+    public static void Run()
     {
         HostThread.LowerPriority(Niceness);
         using var input = new BinaryReader(Console.OpenStandardInput());
         using var output = new BinaryWriter(Console.OpenStandardOutput());
-        while (input.BaseStream.ReadByte() is var fuel and >= 0)
+        while (input.BaseStream.ReadByte() is var isComponent and >= 0)
         {
-            var settings = new EngineSettings(fuel != 0, input.ReadBoolean(), input.ReadInt32());
+            var settings = EngineSettings.Read(input);
             var bytes = input.ReadBytes(input.ReadInt32());
-            new Thread(() => Answer(output, bytes, settings)) { IsBackground = true }.Start();
+            new Thread(() => Answer(isComponent != 0 ? Compiler.Components : Compiler.Modules, output, bytes, settings))
+            {
+                IsBackground = true,
+            }.Start();
         }
     }
 
-    private static void Answer(BinaryWriter output, byte[] bytes, EngineSettings settings)
+    private static void Answer(Compiler compiler, BinaryWriter output, byte[] bytes, EngineSettings settings)
     {
         var (refusal, code) = ("", Array.Empty<byte>());
         try
         {
-            code = Compiler.Modules.Translate(bytes, settings);
+            code = compiler.Translate(bytes, settings);
         }
         catch (ModuleException refused)
         {

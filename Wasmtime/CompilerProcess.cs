@@ -48,7 +48,7 @@ internal sealed class CompilerProcess : IDisposable
         catch (IOException)
         {
             options.Cancellation.ThrowIfCancellationRequested();
-            throw new ModuleException(ModuleFault.LimitExceeded, compiler._excess ?? compiler.Crash());
+            throw new ModuleException(ModuleFault.LimitExceeded, compiler._excess ?? $"the compiler {ChildProgram.Crash(compiler._child)}");
         }
         finally
         {
@@ -57,15 +57,7 @@ internal sealed class CompilerProcess : IDisposable
         }
     }
 
-    public void Dispose()
-    {
-        _child.Kill();
-        _child.WaitForExit();
-        _child.StandardInput.BaseStream.Dispose();
-        _child.StandardOutput.Dispose();
-        _child.StandardError.Dispose();
-        _child.Dispose();
-    }
+    public void Dispose() => ChildProgram.End(_child);
 
     private (string Refusal, byte[] Code) Ask(ReadOnlySpan<byte> bytes, EngineSettings settings, CompileOptions options)
     {
@@ -76,9 +68,8 @@ internal sealed class CompilerProcess : IDisposable
             using var checks = new Timer(_ => Check(), null, CheckMilliseconds, CheckMilliseconds);
             using var cancellation = options.Cancellation.Register(_child.Kill);
             var (request, answer) = (new BinaryWriter(_child.StandardInput.BaseStream), new BinaryReader(_child.StandardOutput.BaseStream));
-            request.Write(settings.Fuel);
-            request.Write(settings.Version3);
-            request.Write(settings.StackBytes);
+            request.Write(ComponentModule.Matches(bytes));
+            settings.Write(request);
             request.Write(bytes.Length);
             request.Write(bytes);
             request.Flush();
@@ -133,12 +124,5 @@ internal sealed class CompilerProcess : IDisposable
         {
             return default;
         }
-    }
-
-    private string Crash()
-    {
-        _child.Kill();
-        _child.WaitForExit();
-        return $"the compiler ended with code {_child.ExitCode} {_child.StandardError.ReadToEnd().Trim().Split('\n')[0]}".TrimEnd();
     }
 }

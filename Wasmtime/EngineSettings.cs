@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
+using Wetware.Wasm;
 using Wetware.Wasmtime.Interop;
 
 namespace Wetware.Wasmtime;
 
 /// <summary>What Wasmtime fixes for a whole native engine. A process uses few settings, and keeps one engine for each.</summary>
-internal sealed record EngineSettings(bool Fuel, bool Version3, int StackBytes, int PooledInstances = 0)
+internal sealed record EngineSettings(bool Fuel, bool Version3, bool UsesImages, int StackBytes, int PooledInstances = 0)
 {
     // Elements of a pooled table, for which each slot reserves addresses. Large programs have about 50,000.
     private const int PooledTableElements = 1 << 20;
@@ -14,11 +15,27 @@ internal sealed record EngineSettings(bool Fuel, bool Version3, int StackBytes, 
 
     public nint Engine => s_engines.GetOrAdd(this, static settings => new Lazy<nint>(settings.Create)).Value;
 
+    public static EngineSettings Of(CompileOptions options, int pooledInstances = 0) =>
+        new(options.Fuel, options.Version3, options.UsesImages, StoreOptions.Default.StackBytes, pooledInstances);
+
+    public static EngineSettings Read(BinaryReader reader) =>
+        new(reader.ReadBoolean(), reader.ReadBoolean(), reader.ReadBoolean(), reader.ReadInt32());
+
+    /// <summary>For a child process, which needs no pool.</summary>
+    public void Write(BinaryWriter writer)
+    {
+        writer.Write(Fuel);
+        writer.Write(Version3);
+        writer.Write(UsesImages);
+        writer.Write(StackBytes);
+    }
+
     private nint Create()
     {
         var config = EngineApi.NewConfig();
         EngineApi.SetEpochs(config, true);
         EngineApi.SetFuel(config, Fuel);
+        EngineApi.SetImages(config, UsesImages);
         EngineApi.SetStack(config, StackBytes);
 
         // No such stack is ever made, but the library ends the process if it would be too small.

@@ -1,11 +1,15 @@
 using Wetware.Wasm;
 using Wetware.Wasm.Binary;
+using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasmtime;
 
 /// <summary>How many memories and tables a module defines. Wasmtime limits each alone, so a store's limit is divided among them.</summary>
-internal readonly record struct Outline(int Memories, int Tables)
+internal readonly record struct Outline(int Memories, int Tables, bool MayHaveHeap)
 {
+    private const byte ArrayType = 0x5e;
+    private const byte StructType = 0x5f;
+
     /// <summary>Reads the head of each section, and checks the limits that bound the work of the compiler.</summary>
     public static Outline Of(ReadOnlySpan<byte> bytes, ModuleLimits limits)
     {
@@ -33,7 +37,10 @@ internal readonly record struct Outline(int Memories, int Tables)
                 9 or 11 => Count(ref section, nameof(limits.SegmentsMax), limits.SegmentsMax),
                 _ => 0,
             };
-            outline = new Outline(id == 5 ? count : outline.Memories, id == 4 ? count : outline.Tables);
+
+            // Exceptions, arrays and structs live on a heap. Another byte that looks like their types only makes the estimate too high.
+            var allocates = id == 13 || (id == 1 && section.Take((uint)section.Remaining).ContainsAny(ArrayType, StructType));
+            outline = new Outline(id == 5 ? count : outline.Memories, id == 4 ? count : outline.Tables, outline.MayHaveHeap || allocates);
             for (var body = 0; id == 10 && body < count; body++)
             {
                 section.Sub((uint)Count(ref section, nameof(limits.BodyBytesMax), limits.BodyBytesMax));
@@ -42,6 +49,11 @@ internal readonly record struct Outline(int Memories, int Tables)
 
         return outline;
     }
+
+    /// <summary>The memory mappings of an instance.</summary>
+    public int Mappings(bool usesImages) =>
+        (Math.Max(Memories, 1) * (MappingBudget.PerMemory + (usesImages ? MappingBudget.PerImage : 0)))
+        + (MayHaveHeap ? MappingBudget.PerMemory : 0);
 
     private static int Count(ref ByteReader section, string name, int most) =>
         section.U32() is var count && count <= most ? (int)count : throw section.Limit(name, most);

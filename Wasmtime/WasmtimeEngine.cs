@@ -6,7 +6,8 @@ namespace Wetware.Wasmtime;
 
 /// <summary>
 /// Compiles WebAssembly 3.0 to machine code with Wasmtime. The native library is loaded at the first use. The compiler runs in a
-/// child process with a low priority, which is killed when it exceeds a limit or is cancelled.
+/// child process with a low priority, which is killed when it exceeds a limit or is cancelled. A component of the world
+/// <c>wasi:cli/command</c> compiles to a module with <c>_start</c>, which runs it in a child process.
 /// </summary>
 public sealed class WasmtimeEngine : IEngine
 {
@@ -37,5 +38,7 @@ public sealed class WasmtimeEngine : IEngine
 
     /// <inheritdoc/>
     public IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null) =>
-        new WasmtimeModule(bytes.Span, options ?? CompileOptions.Default, CompilesInProcess, PooledInstances);
+        ComponentModule.Matches(bytes.Span)
+            ? new ComponentModule(bytes.Span, options ?? CompileOptions.Default, CompilesInProcess)
+            : new WasmtimeModule(bytes.Span, options ?? CompileOptions.Default, CompilesInProcess, PooledInstances);
 }

@@ -40,8 +40,9 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
     {
         (Store, _settings, _signatures, _imports) = (store, settings, signatures, imports);
         var (engine, memories) = (settings.Engine, Math.Max(outline.Memories, 1));
-        MappingBudget.Process.Take(memories * MappingBudget.PerMemory);
-        _native = Own(StoreApi.New(engine, 0, 0), memories * MappingBudget.PerMemory);
+        var mappings = outline.Mappings(settings.UsesImages);
+        MappingBudget.Process.Take(mappings);
+        _native = Own(StoreApi.New(engine, 0, 0), mappings);
         _context = StoreApi.Context(_native.Pointer);
         var bytes = (long)store.Options.MemoryPagesMax * Memory.PageBytes;
         StoreApi.Limit(_native.Pointer, bytes / memories, store.Options.TableElementsMax / Math.Max(outline.Tables, 1), -1, -1, -1);

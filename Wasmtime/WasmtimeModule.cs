@@ -21,7 +21,7 @@ internal sealed unsafe class WasmtimeModule : IModule
     public WasmtimeModule(ReadOnlySpan<byte> bytes, CompileOptions options, bool isInProcess, int pooledInstances)
     {
         _outline = Outline.Of(bytes, options.Limits);
-        _settings = new EngineSettings(options.Fuel, options.Version3, StoreOptions.Default.StackBytes, pooledInstances);
+        _settings = EngineSettings.Of(options, pooledInstances);
         var module = Compiler.Modules.Compile(bytes, _settings, options, isInProcess);
         ModuleApi.ImageRange(module, out var start, out var end);
         Invariant.Check(start <= end);

@@ -70,6 +70,8 @@ internal sealed class Child : IDisposable
 
     public StreamReader Output => _process.StandardOutput;
 
+    public int Id => _process.Id;
+
     /// <summary>The processor time and memory of the process.</summary>
     public (TimeSpan Processor, long ResidentBytes) Usage
     {

@@ -103,9 +103,16 @@ internal sealed class SessionRights
     {
         if (!Allows(service, action, name))
         {
-            throw Denied(name.Length > 0 ? $"{service}.{action}={name}" : $"{service}.{action}");
+            throw Denied(
+                name.Length > 0 ? $"{service}.{action}={name}"
+                : action.Length > 0 ? $"{service}.{action}"
+                : service
+            );
         }
     }
+
+    /// <summary>What the account has of a service, as <see cref="Restrict"/> reads it.</summary>
+    public IReadOnlyList<string> Describe(string service) => _grant.Describe([service]);
 
     /// <summary>Explains why a grant is missing.</summary>
     public WetwareException Denied(string missing) => new(FailureReason.Denied, $"'{missing}' is not granted to peer {Account} by {Rule}");

@@ -58,11 +58,7 @@ internal static class ModuleDecoder
 
         if (reader.FixedU32() != Version)
         {
-            throw new ModuleException(
-                ModuleFault.Malformed,
-                sizeof(uint),
-                "unknown binary version; a component needs 'ww run' with Wasmtime"
-            );
+            throw new ModuleException(ModuleFault.Malformed, sizeof(uint), "unknown binary version; a component needs the engine wasmtime");
         }
     }
 

@@ -14,7 +14,9 @@ internal sealed record FunctionFacts(bool Calls, bool Loops, bool UsesMemory, In
     {
         var (calls, loops, memory) = (false, false, false);
         var zeros = IntegerTypes.None;
-        var costs = options.Fuel ? new List<int> { 0 } : null;
+
+        // The entry into the function costs one unit.
+        var costs = options.Fuel ? new List<int> { 1 } : null;
         var reader = new InstructionReader(new ByteReader(body.Code.Span, body.Offset), options.Limits);
         while (!reader.AtEnd)
         {
@@ -25,7 +27,7 @@ internal sealed record FunctionFacts(bool Calls, bool Loops, bool UsesMemory, In
             zeros |= HiddenZero(opcode);
             if (costs is not null)
             {
-                costs[^1]++;
+                costs[^1] += Cost(opcode);
                 if (EndsRun(opcode))
                 {
                     costs.Add(0);
@@ -53,6 +55,10 @@ internal sealed record FunctionFacts(bool Calls, bool Loops, bool UsesMemory, In
                 or Op.Unreachable
                 or Op.ReturnCall
                 or Op.ReturnCallIndirect;
+
+    /// <summary>The prices of Wasmtime, so that a limit means the same on both engines. Instructions without code are free.</summary>
+    private static int Cost(int opcode) =>
+        opcode is Op.Nop or Op.Drop or Op.Block or Op.Loop or Op.Unreachable or Op.Else or Op.End or Op.Return ? 0 : 1;
 
     private static IntegerTypes HiddenZero(int opcode) =>
         opcode switch

@@ -5,22 +5,28 @@ namespace Wetware.Wasm.Platform;
 
 /// <summary>
 /// Counts the memory mappings of guests. Linux limits them for each process, and the runtime ends the process if it cannot get one for
-/// itself. So guests get three quarters. Safe for concurrent use.
+/// itself. So guests get four fifths. Safe for concurrent use.
 /// </summary>
 internal sealed class MappingBudget(long countMax)
 {
-    /// <summary>Mappings of a linear memory: its image, the pages before and behind it, and the reserved rest.</summary>
-    public const int PerMemory = 4;
+    /// <summary>Mappings of a linear memory: its pages, and the reserved addresses before and behind them.</summary>
+    public const int PerMemory = 3;
 
-    /// <summary>Mappings of a thread: its stack, and the signal stacks of the runtime and of an engine, each with a guard page.</summary>
-    public const int PerThread = 6;
+    /// <summary>Further mappings of a memory with an image, which divides its pages.</summary>
+    public const int PerImage = 2;
+
+    /// <summary>Mappings of a thread: its stack and its guard page. See <see cref="SignalStack"/>.</summary>
+    public const int PerThread = 2;
 
     private const string Setting = "/proc/sys/vm/max_map_count";
 
     private long _count;
 
     public static MappingBudget Process { get; } =
-        new(File.Exists(Setting) ? long.Parse(File.ReadAllText(Setting), CultureInfo.InvariantCulture) / 4 * 3 : long.MaxValue);
+        new(File.Exists(Setting) ? long.Parse(File.ReadAllText(Setting), CultureInfo.InvariantCulture) / 5 * 4 : long.MaxValue);
+
+    /// <summary>The number of guests that fit, each with a thread and a memory with an image.</summary>
+    public long GuestsWithImages => countMax / (PerThread + PerMemory + PerImage);
 
     /// <exception cref="LinkException">The budget is used up.</exception>
     public void Take(int count)

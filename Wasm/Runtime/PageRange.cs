@@ -22,6 +22,7 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
     private readonly nuint _reserved;
     private byte* _base;
     private nuint _committed;
+    private int _mappings = MappingBudget.PerMemory;
 
     public PageRange(nuint reserved)
     {
@@ -86,6 +87,8 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
     public void Place(MemoryImage image)
     {
         Core.Invariant.Check(image.Bytes <= _committed);
+        MappingBudget.Process.Take(MappingBudget.PerImage);
+        _mappings += MappingBudget.PerImage;
         var mapped = Map((nint)_base, image.Bytes, ProtReadWrite, MapPrivate | MapFixed, image.File, 0);
         GC.KeepAlive(image);
         if (mapped == -1)
@@ -115,7 +118,7 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
         {
             // Unmapping an own mapping cannot fail.
             _ = Unmap((nint)_base, _reserved);
-            MappingBudget.Process.Add(-MappingBudget.PerMemory);
+            MappingBudget.Process.Add(-_mappings);
         }
 
         _base = null;

@@ -67,6 +67,7 @@ public sealed class WasiProcess : IDisposable
     public Imports Define(Imports imports)
     {
         ArgumentNullException.ThrowIfNull(imports);
+        imports.WasiOptions = Options;
         var clocks = new Clocks(Options.Clock);
         new EnvironmentFunctions(Options, clocks).Define(imports);
         new DescriptorFunctions(_descriptors, clocks).Define(imports);

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Wetware.Wasmtime.Interop;
 
 /// <summary>Components, and Wasmtime's own WASI preview 2.</summary>
-internal static partial class ComponentApi
+internal static unsafe partial class ComponentApi
 {
     [LibraryImport(Library.Name, EntryPoint = "wasmtime_component_new")]
     public static partial nint Compile(nint engine, ReadOnlySpan<byte> bytes, nint count, out nint component);
@@ -32,9 +32,6 @@ internal static partial class ComponentApi
     [LibraryImport(Library.Name, EntryPoint = "wasmtime_component_linker_instantiate")]
     public static partial nint Instantiate(nint linker, nint context, nint component, out StoreItem instance);
 
-    [LibraryImport(Library.Name, EntryPoint = "wasmtime_component_linker_delete")]
-    public static partial void DeleteLinker(nint linker);
-
     [LibraryImport(Library.Name, EntryPoint = "wasmtime_component_instance_get_func")]
     [return: MarshalAs(UnmanagedType.U1)]
     public static partial bool Function(in StoreItem instance, nint context, nint export, out StoreItem function);
@@ -56,11 +53,11 @@ internal static partial class ComponentApi
     [LibraryImport(Library.Name, EntryPoint = "wasi_config_inherit_stdin")]
     public static partial void InheritInput(nint wasi);
 
-    [LibraryImport(Library.Name, EntryPoint = "wasi_config_inherit_stdout")]
-    public static partial void InheritOutput(nint wasi);
+    [LibraryImport(Library.Name, EntryPoint = "wasi_config_set_stdout_custom")]
+    public static partial void SetOutput(nint wasi, delegate* unmanaged<nint, byte*, nint, nint> write, nint data, nint finalizer);
 
-    [LibraryImport(Library.Name, EntryPoint = "wasi_config_inherit_stderr")]
-    public static partial void InheritError(nint wasi);
+    [LibraryImport(Library.Name, EntryPoint = "wasi_config_set_stderr_custom")]
+    public static partial void SetError(nint wasi, delegate* unmanaged<nint, byte*, nint, nint> write, nint data, nint finalizer);
 
     [LibraryImport(Library.Name, EntryPoint = "wasi_config_preopen_dir", StringMarshalling = StringMarshalling.Utf8)]
     [return: MarshalAs(UnmanagedType.U1)]

@@ -14,6 +14,9 @@ internal static partial class EngineApi
     [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_consume_fuel_set")]
     public static partial void SetFuel(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
 
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_memory_init_cow_set")]
+    public static partial void SetImages(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
+
     [LibraryImport(Library.Name, EntryPoint = "wasmtime_config_macos_use_mach_ports_set")]
     public static partial void SetMachPorts(nint config, [MarshalAs(UnmanagedType.U1)] bool isOn);
 

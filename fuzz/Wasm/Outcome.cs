@@ -6,12 +6,14 @@ namespace Wetware.Fuzz.Wasm;
 /// <summary>The result of a call, in the notation of all engines: the bits of the value, "nan", or "trap" with its kind.</summary>
 internal static class Outcome
 {
+    /// <summary>Adds the fuel of a call that returns. At a trap, the managed engine has paid ahead, and Wasmtime is behind.</summary>
     public static string Of(IInstance instance, string function, Value[] arguments)
     {
         try
         {
+            var fuel = instance.Store.FuelLeft;
             var value = instance.Call(function, arguments)[0];
-            return value.Type switch
+            var text = value.Type switch
             {
                 ValType.I32 => value.AsI32().ToString(CultureInfo.InvariantCulture),
                 ValType.I64 => value.AsI64().ToString(CultureInfo.InvariantCulture),
@@ -22,6 +24,7 @@ internal static class Outcome
                     ? "nan"
                     : BitConverter.DoubleToInt64Bits(value.AsF64()).ToString(CultureInfo.InvariantCulture),
             };
+            return fuel is null ? text : $"{text},fuel={fuel - instance.Store.FuelLeft}";
         }
         catch (TrapException trap)
         {

@@ -53,6 +53,7 @@ internal static class WasmFuzz
             var module = CompiledModule.Compile(bytes);
             ours.Add(Outcomes(module, arguments));
             failures += Compare(seed + (ulong)i, ours[i], "wasmtime", Outcomes(new WasmtimeEngine().Compile(bytes), arguments));
+            failures += CompareFuel(seed + (ulong)i, bytes, arguments);
             var calls = arguments.Select(
                 (values, f) =>
                     new
@@ -80,14 +81,22 @@ internal static class WasmFuzz
         }
 
         var traps = ours.Sum(static all => all.Count(static said => said[0] == 't'));
-        var rivals = theirs is null ? "Wasmtime (node is not installed)" : "Wasmtime and node";
+        var rivals = theirs is null ? "Wasmtime (also fuel; node is not installed)" : "Wasmtime (also fuel) and node";
         Console.WriteLine($"{count} modules compared with {rivals}, {ours.Sum(static all => all.Length - 1)} calls, {traps} traps");
         return failures;
     }
 
-    private static string[] Outcomes(IModule module, Value[][] arguments)
+    /// <summary>Counting changes the code, so this is a run of its own. Node.js has no fuel.</summary>
+    private static int CompareFuel(ulong seed, byte[] bytes, Value[][] arguments)
     {
-        using var store = new Store();
+        return Compare(seed, Counted(new ManagedEngine()), "wasmtime", Counted(new WasmtimeEngine()));
+
+        string[] Counted(IEngine engine) => Outcomes(engine.Compile(bytes, new CompileOptions { Fuel = true }), arguments, 1L << 60);
+    }
+
+    private static string[] Outcomes(IModule module, Value[][] arguments, long? fuel = null)
+    {
+        using var store = new Store(new StoreOptions { Fuel = fuel });
         var instance = module.Instantiate(store, new Imports());
         return [.. arguments.Select((values, f) => Outcome.Of(instance, $"f{f}", values)), Outcome.Sum(instance)];
     }

@@ -22,7 +22,7 @@ internal sealed class SchedulerNode : IAsyncDisposable
     {
         Node = node;
         _app = app;
-        var worker = new Worker(book, node.Session, options.Lease, app.Services.GetRequiredService<ILogger<Worker>>());
+        var worker = new Worker(book, node.Session, node.Tokens, options.Lease, app.Services.GetRequiredService<ILogger<Worker>>());
         var workers = Enumerable
             .Range(0, options.Workers)
             .Select(_ => worker.RunAsync(_stop.Token))

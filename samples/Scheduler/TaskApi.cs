@@ -88,6 +88,7 @@ internal sealed class TaskApi(TaskBook book, BearerTokens? guard, TimeProvider t
             task.Timeout,
             task.Program,
             task.Submitted,
+            task.Submitter,
             Args = task.Arguments,
             Complete = task.Completions,
             Input = (object?)task.Call?.Input ?? Encoding.UTF8.GetString(task.Input),
@@ -125,7 +126,12 @@ internal sealed class TaskApi(TaskBook book, BearerTokens? guard, TimeProvider t
         {
             if (guard is not null)
             {
-                await guard.AuthorizeAsync(request.Headers.Authorization.ToString(), "queues", right, "scheduler").ConfigureAwait(false);
+                var token = request.Headers.Authorization.ToString();
+                await guard.AuthorizeAsync(token, "queues", right, "scheduler").ConfigureAwait(false);
+                if (HttpMethods.IsPost(request.Method))
+                {
+                    context.Features.Set(await guard.AuthorizeAsync(token, "processes", "", "").ConfigureAwait(false));
+                }
             }
             else if (request.Headers.Origin.Count > 0)
             {
@@ -162,6 +168,10 @@ internal sealed class TaskApi(TaskBook book, BearerTokens? guard, TimeProvider t
     private async Task<IResult> SubmitAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var (task, program) = await Submission.ReadAsync(request, time.GetUtcNow(), cancellationToken).ConfigureAwait(false);
+        if (request.HttpContext.Features.Get<TokenAccount>() is { } account)
+        {
+            task = task with { Submitter = account.Peer.ToString(), Certificate = account.Certificate, Grants = account.Grants };
+        }
 
         return await book.SubmitAsync(task, program, cancellationToken).ConfigureAwait(false) switch
         {

@@ -168,6 +168,13 @@ internal sealed class TaskBook
         }
     }
 
+    /// <summary>Puts a run behind the others. Unlike a nack, this uses up no attempt.</summary>
+    public Task PostponeAsync(Lease<RunTicket> run, TimeSpan delay, CancellationToken cancellationToken) =>
+        TryCommitAsync(
+            _session.Queues.Transaction().Ack(run).Publish(Runs, run.Value, new PublishOptions { Delay = delay }),
+            cancellationToken
+        );
+
     /// <summary>Records the runs that ended all their workers. Writes nothing if there are none.</summary>
     public async Task BuryAsync(CancellationToken cancellationToken)
     {

@@ -37,6 +37,15 @@ internal sealed record TaskRecord
     /// <summary>Tells this task from an earlier one with the same id, whose runs may still be in the queue.</summary>
     public string Submission { get; init; } = Guid.NewGuid().ToString("N");
 
+    /// <summary>The account in whose name the runs start; null in an open cluster.</summary>
+    public string? Submitter { get; init; }
+
+    /// <summary>The membership certificate of that account, which has its roles.</summary>
+    public ReadOnlyMemory<byte> Certificate { get; init; }
+
+    /// <summary>Its limits at the submission. They also apply on a worker with another policy.</summary>
+    public IReadOnlyList<string> Grants { get; init; } = [];
+
     public DateTimeOffset Submitted { get; init; }
 
     /// <summary>The number of runs that have ended, for any reason.</summary>

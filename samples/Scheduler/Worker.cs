@@ -2,11 +2,12 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host;
 
 namespace Wetware.Samples.Scheduler;
 
 /// <summary>Takes runs from the queue one after another, runs their programs on its node, and records the results.</summary>
-internal sealed partial class Worker(TaskBook book, WetwareSession session, TimeSpan lease, ILogger logger)
+internal sealed partial class Worker(TaskBook book, WetwareSession session, BearerTokens accounts, TimeSpan lease, ILogger logger)
 {
     private const int ReasonCharsMax = 512;
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
@@ -71,7 +72,8 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Time
             )
             {
                 var record = await ExecuteAsync(run, task, program, held.Token).ConfigureAwait(false);
-                await book.RecordAsync(run, record, held.Token).ConfigureAwait(false);
+                var settled = record is null ? book.PostponeAsync(run, s_pause, held.Token) : book.RecordAsync(run, record, held.Token);
+                await settled.ConfigureAwait(false);
             }
             else
             {
@@ -115,39 +117,42 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Time
         }
     }
 
-    private async Task<RunRecord> ExecuteAsync(Lease<RunTicket> run, TaskRecord task, Cid program, CancellationToken cancellationToken)
+    /// <summary>Runs the program in the name of its submitter. Returns null if the account or the node runs too many at present.</summary>
+    private async Task<RunRecord?> ExecuteAsync(Lease<RunTicket> run, TaskRecord task, Cid program, CancellationToken cancellationToken)
     {
         using var input = new MemoryStream(task.Input, writable: false);
         using var output = new RunOutput(Limits.OutputBytesMax);
         using var error = new RunOutput(Limits.ErrorBytesMax);
-        var began = DateTimeOffset.UtcNow;
-        RemoteProcess process;
+        var request = new ProcessRequest(task.Call is { } call ? [$"{call.Input}", $"{call.Difficulty}"] : task.Arguments)
+        {
+            Function = task.Call is null ? "" : TaskCall.Function,
+            Input = input,
+            Output = output,
+            Error = error,
+        };
+        var (began, hasStarted) = (DateTimeOffset.UtcNow, false);
         try
         {
-            process = await session
-                .Processes.StartAsync(
-                    program,
-                    new ProcessRequest(task.Call is { } call ? [$"{call.Input}", $"{call.Difficulty}"] : task.Arguments)
-                    {
-                        Function = task.Call is null ? "" : TaskCall.Function,
-                        Input = input,
-                        Output = output,
-                        Error = error,
-                    },
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
+            var account = task.Submitter is null ? null : new TokenAccount(PeerId.Parse(task.Submitter), task.Certificate, task.Grants);
+            return await (account is null ? RunInAsync(session) : accounts.ImpersonateAsync(account, RunInAsync)).ConfigureAwait(false);
         }
-        catch (WetwareException refused)
+        catch (WetwareException refused) when (!hasStarted)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return Record(RunEnding.Refused, null, refused.Message);
+            return refused is { Reason: FailureReason.Exhausted, Limit.Value: > 0 } or { Reason: FailureReason.Unavailable }
+                ? null
+                : Record(RunEnding.Refused, null, refused.Message);
         }
 
-        using var held = process;
-        var (ended, exitCode, reason) = await FinishAsync(process, output, TimeSpan.FromSeconds(task.Timeout), cancellationToken)
-            .ConfigureAwait(false);
-        return Record(ended, exitCode, reason) with { Result = (await process.WaitAsync(cancellationToken).ConfigureAwait(false)).Results };
+        async Task<RunRecord> RunInAsync(WetwareSession owner)
+        {
+            using var process = await owner.Processes.StartAsync(program, request, cancellationToken).ConfigureAwait(false);
+            hasStarted = true;
+            var (ended, exitCode, reason) = await FinishAsync(process, output, TimeSpan.FromSeconds(task.Timeout), cancellationToken)
+                .ConfigureAwait(false);
+            var outcome = await process.WaitAsync(cancellationToken).ConfigureAwait(false);
+            return Record(ended, exitCode, reason) with { Result = outcome.Results };
+        }
 
         RunRecord Record(RunEnding ending, uint? exitCode, string reason) =>
             new(

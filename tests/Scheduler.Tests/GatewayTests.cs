@@ -10,6 +10,19 @@ namespace Wetware.Scheduler.Tests;
 
 public sealed class GatewayTests : IDisposable
 {
+    private const string Policy = """
+        [role.reader]
+        queues.read = 'scheduler'
+        [role.writer]
+        queues = ['scheduler']
+        [role.runner]
+        queues = ['scheduler']
+        processes = { count-max = 1, wall-time-max = '300ms' }
+        """;
+
+    // A program that loops for ever.
+    private const string Spin = "0061736D0100000001040160000003020100070A01065F737461727400000A0901070003400C000B0B";
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("ww-test-");
     private readonly CancellationTokenSource _patience = new(TimeSpan.FromMinutes(3));
     private readonly int _port = FreePort();
@@ -40,30 +53,47 @@ public sealed class GatewayTests : IDisposable
 
         using var submitted = await http.PostAsync("tasks", form, _patience.Token);
         Assert.Equal(HttpStatusCode.Created, submitted.StatusCode);
-        JsonArray runs;
-        while ((runs = JsonNode.Parse(await http.GetStringAsync("tasks/task1", _patience.Token))!["runs"]!.AsArray()).Count < 3)
-        {
-            await Task.Delay(200, _patience.Token);
-        }
-
+        var runs = await RunsAsync(http, 3);
         Assert.All(runs, run => Assert.Equal("2832", $"{run!["result"]}"));
         Assert.DoesNotContain(runs, run => $"{run!["worker"]}" == $"{gateway.Node.Peer}");
     }
 
     [Fact]
-    public async Task In_a_closed_cluster_the_policy_decides_about_each_request()
+    public async Task In_a_closed_cluster_the_policy_decides_about_each_request_and_limits_each_run()
     {
         using var authority = PeerKey.Create();
         using var stranger = PeerKey.Create();
         var (policy, end) = (Path.Combine(_folder.FullName, "policy.toml"), DateTimeOffset.UtcNow.AddDays(1));
-        await File.WriteAllTextAsync(policy, "[role.reader]\nqueues.read = 'scheduler'\n[role.writer]\nqueues = ['scheduler']");
+        await File.WriteAllTextAsync(policy, Policy);
         _ = (Token("a", "node"), Token("b", "node"));
         await using var gateway = await StartAsync("a", "--gateway", "--authority", $"{authority.Peer}", "--policy", policy);
-        await using var worker = await StartAsync("b", "--dial", $"{gateway.Node.Peer}", "--authority", $"{authority.Peer}");
+        await using var worker = await StartAsync(
+            "b",
+            "--dial",
+            $"{gateway.Node.Peer}",
+            "--authority",
+            $"{authority.Peer}",
+            "--workers",
+            "2"
+        );
         Assert.Equal((401, 401), await AskAsync("none"));
         Assert.Equal((403, 403), await AskAsync(LoginToken.Sign(stranger, "ww", end)));
         Assert.Equal((200, 403), await AskAsync(Token("c", "reader")));
         Assert.Equal((200, 404), await AskAsync(Token("d", "writer")));
+        using var writer = Http(Token("d", "writer"));
+        using var runner = Http(Token("e", "runner"));
+        using var form = new MultipartFormDataContent
+        {
+            { new ByteArrayContent(Convert.FromHexString(Spin)), "wasm", "spin.wasm" },
+            { new StringContent("task1"), "id" },
+            { new StringContent("2"), "repeats" },
+        };
+        Assert.Equal(HttpStatusCode.Forbidden, (await writer.PostAsync("tasks", null, _patience.Token)).StatusCode);
+        Assert.Equal(HttpStatusCode.Created, (await runner.PostAsync("tasks", form, _patience.Token)).StatusCode);
+        Assert.All(await RunsAsync(runner, 2), run => Assert.StartsWith("time exhausted", $"{run!["reason"]}", StringComparison.Ordinal));
+
+        HttpClient Http(string token) =>
+            new() { BaseAddress = gateway.Url, DefaultRequestHeaders = { Authorization = new("Bearer", token) } };
 
         string Token(string name, string role)
         {
@@ -77,7 +107,7 @@ public sealed class GatewayTests : IDisposable
 
         async Task<(int Read, int Write)> AskAsync(string token)
         {
-            using var http = new HttpClient { BaseAddress = gateway.Url, DefaultRequestHeaders = { Authorization = new("Bearer", token) } };
+            using var http = Http(token);
             return ((int)(await http.GetAsync("tasks")).StatusCode, (int)(await http.DeleteAsync("tasks/x")).StatusCode);
         }
     }
@@ -86,6 +116,17 @@ public sealed class GatewayTests : IDisposable
     {
         using var socket = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         return ((IPEndPoint)socket.Client.LocalEndPoint!).Port;
+    }
+
+    private async Task<JsonArray> RunsAsync(HttpClient http, int count)
+    {
+        JsonArray runs;
+        while ((runs = JsonNode.Parse(await http.GetStringAsync("tasks/task1", _patience.Token))!["runs"]!.AsArray()).Count < count)
+        {
+            await Task.Delay(200, _patience.Token);
+        }
+
+        return runs;
     }
 
     private Task<SchedulerNode> StartAsync(string name, params string[] role) =>

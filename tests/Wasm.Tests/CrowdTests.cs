@@ -19,4 +19,40 @@ public class CrowdTests
         using var store = new Store();
         Assert.Equal(3, module.Instantiate(store, new Imports()).Call("recurse", Value.From(3))[0].AsI32());
     }
+
+    [Theory]
+    [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
+    public void Ten_thousand_guests_fit_the_default_of_Linux_and_leave_no_mappings_behind(string engine)
+    {
+        const int Count = 600;
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux limits mappings");
+        var text = $"""(module (import "h" "wait" (func)) (start 0) (memory 2) (data (i32.const 9000) "{new string('x', 9000)}"))""";
+        var module = Guests.Engine(engine).Compile(Wat.Bytes(text), new CompileOptions { ExpectedInstances = int.MaxValue });
+        _ = Crowd(module, 40);
+        var before = Mappings();
+        Assert.InRange(Crowd(module, Count) - before, Count, 6 * Count);
+
+        // A thread releases its stacks a moment after it was joined.
+        Assert.True(SpinWait.SpinUntil(() => Mappings() - before < Count, TimeSpan.FromMinutes(1)));
+    }
+
+    private static int Mappings() => File.ReadLines("/proc/self/maps").Count();
+
+    /// <summary>Returns the mappings of the process while so many guests wait.</summary>
+    private static int Crowd(IModule module, int count)
+    {
+        var mappings = 0;
+        using var all = new Barrier(count, _ => mappings = Mappings());
+        var imports = new Imports().Function("h", "wait", () => all.SignalAndWait());
+        var threads = Enumerable.Range(0, count).Select(_ => GuestThread.Create(Wait, StoreOptions.Default)).ToList();
+        threads.ForEach(static thread => thread.Start());
+        threads.ForEach(static thread => thread.Join());
+        return mappings;
+
+        void Wait()
+        {
+            using var store = new Store();
+            _ = module.Instantiate(store, imports);
+        }
+    }
 }

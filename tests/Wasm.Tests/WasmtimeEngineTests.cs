@@ -1,5 +1,4 @@
 using Wetware.Testing;
-using Wetware.Wasm.Wasi;
 using Wetware.Wasmtime;
 using Wetware.Wasmtime.Interop;
 
@@ -37,25 +36,6 @@ public sealed class WasmtimeEngineTests() : EngineContract(new WasmtimeEngine())
         );
         Assert.Equal(TrapKind.Other, Guests.TrapOf(() => hungry.Call("go")));
         Assert.Equal(TrapKind.Other, Guests.TrapOf(() => Start("""(tag $t) (func (export "go") (throw $t))""").Call("go")));
-    }
-
-    [Theory]
-    [InlineData(0u)]
-    [InlineData(1u)]
-    public async Task A_component_ends_with_its_result(uint code)
-    {
-        var component = Wat.Bytes(
-            $"""
-            (component
-              (core module $m (func (export "run") (result i32) i32.const {code}))
-              (core instance $i (instantiate $m))
-              (func $run (result (result)) (canon lift (core func $i "run")))
-              (instance $cli (export "run" (func $run)))
-              (export "wasi:cli/run@0.2.3" (instance $cli)))
-            """
-        );
-        Assert.True(WasmtimeComponent.IsComponent(component));
-        Assert.Equal(code, await WasmtimeComponent.RunAsync(component, new WasiOptions(), StoreOptions.Default, CompileOptions.Default));
     }
 
     [Fact]

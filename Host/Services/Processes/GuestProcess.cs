@@ -115,6 +115,7 @@ internal sealed class GuestProcess : IDisposable
         try
         {
             using var thread = Thread = ProcessorShares.Enter(Group.Budget.Account, ReservedProcessors);
+            thread?.Store = _store;
             using var leases = new ExecutorLeases();
             using var vat = _spec.HasSocket
                 ? new GuestVat(new BootContextServer(this, _spec.Session, _spec.NewExecutor(Pid), _spec.HasExecutor, leases))

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>The scheduler of Linux, for the threads of this process. A call for a thread that has ended has no effect.</summary>
+/// <summary>The scheduler of Linux, for this process and its children. A call for a thread that has ended has no effect.</summary>
 internal static unsafe partial class LinuxThreads
 {
     // Longer than the slice of ordinary threads, which is at most 3 ms.
@@ -11,7 +11,6 @@ internal static unsafe partial class LinuxThreads
     private const ulong ResetOnFork = 1;
     private const int AttributeBytes = 48;
     private const int MaskBytes = 128;
-    private const string Tasks = "/proc/self/task";
 
     /// <summary>The id of this thread; 0 on other systems.</summary>
     public static int Current =>
@@ -21,14 +20,17 @@ internal static unsafe partial class LinuxThreads
 
     private static bool IsX64 => RuntimeInformation.ProcessArchitecture == Architecture.X64;
 
-    /// <summary>The ids of all threads; none if the process has no descriptor left.</summary>
-    public static HashSet<int> List()
+    /// <summary>The ids of all threads of a process; none if it has ended, or if no descriptor is left.</summary>
+    public static HashSet<int> List(int process)
     {
         try
         {
-            return [.. Directory.EnumerateFileSystemEntries(Tasks).Select(static path => (int)Number(Path.GetFileName(path)))];
+            return
+            [
+                .. Directory.EnumerateFileSystemEntries($"/proc/{process}/task").Select(static path => (int)Number(Path.GetFileName(path))),
+            ];
         }
-        catch (IOException)
+        catch (Exception ended) when (ended is IOException or UnauthorizedAccessException)
         {
             return [];
         }
@@ -40,7 +42,7 @@ internal static unsafe partial class LinuxThreads
         try
         {
             // The fields after the name; see proc_pid_stat(5).
-            return File.ReadAllText($"{Tasks}/{thread}/stat").Split(") ")[^1].Split(' ', 9) is { Length: 9 } fields
+            return File.ReadAllText($"/proc/{thread}/task/{thread}/stat").Split(") ")[^1].Split(' ', 9) is { Length: 9 } fields
                 ? (fields[0] == "R", Number(fields[7]))
                 : default;
         }
@@ -50,11 +52,26 @@ internal static unsafe partial class LinuxThreads
         }
     }
 
-    public static TimeSpan ProcessorTime(int thread)
+    /// <summary>The resident memory of a process without the files that it maps; 0 if it has ended.</summary>
+    public static long PrivateBytes(int process)
     {
-        // The id of the clock is the one that pthread_getcpuclockid(3) returns.
+        try
+        {
+            return File.ReadAllText($"/proc/{process}/statm").Split(' ') is [_, var resident, var shared, ..]
+                ? (Number(resident) - Number(shared)) * Environment.SystemPageSize
+                : 0;
+        }
+        catch (Exception ended) when (ended is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
+
+    public static TimeSpan ProcessorTime(int id, bool isProcess = false)
+    {
+        // The id of the clock is the one that clock_getcpuclockid(3) or pthread_getcpuclockid(3) returns.
         var time = stackalloc long[2];
-        return ClockTime((~thread << 3) | 6, time) == 0
+        return ClockTime((~id << 3) | (isProcess ? 2 : 6), time) == 0
             ? new TimeSpan((time[0] * TimeSpan.TicksPerSecond) + (time[1] / TimeSpan.NanosecondsPerTick))
             : default;
     }

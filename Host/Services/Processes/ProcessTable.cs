@@ -20,6 +20,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
 
     private readonly Lock _lock = new();
     private readonly Dictionary<uint, GuestProcess> _live = [];
+    private readonly Dictionary<PeerId, int> _accounts = [];
     private readonly HashSet<Task> _ending = [];
     private readonly Quotas _quotas = new(options);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -230,7 +231,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
                 ReservedProcessors = options.ReservedProcessors,
             };
             _live.GetValueOrDefault(parent)?.HasHadChildren = true;
-            group.Budget.Processes++;
+            Charge(group.Budget, 1);
             Invariant.Check(group.Budget.Processes <= _live.Count + 1);
             _live.Add(process.Pid, process);
             Invariant.Check(parent == Root || _live.ContainsKey(parent));
@@ -242,7 +243,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     /// <summary>An account can log in several times, so its programs are counted in all of its sessions.</summary>
     private void CheckAccount(SessionBudget budget)
     {
-        var own = budget.Account.IsNone ? 0 : _live.Values.Count(process => process.Group.Budget.Account == budget.Account);
+        var own = budget.Account.IsNone ? 0 : _accounts.GetValueOrDefault(budget.Account);
         if (own >= Math.Max(1, options.CountMax / 4 * 3))
         {
             throw new WetwareException(FailureReason.Exhausted, $"peer {budget.Account} already runs {own} processes on this node")
@@ -257,6 +258,15 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
             {
                 Limit = new ExceededLimit($"{ServiceNames.Processes}.{ProgramLimits.Count}", most),
             };
+        }
+    }
+
+    private void Charge(SessionBudget budget, int processes)
+    {
+        budget.Processes += processes;
+        if ((_accounts[budget.Account] = _accounts.GetValueOrDefault(budget.Account) + processes) == 0)
+        {
+            _accounts.Remove(budget.Account);
         }
     }
 
@@ -275,7 +285,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         {
             orphans = Descendants(process);
             Invariant.Check(_live.Remove(process.Pid));
-            process.Group.Budget.Processes--;
+            Charge(process.Group.Budget, -1);
             Invariant.Check(process.Group.Budget.Processes >= 0 && process.Group.Budget.Processes <= _live.Count);
             TellChanged();
         }

@@ -72,7 +72,7 @@ internal static class ProcessorShares
                 .Where(static load => load.Item2 > 0.5)
                 .ToDictionary();
             var plan = Plan(loads, threads.Select(static thread => thread.Reserved).DefaultIfEmpty().Max());
-            known = old.Count == 0 && plan.Count > 0 ? LinuxThreads.List() : known;
+            known = old.Count == 0 && plan.Count > 0 ? LinuxThreads.List(Environment.ProcessId) : known;
             s_plan = plan;
             foreach (var thread in threads)
             {
@@ -102,7 +102,7 @@ internal static class ProcessorShares
     /// <summary>A new thread inherits the processors of its starter, and a program can make the pool start one.</summary>
     private static HashSet<int> FreeHeirs(HashSet<int> known)
     {
-        var all = LinuxThreads.List();
+        var all = LinuxThreads.List(Environment.ProcessId);
         foreach (var id in all.Where(id => !known.Contains(id) && !s_threads.ContainsKey(id)))
         {
             LinuxThreads.Confine(id, All);

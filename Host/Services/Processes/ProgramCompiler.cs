@@ -25,7 +25,7 @@ internal sealed class ProgramCompiler
         _modules = new ModuleCache(Heap.Limit(options.CompiledBytesMax, share: 4), Options(options, logger));
     }
 
-    public static CompileOptions Options(ProcessOptions options, ILogger logger) =>
+    private static CompileOptions Options(ProcessOptions options, ILogger logger) =>
         new()
         {
             Limits = new()
@@ -33,6 +33,7 @@ internal sealed class ProgramCompiler
                 CompileTimeMax = options.CompileTimeMax,
                 CompileBytesMax = Math.Min(options.CompileBytesMax, Math.Max(Heap.Limit(long.MaxValue, share: 8), Limits.CompileBytesMin)),
             },
+            ExpectedInstances = options.CountMax,
             Fuel = options.FuelMax > 0,
             Version3 = options.WasmVersion >= 3,
             Cache =

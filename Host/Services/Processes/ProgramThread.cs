@@ -1,10 +1,14 @@
 using Wetware.Core;
+using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>A thread on Linux that runs or compiles a program. It must be disposed before it ends. Safe for concurrent use.</summary>
 internal sealed class ProgramThread(int id, PeerId account, int reserved, int[] all, Action<ProgramThread> left) : IDisposable
 {
+    // A child process that waits uses less between two samples, for its own checks.
+    private static readonly TimeSpan s_idleTime = TimeSpan.FromMilliseconds(2);
+
     private readonly Lock _lock = new();
     private TimeSpan _sampled;
     private bool _wasRunnable;
@@ -18,11 +22,27 @@ internal sealed class ProgramThread(int id, PeerId account, int reserved, int[] 
     /// <summary>The number of processors that its node wants for itself.</summary>
     public int Reserved => reserved;
 
+    /// <summary>The store of its program. The child process of a component counts as a part of this thread.</summary>
+    public Store? Store { get; set; }
+
+    public TimeSpan ProcessorTime =>
+        LinuxThreads.ProcessorTime(Id) + (Child is > 0 and var child ? LinuxThreads.ProcessorTime(child, isProcess: true) : default);
+
+    public long ChildBytes => Child is > 0 and var child ? LinuxThreads.PrivateBytes(child) : 0;
+
+    /// <summary>An estimate of the memory of its program.</summary>
+    public long TouchedBytes => (LinuxThreads.Status(Id).PageFaults * Environment.SystemPageSize) + ChildBytes;
+
+    private int Child => Store?.ChildProcessId ?? 0;
+
+    private int[] Ids => Child is > 0 and var child ? [Id, .. LinuxThreads.List(child)] : [Id];
+
     /// <summary>Whether it wants a processor now. For a thread that still sleeps, no file is read. One thread at a time asks.</summary>
     public bool SampleRunnable()
     {
-        var time = LinuxThreads.ProcessorTime(Id);
-        (_wasRunnable, _sampled) = ((_wasRunnable || time != _sampled) && LinuxThreads.Status(Id).IsRunnable, time);
+        var time = ProcessorTime;
+        var hasRun = (time - _sampled).Duration() > (Child > 0 ? s_idleTime : TimeSpan.Zero);
+        (_wasRunnable, _sampled) = ((_wasRunnable || hasRun) && Array.Exists(Ids, static id => LinuxThreads.Status(id).IsRunnable), time);
         return _wasRunnable;
     }
 
@@ -31,9 +51,14 @@ internal sealed class ProgramThread(int id, PeerId account, int reserved, int[] 
     {
         lock (_lock)
         {
-            if (!_isFree && !processors.AsSpan().SequenceEqual(_processors))
+            // A child that starts meanwhile can inherit the old processors, so a busy one is confined again.
+            if (!_isFree && (!processors.AsSpan().SequenceEqual(_processors) || (_wasRunnable && Child > 0)))
             {
-                LinuxThreads.Confine(Id, (_processors = processors) ?? all);
+                _processors = processors;
+                foreach (var each in Ids)
+                {
+                    LinuxThreads.Confine(each, processors ?? all);
+                }
             }
         }
     }

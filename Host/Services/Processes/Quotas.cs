@@ -19,7 +19,7 @@ internal sealed class Quotas(ProcessOptions options)
     {
         if (options.CpuTimeMax is { } time)
         {
-            foreach (var program in programs.Where(program => program.Thread is { } thread && LinuxThreads.ProcessorTime(thread.Id) > time))
+            foreach (var program in programs.Where(program => program.Thread?.ProcessorTime > time))
             {
                 program.Kill($"it used more than {time.TotalSeconds} s of processor time (processes-cpu-time-max)");
             }
@@ -31,12 +31,11 @@ internal sealed class Quotas(ProcessOptions options)
             options.TotalMemoryBytesMax > 0
                 ? options.TotalMemoryBytesMax
                 : Math.Max(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2, 2 * options.MemoryBytesMax);
+        used += programs.Sum(static program => program.Thread?.ChildBytes ?? 0);
         if (used - _baseline - allowed is > 0 and { } excess)
         {
             Invariant.Check(programs.Length > 0);
-            var largest = programs.OrderByDescending(static program =>
-                (LinuxThreads.Status(program.Thread?.Id ?? 0).PageFaults, program.Began)
-            );
+            var largest = programs.OrderByDescending(static program => (program.Thread?.TouchedBytes ?? 0, program.Began));
             foreach (var program in largest.Take((int)(excess / options.MemoryBytesMax) + 1))
             {
                 program.Kill($"it was the largest when programs used more than {allowed >> 20} MiB (processes-total-memory-bytes-max)");

@@ -1,0 +1,88 @@
+using System.Diagnostics;
+using System.Text;
+using Wetware.Core;
+using Wetware.Wasm;
+using Wetware.Wasm.Wasi;
+
+namespace Wetware.Wasmtime;
+
+/// <summary>
+/// Runs a component in a child process, because nothing else interrupts the waits of Wasmtime's WASI or bounds its handles (decision 0422).
+/// </summary>
+internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstance
+{
+    public Store Store => store;
+
+    public long MemoryBytes => 0;
+
+    public bool TrySpan(uint address, uint count, out Span<byte> span)
+    {
+        span = default;
+        return false;
+    }
+
+    public Value[] Call(string name, params Value[] arguments)
+    {
+        if (name != ComponentModule.Entry || arguments.Length > 0)
+        {
+            throw new ArgumentException($"a component has only {ComponentModule.Entry}, without arguments", nameof(name));
+        }
+
+        Invariant.Check(store.ChildProcessId == 0);
+        using var over = new CancellationTokenSource();
+        var child = ChildProgram.Start($"{Environment.ProcessId}");
+        try
+        {
+            store.ChildProcessId = child.Id;
+            using var stop = store.Stopping.Register(child.Kill);
+            job.Write(new BinaryWriter(child.StandardInput.BaseStream));
+            _ = FeedAsync(child.StandardInput.BaseStream, over.Token);
+            return Follow(child) is var code and not 0 ? throw new WasiExitException(code) : [];
+        }
+        catch (IOException)
+        {
+            throw store.StopReason is null ? Trap($"the process {ChildProgram.Crash(child)}") : store.StoppedTrap();
+        }
+        finally
+        {
+            store.ChildProcessId = 0;
+            over.Cancel();
+            ChildProgram.End(child);
+        }
+    }
+
+    private static TrapException Trap(string reason) => new(TrapKind.Other, -1, "the component", 0, what: reason);
+
+    /// <summary>A pipe cannot carry an error, so a broken input ends like a complete one.</summary>
+    private async Task FeedAsync(Stream pipe, CancellationToken over)
+    {
+        await Task.Run(() => job.Wasi.Input.CopyToAsync(pipe, over), over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await pipe.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Passes the output on, and returns the exit code.</summary>
+    private uint Follow(Process child)
+    {
+        var (frames, buffer) = (new BinaryReader(child.StandardOutput.BaseStream), new byte[ushort.MaxValue]);
+        while (true)
+        {
+            var kind = (ComponentEvent)frames.ReadByte();
+            var bytes = buffer.AsMemory(0, frames.ReadUInt16());
+            frames.ReadExactly(bytes.Span);
+            if (kind is not (ComponentEvent.Output or ComponentEvent.Error))
+            {
+                return kind == ComponentEvent.Exited ? BitConverter.ToUInt32(bytes.Span) : throw Trap(Encoding.UTF8.GetString(bytes.Span));
+            }
+
+            try
+            {
+                var stream = kind == ComponentEvent.Output ? job.Wasi.Output : job.Wasi.Error;
+                stream.WriteAsync(bytes, store.Stopping).AsTask().GetAwaiter().GetResult();
+            }
+            catch (IOException lost)
+            {
+                throw Trap($"broken output ({lost.Message})");
+            }
+        }
+    }
+}

@@ -1,0 +1,135 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Text;
+using Wetware.Core;
+using Wetware.Wasm;
+using Wetware.Wasm.Wasi;
+using Wetware.Wasmtime.Interop;
+
+namespace Wetware.Wasmtime;
+
+/// <summary>
+/// The child process of a <see cref="ComponentInstance"/>, with Wasmtime's WASI preview 2 and no network. Its end releases everything.
+/// </summary>
+internal static unsafe class ComponentMain
+{
+    private const byte ResultKind = 19;
+
+    // Between two checks of the memory, a processor fills about 200 MB.
+    private const int CheckMilliseconds = 100;
+
+    // For the library, the threads of WASI, and its buffers and handles.
+    private const long OverheadBytes = 48 << 20;
+
+    private static readonly BinaryWriter s_frames = new(new BufferedStream(Console.OpenStandardOutput(), 2 * ushort.MaxValue));
+
+    /// <summary>Returns when the component or the parent has ended.</summary>
+    public static void Run(int parentId)
+    {
+        // A terminal interrupts the whole group of processes, but the parent decides.
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, static signal => signal.Cancel = true);
+        using var parent = Process.GetProcessById(parentId);
+        using var input = new BinaryReader(Console.OpenStandardInput());
+        var job = ComponentJob.Read(input);
+        Invariant.Check(job.Limits.StackBytes == job.Settings.StackBytes);
+
+        // Wasmtime limits each memory alone, and a component can have many.
+        var allowed = (long)job.Limits.MemoryPagesMax * Memory.PageBytes;
+        var bytesMax = Environment.WorkingSet + OverheadBytes + job.Code.Length + job.Limits.StackBytes + allowed;
+        var guest = GuestThread.Create(() => Report(job), job.Limits);
+        guest.Start();
+        while (!guest.Join(CheckMilliseconds) && !parent.HasExited)
+        {
+            if (Environment.WorkingSet > bytesMax)
+            {
+                // The guest goes on, so the end must not wait for a full pipe.
+                var reason = Encoding.UTF8.GetBytes($"more than {allowed >> 20} MiB of memory");
+                _ = Task.Run(() => Send(ComponentEvent.Trapped, reason)).Wait(CheckMilliseconds);
+                Console.Error.WriteLine("out of memory");
+                return;
+            }
+        }
+    }
+
+    private static void Report(ComponentJob job)
+    {
+        try
+        {
+            Send(ComponentEvent.Exited, BitConverter.GetBytes(Execute(job)));
+        }
+        catch (LinkException failure)
+        {
+            Send(ComponentEvent.Trapped, Encoding.UTF8.GetBytes(failure.Message));
+        }
+    }
+
+    private static uint Execute(ComponentJob job)
+    {
+        var (engine, limits) = (job.Settings.Engine, job.Limits);
+        Faults.ThrowIfUnlinked(ComponentApi.Deserialize(engine, job.Code, job.Code.Length, out var component));
+        using var export = ComponentModule.FindRun(component);
+        var (linker, store) = (ComponentApi.NewLinker(engine), StoreApi.New(engine, 0, 0));
+        var context = StoreApi.Context(store);
+        StoreApi.Limit(store, (long)limits.MemoryPagesMax * Memory.PageBytes, limits.TableElementsMax, limits.InstancesMax, -1, -1);
+        StoreApi.SetDeadline(context, long.MaxValue);
+        Faults.ThrowIfUnlinked(job.Settings.Fuel ? StoreApi.SetFuel(context, limits.Fuel!.Value) : 0);
+        Grant(context, job.Wasi);
+        Faults.ThrowIfUnlinked(ComponentApi.AddWasi(linker));
+        Faults.ThrowIfUnlinked(ComponentApi.Instantiate(linker, context, component, out var instance));
+        if (!ComponentApi.Function(instance, context, export.Pointer, out var function))
+        {
+            throw new LinkException("run is not a function");
+        }
+
+        var result = default(Tagged);
+        var error = ComponentApi.Call(function, context, 0, 0, ref result, 1);
+        if (error != 0 && FaultApi.ExitStatus(error, out var code))
+        {
+            return code;
+        }
+
+        Faults.ThrowIfUnlinked(error);
+        return result.Kind == ResultKind && (byte)result.Item.Head != 0 ? 0u : 1u;
+    }
+
+    private static void Grant(nint context, WasiOptions options)
+    {
+        var wasi = ComponentApi.NewWasi();
+        ComponentApi.SetArguments(wasi, options.Arguments.Count, [.. options.Arguments]);
+        ComponentApi.SetEnvironment(wasi, options.Environment.Count, [.. options.Environment.Keys], [.. options.Environment.Values]);
+        ComponentApi.InheritInput(wasi);
+        ComponentApi.SetOutput(wasi, &OnWrite, (nint)ComponentEvent.Output, 0);
+        ComponentApi.SetError(wasi, &OnWrite, (nint)ComponentEvent.Error, 0);
+        var closed = options.Preopens.FirstOrDefault(folder =>
+            !ComponentApi.Preopen(wasi, folder.HostPath, folder.GuestPath, folder.Writable)
+        );
+        Faults.ThrowIfUnlinked(ComponentApi.SetWasi(context, wasi));
+        if (closed is not null)
+        {
+            throw new LinkException($"the folder {closed.HostPath} cannot be opened");
+        }
+    }
+
+    [UnmanagedCallersOnly]
+    private static nint OnWrite(nint kind, byte* bytes, nint count)
+    {
+        for (nint at = 0; at < count; at += ushort.MaxValue)
+        {
+            Send((ComponentEvent)kind, new ReadOnlySpan<byte>(bytes + at, (int)Math.Min(count - at, ushort.MaxValue)));
+        }
+
+        return count;
+    }
+
+    private static void Send(ComponentEvent kind, ReadOnlySpan<byte> bytes)
+    {
+        Invariant.Check(bytes.Length <= ushort.MaxValue);
+        lock (s_frames)
+        {
+            s_frames.Write((byte)kind);
+            s_frames.Write((ushort)bytes.Length);
+            s_frames.Write(bytes);
+            s_frames.Flush();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using Wetware.Wasm;
+using Wetware.Wasm.Wasi;
+using Wetware.Wasmtime.Interop;
+
+namespace Wetware.Wasmtime;
+
+/// <summary>A compiled component of the world <c>wasi:cli/command</c>. To its host, it is a program like those of preview 1.</summary>
+internal sealed class ComponentModule : IModule
+{
+    public const string Entry = "_start";
+
+    // Wasmtime finds every version 0.2.x by this name.
+    private const string RunInterface = "wasi:cli/run@0.2.0";
+
+    private readonly EngineSettings _settings;
+    private readonly byte[] _code;
+
+    public ComponentModule(ReadOnlySpan<byte> bytes, CompileOptions options, bool isInProcess)
+    {
+        if (bytes.Length > options.Limits.ModuleBytesMax)
+        {
+            throw new ModuleException(ModuleFault.LimitExceeded, $"a component has at most {options.Limits.ModuleBytesMax} bytes");
+        }
+
+        _settings = EngineSettings.Of(options);
+        using var component = new Owned(Compiler.Components.Compile(bytes, _settings, options, isInProcess), ComponentApi.Delete);
+        FindRun(component.Pointer).Dispose();
+        _code = Compiler.Components.Serialize(component.Pointer);
+    }
+
+    public IEnumerable<(string Module, string Name, ExternKind Kind)> Imports => [];
+
+    public long SizeBytes => _code.Length;
+
+    /// <summary>Whether the bytes start like a component, and not like a module.</summary>
+    public static bool Matches(ReadOnlySpan<byte> bytes) => bytes is [0, (byte)'a', (byte)'s', (byte)'m', _, _, 1, 0, ..];
+
+    /// <exception cref="ModuleException">The component is not a command.</exception>
+    public static Owned FindRun(nint component)
+    {
+        using var world = Export(component, 0, RunInterface);
+        return Export(component, world.Pointer, "run");
+    }
+
+    public FunctionType? TypeOf(string export) => export == Entry ? new FunctionType([], []) : null;
+
+    public IInstance Instantiate(Store store, Imports imports)
+    {
+        store.Admit();
+        var settings = _settings with { StackBytes = store.Options.StackBytes };
+        return new ComponentInstance(store, new ComponentJob(_code, settings, store.Options, imports.WasiOptions as WasiOptions ?? new()));
+    }
+
+    private static Owned Export(nint component, nint parent, string name) =>
+        ComponentApi.Export(component, parent, name, name.Length) is var export and not 0
+            ? new Owned(export, ComponentApi.DeleteExport)
+            : throw new ModuleException(ModuleFault.Invalid, $"the component is not a command: it does not export {name}");
+}
