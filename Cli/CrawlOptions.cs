@@ -150,7 +150,7 @@ internal sealed class CrawlOptions
         var roms = new List<ReadOnlyMemory<byte>>();
         foreach (var file in parsed.GetValue(_roms) ?? [])
         {
-            roms.Add(await RomOptions.LoadAsync(file, cancellationToken).ConfigureAwait(false));
+            roms.Add(RomOptions.Load(file));
         }
 
         using var schema = parsed.GetValue(_schema) is { } path ? UrlList.Open(_schema, path) : TextReader.Null;

@@ -64,7 +64,7 @@ internal static class ExecCommand
             return ExitCode.Usage;
         }
 
-        var program = await rom.LoadAsync(parsed, cancellationToken).ConfigureAwait(false);
+        var program = rom.Load(parsed);
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         if (on is null)
         {
@@ -101,7 +101,7 @@ internal static class ExecCommand
         CancellationToken cancellationToken
     )
     {
-        var program = await rom.LoadAsync(parsed, cancellationToken).ConfigureAwait(false);
+        var program = rom.Load(parsed);
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         var node = "/" + path.TrimStart('/').Split('/')[0];
         using var host = await Answers
@@ -130,8 +130,8 @@ internal static class ExecCommand
             request with
             {
                 Input = Console.OpenStandardInput(),
-                Output = Console.OpenStandardOutput(),
-                Error = Console.OpenStandardError(),
+                Output = new ProgramOutput(),
+                Error = new ProgramOutput(isError: true),
             },
             cancellationToken
         );

@@ -15,22 +15,7 @@ internal static class ProgramRun
     {
         try
         {
-            var outcome = await process.WaitAsync(cancellationToken).ConfigureAwait(false);
-            if (outcome.Ending != ProcessEnding.Exited)
-            {
-                await Console
-                    .Error.WriteLineAsync(
-                        $"ww: {name} {(outcome.Ending == ProcessEnding.Killed ? "was killed" : "trapped: " + outcome.Reason)}"
-                    )
-                    .ConfigureAwait(false);
-            }
-
-            if (outcome.Results.Length > 0)
-            {
-                Console.WriteLine(outcome.Results);
-            }
-
-            return (int)(outcome.ExitCode & CodeMask);
+            return Report(await process.WaitAsync(cancellationToken).ConfigureAwait(false), name);
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)
         {
@@ -38,5 +23,21 @@ internal static class ProgramRun
             await process.KillAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw new OperationCanceledException(cancellationToken);
         }
+    }
+
+    /// <summary>Prints the results or the reason, and returns the exit code.</summary>
+    public static int Report(ProcessOutcome outcome, string name)
+    {
+        if (outcome.Ending != ProcessEnding.Exited)
+        {
+            Console.Error.WriteLine($"ww: {name} {(outcome.Ending == ProcessEnding.Killed ? "was killed" : "trapped: " + outcome.Reason)}");
+        }
+
+        if (outcome.Results.Length > 0)
+        {
+            Console.WriteLine(outcome.Results);
+        }
+
+        return (int)(outcome.ExitCode & CodeMask);
     }
 }

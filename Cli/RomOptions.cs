@@ -12,7 +12,7 @@ internal sealed class RomOptions
 {
     private readonly Argument<FileInfo> _rom = new("rom")
     {
-        Description = "A WebAssembly module for WASI preview 1: a file, or the id of a blob.",
+        Description = "A WebAssembly module or component for WASI: a file, or the id of a blob.",
         HelpName = "rom.wasm",
     };
 
@@ -65,15 +65,15 @@ internal sealed class RomOptions
     }
 
     /// <summary>The program.</summary>
-    public async Task<Rom> LoadAsync(ParseResult parsed, CancellationToken cancellationToken) =>
+    public Rom Load(ParseResult parsed) =>
         parsed.GetValue(_rom) is { Exists: false } missing && Cid.TryParse(missing.ToString(), out var blob)
             ? new Rom(null, blob)
-            : new Rom(await LoadAsync(parsed.GetValue(_rom)!, cancellationToken), default);
+            : new Rom(Load(parsed.GetValue(_rom)!), default);
 
     /// <summary>Reads the file of a module.</summary>
-    public static async Task<byte[]> LoadAsync(FileInfo file, CancellationToken cancellationToken) =>
+    public static byte[] Load(FileInfo file) =>
         file.Exists
-            ? await File.ReadAllBytesAsync(file.FullName, cancellationToken).ConfigureAwait(false)
+            ? File.ReadAllBytes(file.FullName)
             : throw new FileNotFoundException(null, file.ToString());
 
     /// <summary>Whether the program gets any services of a session.</summary>
@@ -105,10 +105,7 @@ internal sealed class RomOptions
                 parsed.GetValue(_grant) is not { } names || session is null ? []
                 : names.Contains("all") ? session.Granted
                 : [.. names.Select(static name => name.Split('.', '=')[0]).Distinct()],
-            Environment = (parsed.GetValue(_environment) ?? [])
-                .Select(Split)
-                .GroupBy(pair => pair.Name, StringComparer.Ordinal)
-                .ToDictionary(group => group.Key, group => group.Last().Value, StringComparer.Ordinal),
+            Environment = Variables(parsed.GetValue(_environment) ?? []),
         };
 
     private static bool IsLimited(string grant) => grant.AsSpan().ContainsAny('.', '=');
@@ -144,9 +141,16 @@ internal sealed class RomOptions
         }
     }
 
-    private static (string Name, string Value) Split(string entry)
+    /// <summary>The last value of a name counts.</summary>
+    private static Dictionary<string, string> Variables(string[] entries)
     {
-        var at = entry.IndexOf('=', StringComparison.Ordinal);
-        return (entry[..at], entry[(at + 1)..]);
+        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var entry in entries)
+        {
+            var at = entry.IndexOf('=', StringComparison.Ordinal);
+            variables[entry[..at]] = entry[(at + 1)..];
+        }
+
+        return variables;
     }
 }

@@ -2,8 +2,11 @@ using System.CommandLine;
 using Wetware.Cli.Configuration;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Multiformats;
 using Wetware.Host.Services.Processes;
+using Wetware.Wasm;
 using Wetware.Wasm.Wasi;
+using Wetware.Wasmtime;
 
 namespace Wetware.Cli;
 
@@ -40,7 +43,7 @@ internal static class RunCommand
         var settings = NodeOptions.AddTo(command, SharedOptions.DefaultAddress, s_settings);
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            (parsed, cancellationToken) =>
             {
                 var options = settings.Read(parsed).Processes with
                 {
@@ -51,19 +54,40 @@ internal static class RunCommand
                         .. Folders(parsed.GetValue(readable), isWritable: false),
                     ],
                 };
-                var program = await rom.LoadAsync(parsed, cancellationToken);
-                await using var client =
-                    rom.IsGranted(parsed) || program.Bytecode is null ? await connect.Read(parsed).ConnectAsync(cancellationToken) : null;
-                var bytecode = program.Bytecode ?? await program.FetchAsync(client!.Session, cancellationToken);
-                var request = rom.Request(
-                    parsed,
-                    client is null ? null : await rom.SessionAsync(parsed, client, client.Session, cancellationToken)
-                );
-                return await RunAsync(bytecode, request, options, cancellationToken);
+                var program = rom.Load(parsed);
+                return program.Bytecode is { } bytecode && !rom.IsGranted(parsed)
+                    && LoneProgram.Run(bytecode, WithStreams(rom.Request(parsed, null)), options, cancellationToken) is { } code
+                    ? Task.FromResult(code)
+                    : RunHostedAsync(parsed, program, options, cancellationToken);
             }
         );
         return command;
+
+        async Task<int> RunHostedAsync(ParseResult parsed, Rom program, ProcessOptions options, CancellationToken cancellationToken)
+        {
+            await using var client =
+                rom.IsGranted(parsed) || program.Bytecode is null ? await connect.Read(parsed).ConnectAsync(cancellationToken) : null;
+            var bytecode = program.Bytecode ?? await program.FetchAsync(client!.Session, cancellationToken);
+            var session = client is null ? null : await rom.SessionAsync(parsed, client, client.Session, cancellationToken);
+            using var warnings = new WarningLines();
+            await using var host = new ProcessHost(options, warnings);
+            using var process = await host.Processes.StartAsync(bytecode, WithStreams(rom.Request(parsed, session)), cancellationToken);
+            return await ProgramRun.FollowAsync(process, "the program", cancellationToken);
+        }
     }
+
+    /// <summary>Loads the libraries that every program needs, while another thread parses the command line.</summary>
+    public static void WarmUp() =>
+        new Thread(static () =>
+        {
+            _ = Cid.Of([]).ToString();
+            _ = new WasmtimeEngine().Load();
+            using var wasi = new WasiProcess(new WasiOptions());
+            _ = wasi.Define(new Imports());
+        })
+        {
+            IsBackground = true,
+        }.Start();
 
     private static Option<string[]> FolderOption(string name, string help) =>
         new(name) { Description = help, HelpName = "folder[::guest path]" };
@@ -75,22 +99,6 @@ internal static class RunCommand
             ? new Preopen(parts[^1], parts[0], isWritable)
             : throw new WetwareOptionsException($"the folder '{parts[0]}' does not exist");
 
-    private static async Task<int> RunAsync(
-        byte[] bytecode,
-        ProcessRequest request,
-        ProcessOptions options,
-        CancellationToken cancellationToken
-    )
-    {
-        using var warnings = new WarningLines();
-        await using var host = new ProcessHost(options, warnings);
-        request = request with
-        {
-            Input = Console.OpenStandardInput(),
-            Output = Console.OpenStandardOutput(),
-            Error = Console.OpenStandardError(),
-        };
-        using var process = await host.Processes.StartAsync(bytecode, request, cancellationToken);
-        return await ProgramRun.FollowAsync(process, "the program", cancellationToken);
-    }
+    private static ProcessRequest WithStreams(ProcessRequest request) =>
+        request with { Input = Console.OpenStandardInput(), Output = new ProgramOutput(), Error = new ProgramOutput(isError: true) };
 }

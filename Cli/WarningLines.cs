@@ -30,5 +30,8 @@ internal sealed class WarningLines : ILoggerFactory, ILogger
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
-    public void Dispose() => Console.Error.Flush();
+    public void Dispose()
+    {
+        // Standard error flushes itself.
+    }
 }

@@ -20,7 +20,7 @@ public sealed record WetwareOptions
     public static WetwareOptions Default { get; } = new();
 
     /// <summary>The options that can be given as text.</summary>
-    internal static IReadOnlyList<Setting> Settings { get; } = Setting.Of(typeof(WetwareOptions));
+    internal static IReadOnlyList<Setting> Settings => field ??= Setting.Of(typeof(WetwareOptions));
 
     /// <summary>The defaults in a new record, which <see cref="Setting.Set"/> can change.</summary>
     internal static WetwareOptions Changeable() => Default with { Processes = ProcessOptions.Default with { } };

@@ -25,6 +25,12 @@ public sealed record CompileOptions
     /// </summary>
     public int ExpectedInstances { get; init; }
 
+    /// <summary>
+    /// Whether the managed engine first compiles a function without optimisation, and again when it is hot. A program then starts sooner,
+    /// but its first calls need more stack, and the code stays until the process ends.
+    /// </summary>
+    public bool Tiered { get; init; }
+
     /// <summary>Where an engine keeps machine code for later processes; null for nowhere. The managed engine keeps none.</summary>
     public CodeCache? Cache { get; init; }
 

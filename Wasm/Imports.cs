@@ -49,7 +49,7 @@ public sealed class Imports
         return this;
     }
 
-    internal object? Find(string module, string name) => _items.GetValueOrDefault((module, name));
+    internal object? Find(string module, string name) => _items.TryGetValue((module, name), out var item) ? item : null;
 
     private Imports Set(string module, string name, object item)
     {

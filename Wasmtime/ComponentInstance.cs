@@ -77,7 +77,8 @@ internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstan
             try
             {
                 var stream = kind == ComponentEvent.Output ? job.Wasi.Output : job.Wasi.Error;
-                stream.WriteAsync(bytes, store.Stopping).AsTask().GetAwaiter().GetResult();
+                _ = new OutputDescriptor(stream, job.Wasi.BlocksInStreams).Write(bytes.Span, store.Stopping, out var written);
+                Invariant.Check(written == bytes.Length);
             }
             catch (IOException lost)
             {

@@ -75,7 +75,8 @@ internal sealed class Completion
 
         // The arguments after two dashes belong to another program.
         var end = Array.IndexOf(arguments, "--") is >= 0 and var dashes ? dashes : arguments.Length;
-        return new Completion(parsed.RootCommandResult.Command.Parse([.. arguments[..end], .. added, .. arguments[end..]]), known, origins);
+        parsed = added.Count == 0 ? parsed : parsed.RootCommandResult.Command.Parse([.. arguments[..end], .. added, .. arguments[end..]]);
+        return new Completion(parsed, known, origins);
     }
 
     /// <summary>

@@ -21,11 +21,12 @@ internal sealed class NodeOptions
     /// <summary>Adds the options to a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="listen">The default address on which a node listens.</param>
-    /// <param name="only">The names of the settings that the command has; none for all.</param>
+    /// <param name="only">The names of the settings for programs that the command has; none for all of a node.</param>
     public static NodeOptions AddTo(Command command, string listen, params string[] only)
     {
         var options = new NodeOptions(WetwareOptions.Default with { Listen = [listen] });
-        foreach (var setting in WetwareOptions.Settings.Where(setting => only.Length == 0 || only.Contains(setting.Name)))
+        var all = only.Length == 0 ? WetwareOptions.Settings : Setting.Of(typeof(WetwareOptions).GetProperty(nameof(WetwareOptions.Processes))!);
+        foreach (var setting in all.Where(setting => only.Length == 0 || only.Contains(setting.Name)))
         {
             var option = options.Create(setting);
             options._options.Add((setting, option));

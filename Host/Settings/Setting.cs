@@ -70,6 +70,9 @@ internal sealed class Setting
     public static IReadOnlyList<Setting> Of([DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] Type options) =>
         [.. Find(options, [])];
 
+    /// <summary>The settings of one nested record, which are found faster than all.</summary>
+    public static IReadOnlyList<Setting> Of(PropertyInfo nested) => [.. Find(nested.PropertyType, [nested])];
+
     /// <summary>Whether two names mean the same setting. Dashes, underscores, colons and case are ignored.</summary>
     public static bool IsSame(string one, string other) => Plain(one) == Plain(other);
 
@@ -141,7 +144,7 @@ internal sealed class Setting
     private static string Dashed(IEnumerable<PropertyInfo> path)
     {
         var name = new StringBuilder();
-        foreach (var letter in path.SelectMany(static step => step.Name))
+        foreach (var letter in string.Concat(path.Select(static step => step.Name)))
         {
             name.Append(char.IsAsciiLetterUpper(letter) && name.Length > 0 ? "-" : "").Append(char.ToLowerInvariant(letter));
         }

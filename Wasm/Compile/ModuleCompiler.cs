@@ -7,7 +7,7 @@ using Wetware.Wasm.Validation;
 
 namespace Wetware.Wasm.Compile;
 
-/// <summary>Emits a validated module as one type of a collectible assembly, with a static method for each function.</summary>
+/// <summary>Emits a validated module as one type of a new assembly, with a static method for each function.</summary>
 internal sealed class ModuleCompiler
 {
     // The number of entry points that one emitted method sets, so that it is small enough to compile fast.
@@ -23,7 +23,7 @@ internal sealed class ModuleCompiler
         _module = module;
         _options = options;
         _type = StubAssembly
-            .NewModule("Wetware.Wasm.Guest", AssemblyBuilderAccess.RunAndCollect)
+            .NewModule("Wetware.Wasm.Guest", options.Tiered ? AssemblyBuilderAccess.Run : AssemblyBuilderAccess.RunAndCollect)
             .DefineType("Guest", TypeAttributes.Public | TypeAttributes.Sealed | TypeAttributes.Abstract);
         _methods = new MethodBuilder[module.Functions.Count];
         Core.Invariant.Check(_methods.Length == module.ImportedFunctions + module.Bodies.Count);
@@ -76,7 +76,9 @@ internal sealed class ModuleCompiler
             // Its frame could exceed the head-room before its own check runs. So a small method checks the stack first.
             var type = _module.TypeOf((uint)index);
             var inner = Define(string.Create(CultureInfo.InvariantCulture, $"{GuestTrace.LargeMethodPrefix}{index}"), type);
-            inner.SetImplementationFlags(MethodImplAttributes.NoInlining);
+
+            // The check measures the frame once, so the method has no tiers.
+            inner.SetImplementationFlags(MethodImplAttributes.NoInlining | MethodImplAttributes.AggressiveOptimization);
             FrameEstimate.EmitCheck(_type, method.GetILGenerator(), type, inner, frame, index, _module.Bodies[body].Offset);
             method = inner;
         }

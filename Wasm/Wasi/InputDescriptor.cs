@@ -6,14 +6,14 @@ namespace Wetware.Wasm.Wasi;
 /// <summary>
 /// Standard input. If the guest made it non-blocking, a read does not wait, and the guest waits in poll_oneoff. A poll must read ahead to
 /// detect input. The next read returns that input. A wait for the stream ends when the guest is stopped, even if the stream's read cannot
-/// be cancelled.
+/// be cancelled, unless it blocks.
 /// </summary>
 [SuppressMessage(
     "Design",
     "CA1001",
     Justification = "The stream may still use the token when the descriptor is closed. The source has no timer and needs no disposal."
 )]
-internal sealed class InputDescriptor(Stream stream) : Descriptor
+internal sealed class InputDescriptor(Stream stream, bool blocks) : Descriptor
 {
     // The buffer starts small, so that a waiting guest costs little, and doubles while the stream fills it.
     private const int BufferBytesMin = 1 << 10;
@@ -44,7 +44,12 @@ internal sealed class InputDescriptor(Stream stream) : Descriptor
     public override Errno Read(Span<byte> destination, CancellationToken stopping, out int count)
     {
         count = 0;
-        if (_taken == _filled)
+        if (_taken == _filled && blocks && _reading is null && (Flags & NonBlocking) == 0)
+        {
+            Grow();
+            (_taken, _filled) = (0, stream.Read(_buffer));
+        }
+        else if (_taken == _filled)
         {
             Begin();
             if (!_reading!.IsCompleted && (Flags & NonBlocking) != 0)
@@ -72,12 +77,7 @@ internal sealed class InputDescriptor(Stream stream) : Descriptor
             return;
         }
 
-        Core.Invariant.Check(_taken == _filled);
-        if (_filled == _buffer.Length && _filled < BufferBytesMax)
-        {
-            _buffer = new byte[Math.Max(2 * _filled, BufferBytesMin)];
-        }
-
+        Grow();
         _reading = stream.ReadAsync(_buffer, _closing.Token).AsTask();
         if (!_reading.IsCompleted)
         {
@@ -88,6 +88,15 @@ internal sealed class InputDescriptor(Stream stream) : Descriptor
                 TaskContinuationOptions.ExecuteSynchronously,
                 TaskScheduler.Default
             );
+        }
+    }
+
+    private void Grow()
+    {
+        Core.Invariant.Check(_taken == _filled);
+        if (_filled == _buffer.Length && _filled < BufferBytesMax)
+        {
+            _buffer = new byte[Math.Max(2 * _filled, BufferBytesMin)];
         }
     }
 

@@ -3,8 +3,8 @@ using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>Standard output or error. A wait for the stream ends when the guest is stopped.</summary>
-internal sealed class OutputDescriptor(Stream stream) : Descriptor
+/// <summary>Standard output or error. A wait for the stream ends when the guest is stopped, unless it blocks.</summary>
+internal sealed class OutputDescriptor(Stream stream, bool blocks) : Descriptor
 {
     // The size of a part of a large write. It limits the host's memory.
     private const int PieceBytes = 64 << 10;
@@ -13,6 +13,13 @@ internal sealed class OutputDescriptor(Stream stream) : Descriptor
 
     public override Errno Write(ReadOnlySpan<byte> source, CancellationToken stopping, out int count)
     {
+        if (blocks)
+        {
+            stream.Write(source);
+            count = source.Length;
+            return Errno.Success;
+        }
+
         var buffer = ArrayPool<byte>.Shared.Rent(Math.Min(source.Length, PieceBytes));
         try
         {

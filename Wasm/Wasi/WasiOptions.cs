@@ -27,6 +27,11 @@ public sealed record WasiOptions
     /// <summary>Standard error. Written on the guest's thread.</summary>
     public Stream Error { get; init; } = Stream.Null;
 
+    /// <summary>
+    /// Whether the guest's thread blocks in the three streams. That is faster, but a stop does not end such a wait.
+    /// </summary>
+    public bool BlocksInStreams { get; init; }
+
     /// <summary>The clock.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 

@@ -30,9 +30,9 @@ public sealed class WasiProcess : IDisposable
         Options = options;
         options.Validate();
         _descriptors = new DescriptorTable(options.DescriptorsMax);
-        _descriptors.Set(0, new InputDescriptor(options.Input));
-        _descriptors.Set(1, new OutputDescriptor(options.Output));
-        _descriptors.Set(2, new OutputDescriptor(options.Error));
+        _descriptors.Set(0, new InputDescriptor(options.Input, options.BlocksInStreams));
+        _descriptors.Set(1, new OutputDescriptor(options.Output, options.BlocksInStreams));
+        _descriptors.Set(2, new OutputDescriptor(options.Error, options.BlocksInStreams));
         for (var i = 0; i < options.Preopens.Count; i++)
         {
             var preopen = options.Preopens[i];

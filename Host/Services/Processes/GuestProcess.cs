@@ -49,6 +49,9 @@ internal sealed class GuestProcess : IDisposable
     /// <summary>Spares most ends a search of all programs. Guarded by the lock of the table.</summary>
     public bool HasHadChildren { get; set; }
 
+    /// <summary>Whether it is about to be killed, and so can start no children. Guarded by the lock of the table.</summary>
+    public bool IsDoomed { get; set; }
+
     public ProgramThread? Thread { get; private set; }
 
     public OutputTail? Tail => _spec.Streams.Tail;
@@ -135,18 +138,9 @@ internal sealed class GuestProcess : IDisposable
             thread?.Confine(ProcessorShares.Of(thread.Account));
             return _spec.Entry.Run(_spec.Module.Instantiate(_store, wasi.Define(new Imports())));
         }
-        catch (WasiExitException exit)
-        {
-            return ProcessEnd.Exited(exit.Code);
-        }
-        catch (TrapException trap) when (trap.Kind == TrapKind.Interrupted)
-        {
-            return ProcessEnd.Killed();
-        }
         catch (Exception failure)
         {
-            // A trap, a missing import, or a bug in a host function. Each ends this program, but not the node.
-            return ProcessEnd.Trapped(failure.Message);
+            return ProcessEnd.Of(failure);
         }
     }
 

@@ -46,6 +46,12 @@ internal static class Limits
     /// <summary>Seconds that a start waits for the compiler. Then it fails, and its compilation is cancelled.</summary>
     public const int CompileSecondsMax = 300;
 
+    /// <summary>Programs of a tree or a session that are killed at a time. The others wait, so that the node keeps its processor.</summary>
+    public const int KillsMax = 64;
+
+    /// <summary>Milliseconds that such a batch has to end. Then the next one follows, so that a slow reader delays it no further.</summary>
+    public const int KillMilliseconds = 500;
+
     /// <summary>Milliseconds between two checks of the quotas, in which a processor fills about half a gigabyte.</summary>
     public const int QuotaMilliseconds = 250;
 }

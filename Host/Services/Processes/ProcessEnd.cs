@@ -1,4 +1,6 @@
 using Wetware.Protocol.Wire;
+using Wetware.Wasm;
+using Wetware.Wasm.Wasi;
 
 namespace Wetware.Host.Services.Processes;
 
@@ -18,4 +20,13 @@ internal readonly record struct ProcessEnd(Ending Ending, uint ExitCode, string 
     public static ProcessEnd Trapped(string reason) => new(Ending.Trapped, TrapCode, reason);
 
     public static ProcessEnd Killed() => new(Ending.Killed, KillCode, "killed");
+
+    /// <summary>An exit, a trap, a missing import, or a bug in a host function. Each ends the program, but not its host.</summary>
+    public static ProcessEnd Of(Exception failure) =>
+        failure switch
+        {
+            WasiExitException exit => Exited(exit.Code),
+            TrapException { Kind: TrapKind.Interrupted } => Killed(),
+            _ => Trapped(failure.Message),
+        };
 }

@@ -7,8 +7,6 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>The limits for the WebAssembly programs of a node. Immutable. Use a <c>with</c> expression to change an option.</summary>
 public sealed record ProcessOptions
 {
-    private static readonly IReadOnlyList<Setting> s_settings = Setting.Of(typeof(ProcessOptions));
-
     /// <summary>The defaults.</summary>
     public static ProcessOptions Default { get; } = new();
 
@@ -108,5 +106,5 @@ public sealed record ProcessOptions
         };
 
     /// <summary>Returns why a value is invalid; null if all are valid.</summary>
-    internal string? Reject() => s_settings.Select(setting => setting.Check(this)).FirstOrDefault(static refusal => refusal is not null);
+    internal string? Reject() => Setting.Of(typeof(ProcessOptions)).Select(setting => setting.Check(this)).FirstOrDefault(static refusal => refusal is not null);
 }

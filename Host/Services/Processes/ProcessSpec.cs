@@ -35,7 +35,9 @@ internal sealed record ProcessSpec(
     private const string SocketModule = "ww";
 
     /// <summary>Whether the program imports its socket. If not, it gets none.</summary>
-    public bool HasSocket => Module.Imports.Any(static import => import.Module == SocketModule);
+    public bool HasSocket => ImportsSocket(Module);
+
+    public static bool ImportsSocket(IModule module) => module.Imports.Any(static import => import.Module == SocketModule);
 
     public void Dispose()
     {

@@ -143,10 +143,10 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         {
             group.End();
             Invariant.Check(group.IsOver);
-            members = Select(process => group.Contains(process.Group));
+            members = Reaper.Doom(Select(process => group.Contains(process.Group)));
         }
 
-        members.ForEach(static process => process.Kill());
+        _ = Reaper.KillAsync(members);
     }
 
     /// <summary>Kills a process and its descendants.</summary>
@@ -155,11 +155,11 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         List<GuestProcess> below;
         lock (_lock)
         {
-            below = Descendants(process);
+            below = Reaper.Doom(Descendants(process));
         }
 
         process.Kill();
-        below.ForEach(static child => child.Kill());
+        _ = Reaper.KillAsync(below);
     }
 
     /// <summary>Kills all programs, and waits until they have ended.</summary>
@@ -283,14 +283,14 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         List<GuestProcess> orphans;
         lock (_lock)
         {
-            orphans = Descendants(process);
+            orphans = Reaper.Doom(Descendants(process));
             Invariant.Check(_live.Remove(process.Pid));
             Charge(process.Group.Budget, -1);
             Invariant.Check(process.Group.Budget.Processes >= 0 && process.Group.Budget.Processes <= _live.Count);
             TellChanged();
         }
 
-        orphans.ForEach(static child => child.Kill());
+        _ = Reaper.KillAsync(orphans);
     }
 
     private void TellChanged() =>
@@ -309,7 +309,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
 
     private void CheckAlive(ProcessGroup group)
     {
-        if (_isClosed || group.IsOver || (group.Owner != Root && !_live.ContainsKey(group.Owner)))
+        if (_isClosed || group.IsOver || (group.Owner != Root && _live.GetValueOrDefault(group.Owner) is not { IsDoomed: false }))
         {
             throw new WetwareException(
                 FailureReason.Closed,

@@ -13,6 +13,7 @@ internal sealed class ProgramCompiler
     private readonly IEngine[] _engines;
     private readonly Lazy<IEngine> _default;
     private readonly ModuleCache _modules;
+    private readonly CompileOptions _options;
     private readonly int _reserved;
 
     /// <exception cref="WetwareOptionsException">The options name an unknown engine.</exception>
@@ -22,7 +23,8 @@ internal sealed class ProgramCompiler
         _engines = [.. options.Engines, new ManagedEngine()];
         var named = options.Engine.Length == 0 ? null : Find(options.Engine) ?? throw new WetwareOptionsException(Unknown(options.Engine));
         _default = new Lazy<IEngine>(() => named ?? FirstThatLoads(logger));
-        _modules = new ModuleCache(Heap.Limit(options.CompiledBytesMax, share: 4), Options(options, logger));
+        _options = Options(options, logger);
+        _modules = new ModuleCache(Heap.Limit(options.CompiledBytesMax, share: 4), _options);
     }
 
     private static CompileOptions Options(ProcessOptions options, ILogger logger) =>
@@ -51,15 +53,7 @@ internal sealed class ProgramCompiler
         CancellationToken cancellationToken
     )
     {
-        var engine =
-            engineName.Length == 0
-                ? _default.Value
-                : Find(engineName) ?? throw new WetwareException(FailureReason.Invalid, Unknown(engineName));
-        if (engine.Load() is { } reason)
-        {
-            throw new WetwareException(FailureReason.Invalid, $"the engine {engine.Name} cannot run here: {reason}");
-        }
-
+        var engine = Choose(engineName);
         var id = cid.ToString();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
@@ -70,11 +64,7 @@ internal sealed class ProgramCompiler
         }
         catch (ModuleException refused)
         {
-            var advice =
-                engine is ManagedEngine && refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) }
-                    ? "; if it uses memory64, typed references, GC or relaxed SIMD, it needs --engine wasmtime"
-                    : "";
-            throw new WetwareException(FailureReason.Invalid, $"the module was rejected: {refused.Message}{advice}");
+            throw Rejected(engine, refused);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -82,6 +72,21 @@ internal sealed class ProgramCompiler
                 FailureReason.Exhausted,
                 $"the node has not compiled {id} within {Limits.CompileSecondsMax} s; try again later"
             );
+        }
+    }
+
+    /// <summary>Compiles for the default engine on this thread, in a process with only one program.</summary>
+    /// <exception cref="WetwareException">The engine or the bytecode is refused.</exception>
+    public IModule CompileAlone(byte[] bytecode, CancellationToken cancellationToken)
+    {
+        var engine = Choose("");
+        try
+        {
+            return engine.Compile(bytecode, _options with { Tiered = true, Cancellation = cancellationToken });
+        }
+        catch (ModuleException refused)
+        {
+            throw Rejected(engine, refused);
         }
     }
 
@@ -106,6 +111,23 @@ internal sealed class ProgramCompiler
             : OperatingSystem.IsWindows() ? Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData)
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
         return Path.IsPathRooted(caches) ? Path.Combine(caches, "wetware") : null;
+    }
+
+    private static WetwareException Rejected(IEngine engine, ModuleException refused)
+    {
+        var advice =
+            engine is ManagedEngine && refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) }
+                ? "; if it uses memory64, typed references, GC or relaxed SIMD, it needs --engine wasmtime"
+                : "";
+        return new WetwareException(FailureReason.Invalid, $"the module was rejected: {refused.Message}{advice}");
+    }
+
+    private IEngine Choose(string name)
+    {
+        var engine = name.Length == 0 ? _default.Value : Find(name) ?? throw new WetwareException(FailureReason.Invalid, Unknown(name));
+        return engine.Load() is { } reason
+            ? throw new WetwareException(FailureReason.Invalid, $"the engine {engine.Name} cannot run here: {reason}")
+            : engine;
     }
 
     private IModule Compile(IEngine engine, string id, byte[] bytecode, PeerId account, CancellationToken stop)

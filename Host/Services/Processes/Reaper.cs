@@ -1,0 +1,25 @@
+namespace Wetware.Host.Services.Processes;
+
+/// <summary>Kills many programs in batches. Thousands of threads that end together would starve their node for seconds.</summary>
+internal static class Reaper
+{
+    /// <summary>Marks programs under the lock of their table, and returns those that were not marked yet.</summary>
+    public static List<GuestProcess> Doom(List<GuestProcess> programs)
+    {
+        programs.RemoveAll(static program => program.IsDoomed);
+        programs.ForEach(static program => program.IsDoomed = true);
+        return programs;
+    }
+
+    /// <summary>Kills the first batch before it returns. Never fails.</summary>
+    public static async Task KillAsync(List<GuestProcess> programs)
+    {
+        foreach (var batch in programs.Chunk(Limits.KillsMax))
+        {
+            Array.ForEach(batch, static program => program.Kill());
+            await Task.WhenAll(batch.Select(static Task (program) => program.Completion))
+                .WaitAsync(TimeSpan.FromMilliseconds(Limits.KillMilliseconds))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}
