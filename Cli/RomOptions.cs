@@ -72,9 +72,7 @@ internal sealed class RomOptions
 
     /// <summary>Reads the file of a module.</summary>
     public static byte[] Load(FileInfo file) =>
-        file.Exists
-            ? File.ReadAllBytes(file.FullName)
-            : throw new FileNotFoundException(null, file.ToString());
+        file.Exists ? File.ReadAllBytes(file.FullName) : throw new FileNotFoundException(null, file.ToString());
 
     /// <summary>Whether the program gets any services of a session.</summary>
     public bool IsGranted(ParseResult parsed) => parsed.GetValue(_grant) is { Length: > 0 };

@@ -55,7 +55,9 @@ internal static class RunCommand
                     ],
                 };
                 var program = rom.Load(parsed);
-                return program.Bytecode is { } bytecode && !rom.IsGranted(parsed)
+                return
+                    program.Bytecode is { } bytecode
+                    && !rom.IsGranted(parsed)
                     && LoneProgram.Run(bytecode, WithStreams(rom.Request(parsed, null)), options, cancellationToken) is { } code
                     ? Task.FromResult(code)
                     : RunHostedAsync(parsed, program, options, cancellationToken);
@@ -100,5 +102,10 @@ internal static class RunCommand
             : throw new WetwareOptionsException($"the folder '{parts[0]}' does not exist");
 
     private static ProcessRequest WithStreams(ProcessRequest request) =>
-        request with { Input = Console.OpenStandardInput(), Output = new ProgramOutput(), Error = new ProgramOutput(isError: true) };
+        request with
+        {
+            Input = Console.OpenStandardInput(),
+            Output = new ProgramOutput(),
+            Error = new ProgramOutput(isError: true),
+        };
 }

@@ -214,7 +214,11 @@ internal sealed class ServiceStack : IAsyncDisposable
 
     /// <summary>Opens a session for an account that has proved its key outside a connection. The caller must dispose it.</summary>
     /// <exception cref="WetwareException">The account is not admitted, or has no rights.</exception>
-    public async Task<(HeldSession Session, SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate, params IReadOnlyList<string> part)
+    public async Task<(HeldSession Session, SessionRights Rights)> LogInAsync(
+        PeerId account,
+        ReadOnlyMemory<byte> certificate,
+        params IReadOnlyList<string> part
+    )
     {
         Invariant.Check(_services is not null);
         var rights = (await AdmitAsync(account, certificate).ConfigureAwait(false)).Restrict(part);

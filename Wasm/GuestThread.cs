@@ -16,6 +16,11 @@ public static unsafe class GuestThread
     /// <summary>Bytes of stack that the thread uses before a guest starts.</summary>
     private const int StartBytes = 64 << 10;
 
+    /// <summary>Threads of guests from which on the system is told to expect many.</summary>
+    private const int Crowd = 256;
+
+    private static int s_count;
+
     [ThreadStatic]
     private static nuint _floor;
 
@@ -72,7 +77,13 @@ public static unsafe class GuestThread
         Invariant.Check(_floor < (nuint)(&here));
         using var signals = new SignalStack(_floor - SignalStack.Bytes);
         MappingBudget.Process.Add(MappingBudget.PerThread);
+        if (Interlocked.Increment(ref s_count) == Crowd)
+        {
+            HostThread.ExpectCrowd();
+        }
+
         body();
+        Interlocked.Decrement(ref s_count);
         MappingBudget.Process.Add(-MappingBudget.PerThread);
     }
 }

@@ -25,7 +25,8 @@ internal sealed class NodeOptions
     public static NodeOptions AddTo(Command command, string listen, params string[] only)
     {
         var options = new NodeOptions(WetwareOptions.Default with { Listen = [listen] });
-        var all = only.Length == 0 ? WetwareOptions.Settings : Setting.Of(typeof(WetwareOptions).GetProperty(nameof(WetwareOptions.Processes))!);
+        var all =
+            only.Length == 0 ? WetwareOptions.Settings : Setting.Of(typeof(WetwareOptions).GetProperty(nameof(WetwareOptions.Processes))!);
         foreach (var setting in all.Where(setting => only.Length == 0 || only.Contains(setting.Name)))
         {
             var option = options.Create(setting);

@@ -38,6 +38,26 @@ internal static unsafe partial class HostThread
     /// <summary>On Linux, releases whole pages whose content is no longer needed.</summary>
     public static void Discard(nuint address, nuint bytes) => _ = OperatingSystem.IsLinux() && Advise(address, bytes, DontNeed) == 0;
 
+    /// <summary>
+    /// Makes room for thousands of waiting threads. From Linux 6.17 on, a process has its own table of futexes, with four slots for each
+    /// processor, and every wake-up searches a slot.
+    /// </summary>
+    public static void ExpectCrowd()
+    {
+        const int FutexHash = 78,
+            SetSlots = 1,
+            GetSlots = 2,
+            Slots = 8192;
+        _ =
+            OperatingSystem.IsLinux()
+            && Control(FutexHash, GetSlots, 0, 0, 0) is > 0 and < Slots
+            && Control(FutexHash, SetSlots, Slots, 0, 0) == 0;
+    }
+
+    [LibraryImport("libc", EntryPoint = "prctl")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Control(int option, nint operation, nint value, nint flags, nint unused);
+
     [LibraryImport("libc", EntryPoint = "madvise")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Advise(nuint address, nuint bytes, int advice);

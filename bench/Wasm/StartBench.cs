@@ -71,7 +71,11 @@ internal static class StartBench
     {
         _ = RunOnce(CompiledModule.Compile(bytes));
         var (lazy, helped, prepared) = (CompiledModule.Compile(bytes), CompiledModule.Compile(bytes), CompiledModule.Compile(bytes));
-        var tiered = Enumerable.Range(0, 5).Select(_ => RunOnce(CompiledModule.Compile(bytes, new() { Tiered = true }))).Order().ElementAt(2);
+        var tiered = Enumerable
+            .Range(0, 5)
+            .Select(_ => RunOnce(CompiledModule.Compile(bytes, new() { Tiered = true })))
+            .Order()
+            .ElementAt(2);
         Console.Write($"  managed, first run (goal 250): {tiered:0} ms with tiers, {RunOnce(lazy):0} ms without, ");
         var helpers = Task.Run(helped.Prepare);
         Console.Write($"{RunOnce(helped):0} ms during a preparation, ");

@@ -106,5 +106,6 @@ public sealed record ProcessOptions
         };
 
     /// <summary>Returns why a value is invalid; null if all are valid.</summary>
-    internal string? Reject() => Setting.Of(typeof(ProcessOptions)).Select(setting => setting.Check(this)).FirstOrDefault(static refusal => refusal is not null);
+    internal string? Reject() =>
+        Setting.Of(typeof(ProcessOptions)).Select(setting => setting.Check(this)).FirstOrDefault(static refusal => refusal is not null);
 }
