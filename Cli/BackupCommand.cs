@@ -134,7 +134,7 @@ internal static class BackupCommand
         var from = target.Begin(backup);
         if (from > 0)
         {
-            Console.Error.WriteLine($"continuing after {from} of {backup.Bytes} bytes");
+            Console.Error.WriteLine($"continuing after {from} of {backup.Bytes} bytes; the backup has the state from when it began");
         }
 
         using var progress = new ProgressLine();

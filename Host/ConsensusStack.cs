@@ -175,7 +175,7 @@ internal sealed class ConsensusStack : IDisposable
                 stored.LatestSnapshot?.Metadata.Index.Value ?? 0,
                 log.Recovery.TornBytes
             );
-            return Assemble(options, log, stored, folder, self, server, pool, find, zoneOf, logger);
+            return Assemble(options, log, stored, folder, self, server, pool, find, zoneOf, repair.Unrepaired, logger);
         }
         catch (Exception failure)
             when (failure is InvalidDataException or LogFormatException or IOException { InnerException: LogFormatException })
@@ -220,6 +220,7 @@ internal sealed class ConsensusStack : IDisposable
         PeerPool pool,
         Func<NodeId, MemberDirectory, (PeerId, IReadOnlyList<Multiaddr>)?> find,
         Func<PeerId, string> zoneOf,
+        IReadOnlySet<GroupId> damaged,
         ILogger logger
     )
     {
@@ -250,7 +251,7 @@ internal sealed class ConsensusStack : IDisposable
         }
 
         loop.Add(group);
-        var replicas = new Replicas(self.Node, loop.Groups, log, writer, queues, machines, logger);
+        var replicas = new Replicas(self.Node, loop.Groups, log, writer, queues, machines, logger) { Damaged = damaged };
         replicas.StartStored(folder);
         loop.Start(writer, queues);
         if (!log.Recovery.IsFresh)

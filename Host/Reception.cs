@@ -28,9 +28,7 @@ internal sealed class Reception
     )
     {
         _terminal = (_, _) =>
-            SessionRights
-                .Refuse<Terminal.Client>(new(FailureReason.Unavailable, $"the node repairs its data folder: it is {repair.Work}"))
-                .Capability;
+            SessionRights.Refuse<Terminal.Client>(new(FailureReason.Unavailable, $"{StateRepair.Refusal}: it is {repair.Work}")).Capability;
         Servers =
         [
             .. listeners.Select(listener => new ConnectionServer(

@@ -5,21 +5,24 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>
-/// Stores payloads and replies in large chunks, so that the garbage collector does not track each of them. Blocks have sizes of powers of
-/// two, with a free list per size. The place of a block is not replicated state.
-/// Invariant: the first eight bytes of a free block refer to the next free block of its size.
+/// Stores keys, values and replies in chunks, so that the garbage collector does not track each of them. Blocks have sizes of powers of
+/// two, and each chunk has blocks of one size. The first chunks are small, because a node can have thousands of arenas. The place of a
+/// block is not replicated state.
+/// Invariant: the first four bytes of a free block refer to the next free block of its chunk. Each size has at most one empty chunk.
 /// </summary>
 internal sealed class Arena
 {
     private const int SmallestLog = 6;
     private const int SizeCount = 15;
-    private const ulong NoBlock = 0;
+    private const int NoBlock = -1;
+    private const int FirstChunkBytes = 16 << 10;
 
     private readonly List<byte[]> _chunks;
     private readonly List<Block> _retired = [];
     private bool _isFrozen;
-    private readonly ulong[] _free = new ulong[SizeCount];
-    private readonly ulong[] _fresh = new ulong[SizeCount];
+    private readonly List<Slab> _slabs = [];
+    private readonly Stack<Slab> _unused = new();
+    private readonly SizeClass?[] _sizes = new SizeClass?[SizeCount];
 
     static Arena()
     {
@@ -32,7 +35,7 @@ internal sealed class Arena
     private Arena(List<byte[]> chunks) => _chunks = chunks;
 
     /// <summary>Bytes of memory that it holds, used or not.</summary>
-    public long BytesHeld => (long)_chunks.Count * Limits.ArenaChunkBytes;
+    public long BytesHeld { get; private set; }
 
     /// <summary>The stored bytes, without the unused part of their blocks.</summary>
     public long BytesUsed { get; private set; }
@@ -46,9 +49,7 @@ internal sealed class Arena
             return Block.Empty;
         }
 
-        var size = SizeOf(bytes.Length);
-        var place = Take(size);
-        var block = new Block((int)(place >> 32) - 1, (int)(uint)place, bytes.Length);
+        var block = Take(bytes.Length);
         bytes.CopyTo(_chunks[block.Chunk].AsSpan(block.Start));
         BytesUsed += bytes.Length;
         return block;
@@ -101,39 +102,111 @@ internal sealed class Arena
         _retired.Clear();
     }
 
-    private void Recycle(in Block block)
+    /// <summary>Releases the empty chunks.</summary>
+    public void Trim()
     {
-        var size = SizeOf(block.Length);
-        var head = _chunks[block.Chunk].AsSpan(block.Start, sizeof(ulong));
-        MemoryMarshal.Write(head, _free[size]);
-        _free[size] = Place(block.Chunk, block.Start);
+        foreach (var size in _sizes)
+        {
+            if (size?.Empty is { } empty)
+            {
+                Drop(size, empty);
+                size.Empty = null;
+            }
+        }
     }
 
     private static int SizeOf(int length) => Math.Max(0, 32 - BitOperations.LeadingZeroCount((uint)(length - 1)) - SmallestLog);
 
-    // Chunks count from 1, so that 0 means no block.
-    private static ulong Place(int chunk, int start) => ((ulong)(chunk + 1) << 32) | (uint)start;
-
-    private ulong Take(int size)
+    private Block Take(int length)
     {
-        var place = _free[size];
-        if (place != NoBlock)
+        var (size, blockBytes) = (_sizes[SizeOf(length)] ??= new(), 1 << (SizeOf(length) + SmallestLog));
+        if (size.Open.Count == 0)
         {
-            var chunk = _chunks[(int)(place >> 32) - 1];
-            _free[size] = MemoryMarshal.Read<ulong>(chunk.AsSpan((int)(uint)place));
-            return place;
+            size.Open.AddFirst((size.Empty ?? AddChunk(size, blockBytes)).Link);
+            size.Empty = null;
         }
 
-        place = _fresh[size];
-        if (place == NoBlock)
+        var slab = size.Open.First!.Value;
+        var (chunk, start) = (_chunks[slab.Number], slab.Free == NoBlock ? slab.Used : slab.Free);
+        slab.Free = slab.Free == NoBlock ? NoBlock : MemoryMarshal.Read<int>(chunk.AsSpan(start));
+        if ((slab.Used += blockBytes) == chunk.Length)
         {
-            _chunks.Add(GC.AllocateUninitializedArray<byte>(Limits.ArenaChunkBytes));
-            place = Place(_chunks.Count - 1, 0);
+            Invariant.Check(slab.Free == NoBlock);
+            size.Open.Remove(slab.Link);
         }
 
-        // The next new block follows in the same chunk, until the chunk is full.
-        var next = (uint)place + (1u << (size + SmallestLog));
-        _fresh[size] = next == Limits.ArenaChunkBytes ? NoBlock : (place & ~0xFFFF_FFFFUL) | next;
-        return place;
+        return new Block(slab.Number, start, length);
+    }
+
+    private void Recycle(in Block block)
+    {
+        var (slab, size) = (_slabs[block.Chunk], _sizes[SizeOf(block.Length)]!);
+        MemoryMarshal.Write(_chunks[block.Chunk].AsSpan(block.Start), slab.Free);
+        (slab.Free, slab.Used) = (block.Start, slab.Used - (1 << (SizeOf(block.Length) + SmallestLog)));
+        if (slab.Link.List is null)
+        {
+            size.Open.AddLast(slab.Link);
+        }
+
+        if (slab.Used == 0)
+        {
+            size.Open.Remove(slab.Link);
+            // The larger one stays, so that a steady load soon needs no new chunks.
+            var other = size.Empty;
+            (size.Empty, other) =
+                other is not null && _chunks[other.Number].Length > _chunks[slab.Number].Length ? (other, slab) : (slab, other);
+            if (other is not null)
+            {
+                Drop(size, other);
+            }
+        }
+    }
+
+    private Slab AddChunk(SizeClass size, int blockBytes)
+    {
+        if (!_unused.TryPop(out var slab))
+        {
+            _slabs.Add(slab = new Slab(_slabs.Count));
+            _chunks.Add([]);
+        }
+
+        var wanted = Math.Clamp(4 * size.Bytes, Math.Max(blockBytes, FirstChunkBytes), Limits.ArenaChunkBytes);
+        var bytes = (int)BitOperations.RoundUpToPowerOf2((uint)wanted);
+        (_chunks[slab.Number], slab.Free) = (GC.AllocateUninitializedArray<byte>(bytes), NoBlock);
+        (size.Bytes, BytesHeld) = (size.Bytes + bytes, BytesHeld + bytes);
+        return slab;
+    }
+
+    private void Drop(SizeClass size, Slab slab)
+    {
+        Invariant.Check(slab is { Used: 0, Link.List: null });
+        var bytes = _chunks[slab.Number].Length;
+        (size.Bytes, BytesHeld, _chunks[slab.Number]) = (size.Bytes - bytes, BytesHeld - bytes, []);
+        _unused.Push(slab);
+    }
+
+    /// <summary>The use of one chunk. Without a free block, the blocks in use are at its start.</summary>
+    private sealed class Slab(int number)
+    {
+        public int Number => number;
+
+        public LinkedListNode<Slab> Link => field ??= new(this);
+
+        /// <summary>Bytes of the blocks in use.</summary>
+        public int Used { get; set; }
+
+        /// <summary>The start of the block that was freed last.</summary>
+        public int Free { get; set; }
+    }
+
+    /// <summary>The chunks for blocks of one size.</summary>
+    private sealed class SizeClass
+    {
+        /// <summary>Those that are neither full nor empty.</summary>
+        public LinkedList<Slab> Open { get; } = new();
+
+        public Slab? Empty { get; set; }
+
+        public long Bytes { get; set; }
     }
 }

@@ -5,10 +5,10 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// The recent changes of keys, for watchers that continue after a break. Each replica has its own: it is not replicated state, and starts
-/// empty after a restart. The oldest changes are forgotten beyond <see cref="QueueLimits.ChangeBytesMax"/>.
+/// empty after a restart. The oldest changes are forgotten beyond <see cref="PayloadOptions.HistoryBytes"/>.
 /// Invariant: revisions are ascending, and all changes after <see cref="Forgotten"/> are present.
 /// </summary>
-internal sealed class ChangeLog
+internal sealed class ChangeLog(PayloadOptions options)
 {
     /// <summary>What a change takes beside its key and value.</summary>
     private const int OverheadBytes = 64;
@@ -28,10 +28,14 @@ internal sealed class ChangeLog
     {
         Invariant.Check(revision > Forgotten && (Count == 0 || revision >= _changes[^1].Revision));
         _changes.Add(new Change(revision, _bytes.Store(key), _bytes.Store(value), expires, isDeleted));
-        while (_bytes.BytesUsed + ((long)Count * OverheadBytes) > QueueLimits.ChangeBytesMax)
-        {
-            RemoveFirst();
-        }
+        Shrink();
+    }
+
+    /// <summary>Releases spare memory, and what exceeds a share that has become smaller.</summary>
+    public void Trim()
+    {
+        Shrink();
+        _bytes.Trim();
     }
 
     /// <summary>Forgets all changes up to a revision.</summary>
@@ -69,6 +73,15 @@ internal sealed class ChangeLog
     }
 
     public ReadOnlySpan<byte> Read(in Block block) => _bytes.Read(block);
+
+    /// <summary>The last revision always stays, for the watchers that wait for it.</summary>
+    private void Shrink()
+    {
+        while (_bytes.BytesUsed + ((long)Count * OverheadBytes) > options.HistoryBytes && _changes[_first].Revision < _changes[^1].Revision)
+        {
+            RemoveFirst();
+        }
+    }
 
     private void RemoveFirst()
     {

@@ -62,6 +62,17 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         }
     }
 
+    /// <summary>Bytes of memory that wait for the next chunks.</summary>
+    public long SpareBytes => (long)_spare.Count * options.ChunkBytes;
+
+    /// <summary>Releases spare memory, and what exceeds a share that has become smaller.</summary>
+    public void Trim(Chunk? filling)
+    {
+        BytesMax = Math.Min(BytesMax, options.CacheBytes);
+        Shrink(filling, null);
+        _spare.Clear();
+    }
+
     public void Use(Chunk chunk) => chunk.LastUse = _uses;
 
     /// <summary>Reads a chunk from the disk.</summary>
@@ -170,7 +181,12 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     {
         var bytes = chunk.Bytes!;
         BytesHeld -= bytes.Length;
-        if (bytes.Length == options.ChunkBytes && _spare.Count < SpareMax && !chunk.IsShared && !chunk.IsWriting)
+        if (
+            bytes.Length == options.ChunkBytes
+            && _spare.Count < Math.Max(1, SpareMax / options.Sharers())
+            && !chunk.IsShared
+            && !chunk.IsWriting
+        )
         {
             _spare.Push(bytes);
         }
@@ -198,7 +214,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     }
 
     /// <summary>Removes chunks from memory until the rest fits. Those without a file are written first, and removed later.</summary>
-    private void Shrink(Chunk kept, Chunk? alsoKept)
+    private void Shrink(Chunk? kept, Chunk? alsoKept)
     {
         EndWrites();
         // If the disk is full, one attempt for each new chunk is enough.
@@ -236,7 +252,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         return null;
     }
 
-    private Chunk? Coldest(Chunk kept, Chunk? alsoKept)
+    private Chunk? Coldest(Chunk? kept, Chunk? alsoKept)
     {
         Chunk? coldest = null;
         foreach (var chunk in _inMemory)

@@ -10,7 +10,8 @@ namespace Wetware.Queue;
 /// Invariant: <see cref="HashSum"/> is the sum of the hashes of all keys.
 /// </summary>
 /// <param name="bytes">Stores the keys and values.</param>
-internal sealed class KeyTable(Arena bytes)
+/// <param name="changes">Records their changes.</param>
+internal sealed class KeyTable(Arena bytes, ChangeLog changes)
 {
     /// <summary>Bytes of memory for the record of a key and its place in the order.</summary>
     public const long OverheadBytes = 104;
@@ -27,7 +28,7 @@ internal sealed class KeyTable(Arena bytes)
     private bool _isChanging;
 
     /// <summary>The recent changes of this replica.</summary>
-    public ChangeLog Changes { get; } = new();
+    public ChangeLog Changes { get; } = changes;
 
     public int Count { get; private set; }
 

@@ -1,3 +1,5 @@
+using Wetware.Protocol.Queues;
+
 namespace Wetware.Queue;
 
 /// <summary>Where a machine stores the payloads of its messages.</summary>
@@ -17,6 +19,13 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
         get => Math.Min(field, Math.Max(field / Sharers(), 4L * ChunkBytes));
         init;
     } = CacheBytes;
+
+    /// <summary>One machine's share of the memory for recent changes of keys, in bytes.</summary>
+    public long HistoryBytes
+    {
+        get => Math.Clamp(field / Sharers(), QueueLimits.ValueBytesMax, QueueLimits.ChangeBytesMax);
+        init;
+    } = QueueLimits.ChangeBytesMax;
 
     /// <summary>Bytes of a chunk, the unit that is written and read. Larger payloads have a chunk of their own.</summary>
     public int ChunkBytes { get; init; } = Limits.PayloadChunkBytes;

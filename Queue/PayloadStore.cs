@@ -35,6 +35,9 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>Bytes of memory that the payloads take.</summary>
     public long BytesHeld => _cache.BytesHeld;
 
+    /// <inheritdoc cref="ChunkCache.SpareBytes"/>
+    public long SpareBytes => _cache.SpareBytes;
+
     /// <summary>Whether snapshots refer to the files of the chunks, instead of copying each payload.</summary>
     public bool IsLarge => BytesStored > options.CopiedBytesMax;
 
@@ -59,6 +62,18 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 
     /// <inheritdoc cref="ChunkCache.EndWrites"/>
     public void EndWrites() => _cache.EndWrites();
+
+    /// <inheritdoc cref="ChunkCache.Trim"/>
+    public void Trim()
+    {
+        if (_filling is { Live: 0 } empty && !IsFrozen)
+        {
+            _filling = null;
+            Retire(empty);
+        }
+
+        _cache.Trim(_filling);
+    }
 
     /// <summary>Makes a snapshot available to <see cref="AddStored"/>. Its payloads stay on the disk until they are used.</summary>
     /// <param name="snapshot">Disposed of when none of its payloads is left, or with this.</param>

@@ -52,11 +52,19 @@ public sealed class QueueMachine : IDisposable
     public long SharedBytes => _state.Payloads.IsLarge ? _state.Payloads.BytesStored : 0;
 
     /// <summary>
-    /// Bytes of memory that the machine uses for messages and replies, including free blocks. The machine never returns memory. A machine
-    /// that is restored from a snapshot uses only what its state needs.
+    /// Bytes of memory that the machine uses for messages, keys and replies, including free blocks. A machine that is restored from a
+    /// snapshot uses only what its state needs.
     /// </summary>
     public long BytesHeld =>
-        _state.Payloads.BytesHeld + _state.KeyBytes.BytesHeld + _state.Messages.BytesHeld + _state.Keys.BytesHeld + _sessions.BytesHeld;
+        _state.Payloads.BytesHeld
+        + _state.KeyBytes.BytesHeld
+        + _state.Messages.BytesHeld
+        + _state.Keys.BytesHeld
+        + _sessions.BytesHeld
+        + _state.Payloads.SpareBytes;
+
+    /// <summary>Bytes of the replies that command sessions keep.</summary>
+    public long ReplyBytes => _sessions.Bytes;
 
     /// <summary>About how many bytes of memory the keys and the index of messages need. Unlike payloads, they cannot be on disk.</summary>
     public long BytesNeeded => _state.KeyBytes.BytesUsed + (KeyCount * KeyTable.OverheadBytes) + _state.Messages.BytesNeeded;
@@ -241,6 +249,15 @@ public sealed class QueueMachine : IDisposable
     {
         _state.Payloads.EndWrites();
         return Compaction.Run(_state);
+    }
+
+    /// <summary>Releases the memory that a busy machine keeps for its next commands.</summary>
+    public void Trim()
+    {
+        _state.Payloads.Trim();
+        _state.KeyBytes.Trim();
+        _state.Keys.Changes.Trim();
+        _sessions.Trim();
     }
 
     private bool TryOpen(ReadOnlySpan<byte> command, out CommandReader reader)

@@ -20,7 +20,7 @@ internal sealed partial class QueueState
 
     /// <param name="payloads">Where the payloads of messages are stored.</param>
     public QueueState(PayloadOptions payloads) =>
-        (Timers, Payloads, Keys) = (new TimerHeap(Messages), new PayloadStore(payloads), new KeyTable(KeyBytes));
+        (Timers, Payloads, Keys) = (new TimerHeap(Messages), new PayloadStore(payloads), new KeyTable(KeyBytes, new(payloads)));
 
     /// <summary>The keys and their values, which are in memory.</summary>
     public Arena KeyBytes { get; } = new();

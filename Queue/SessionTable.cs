@@ -120,6 +120,9 @@ internal sealed class SessionTable
     /// <summary>Ends the use of the frozen copy.</summary>
     public void Release() => _replies.Release();
 
+    /// <inheritdoc cref="Arena.Trim"/>
+    public void Trim() => _replies.Trim();
+
     /// <summary>Sets the next number from a snapshot. The sessions follow, the longest idle first.</summary>
     public void RestoreNextId(ulong nextId) => NextId = nextId;
 

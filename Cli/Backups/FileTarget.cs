@@ -10,6 +10,9 @@ internal sealed class FileTarget : IBackupTarget
     private const string Suffix = ".partial";
     private const int IdChars = 16;
 
+    /// <summary>The next scheduled backup must not deliver the state of one that failed long ago.</summary>
+    private static readonly TimeSpan s_resumedWithin = TimeSpan.FromMinutes(10);
+
     private readonly string _file;
     private FileStream? _output;
 
@@ -27,6 +30,13 @@ internal sealed class FileTarget : IBackupTarget
             {
                 Id = id;
             }
+        }
+
+        if (Id != 0 && TimeProvider.System.GetUtcNow() - File.GetLastWriteTimeUtc(Partial) > s_resumedWithin)
+        {
+            Console.Error.WriteLine($"starting again: {Partial} is older than {s_resumedWithin.TotalMinutes} minutes");
+            File.Delete(Partial);
+            Id = 0;
         }
     }
 

@@ -14,6 +14,21 @@ internal sealed class Heartbeats(
     CommandClock clock
 )
 {
+    private const byte AlarmBits = (byte)(MemoryAlarms.Data | MemoryAlarms.Replies);
+
+    /// <summary>How long an alarm of another member lasts unless it is repeated, in milliseconds.</summary>
+    private const long AlarmMilliseconds = 1_000;
+
+    private volatile MemoryAlarms _heard;
+    private (long Data, long Replies) _heardUntil;
+
+    /// <summary>The alarms of all members. Followers tell the leader, and the leader tells all. Safe for concurrent use.</summary>
+    public MemoryAlarms Alarms => _heard | StateMemory.Alarms;
+
+    /// <summary>Ends the alarms that were not repeated.</summary>
+    public void Tick(long now) =>
+        _heard = (now < _heardUntil.Data ? MemoryAlarms.Data : 0) | (now < _heardUntil.Replies ? MemoryAlarms.Replies : 0);
+
     /// <summary>The time for commands.</summary>
     public ulong Time(long now, ulong floor = 0) => clock.Read(now, Math.Max(floor, machine.Clock));
 
@@ -27,26 +42,34 @@ internal sealed class Heartbeats(
                 Time = Time(now),
                 Index = applied,
                 LogTerm = term,
-                Trouble = (byte)(reserve.IsInUse ? DiskTrouble.Full : DiskTrouble.None),
+                Trouble = (byte)((byte)(reserve.IsInUse ? DiskTrouble.Full : DiskTrouble.None) | (byte)Alarms),
             }
             : message with
             {
-                Trouble = (byte)log.Trouble,
+                Trouble = (byte)((byte)log.Trouble | (byte)StateMemory.Alarms),
             };
     }
 
     /// <summary>Handles a message that the core has used.</summary>
     public void Hear(in Message message, long now)
     {
+        var (trouble, alarms) = ((DiskTrouble)(message.Trouble & ~AlarmBits), (MemoryAlarms)(message.Trouble & AlarmBits));
+        if (alarms != MemoryAlarms.None)
+        {
+            _heardUntil.Data = alarms.HasFlag(MemoryAlarms.Data) ? now + AlarmMilliseconds : _heardUntil.Data;
+            _heardUntil.Replies = alarms.HasFlag(MemoryAlarms.Replies) ? now + AlarmMilliseconds : _heardUntil.Replies;
+            Tick(now);
+        }
+
         if (message.Type == MessageType.MsgHeartbeat && message.From == node.SoftState.Leader)
         {
             clock.Hear(message.Time, now);
             board.Hear(message.Index);
-            reserve.IsNeeded = message.Trouble != 0;
+            reserve.IsNeeded = trouble != DiskTrouble.None;
         }
         else if (message.Type == MessageType.MsgHeartbeatResp)
         {
-            members.Hear(message.From, (DiskTrouble)message.Trouble);
+            members.Hear(message.From, trouble);
         }
     }
 }

@@ -93,6 +93,9 @@ internal sealed class RaftGroup
     /// <inheritdoc cref="QuorumWatch.Hindrance"/>
     public string Hindrance => _members.Hindrance;
 
+    /// <inheritdoc cref="Heartbeats.Alarms"/>
+    public MemoryAlarms Alarms => _heartbeats.Alarms;
+
     /// <summary>Whether this member votes and keeps terms, but stores no state.</summary>
     public bool IsWitness => _node.ConfState.Witnesses.Contains(_node.Id);
 
@@ -159,6 +162,7 @@ internal sealed class RaftGroup
         _pending.Expire(now);
         _reads.Tick(now);
         _members.Tick();
+        _heartbeats.Tick(now);
         _snapshots.Tick(_applied);
         _succession.Tick();
         Fork.Tick();

@@ -1,40 +1,72 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Loops;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// The memory that the state machines of this process need, without their caches. A committed command cannot be refused, and would end all
-/// members together. So commands that add data are refused before. Safe for concurrent use.
+/// The memory that the state machines of this process use. A committed command cannot be refused, and would end all members together.
+/// So all nodes refuse commands that add data while one of them has an alarm. Safe for concurrent use.
 /// </summary>
 internal static class StateMemory
 {
     // A state is in memory twice while a snapshot replaces it. Clients are refused first, so that keys can still be revoked.
     private static readonly long s_clientsBytesMax = Heap.Limit(long.MaxValue, share: 4);
     private static readonly long s_bytesMax = Heap.Limit(long.MaxValue, share: 3);
+
+    // Each group has a least share of the caches, and its own limit for replies. With many groups, these add up.
+    private static readonly long s_heldBytesMax = Heap.Limit(long.MaxValue, share: 5) * 3;
+    private static readonly long s_replyBytesMax = Math.Max(Heap.Limit(long.MaxValue, share: 8), QueueLimits.SessionBytesTotalMax);
     private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(1);
     private static readonly ChangeSignal s_short = new();
     private static long s_bytes;
+    private static long s_heldBytes;
+    private static long s_replyBytes;
 
-    /// <summary>Whether clients can add no data.</summary>
-    public static bool IsShort => Volatile.Read(ref s_bytes) > s_clientsBytesMax;
+    /// <summary>What clients cannot add.</summary>
+    public static MemoryAlarms Alarms =>
+        (Volatile.Read(ref s_bytes) > s_clientsBytesMax || Volatile.Read(ref s_heldBytes) > s_heldBytesMax ? MemoryAlarms.Data : 0)
+        | (Volatile.Read(ref s_replyBytes) > s_replyBytesMax ? MemoryAlarms.Replies : 0);
+
+    /// <summary>Whether there is an alarm.</summary>
+    public static bool IsShort => Alarms != MemoryAlarms.None;
 
     /// <summary>Whether the cluster itself can add no data either.</summary>
     public static bool IsFull => Volatile.Read(ref s_bytes) > s_bytesMax;
 
     /// <summary>Why data is refused, and what to do.</summary>
     public static string Refusal =>
-        $"the node takes no more data: keys and the index of messages need a quarter of its memory ({s_clientsBytesMax >> 20} MiB); "
-        + "delete some, or give all nodes more memory";
+        Alarms == MemoryAlarms.Replies
+            ? $"the node takes no more leases: their replies need more than {s_replyBytesMax >> 20} MiB; "
+                + "stop some consumers, or give all nodes more memory"
+        : Volatile.Read(ref s_heldBytes) > s_heldBytesMax
+            ? $"the node takes no more data: its groups and their caches hold {s_heldBytesMax >> 20} MiB; "
+                + "delete some data, or give all nodes more memory"
+        : $"the node takes no more data: keys and the index of messages need a quarter of its memory ({s_clientsBytesMax >> 20} MiB); "
+            + "delete some, or give all nodes more memory";
 
     /// <summary>The refusal while it applies; otherwise empty.</summary>
     public static string Trouble => IsShort ? Refusal : "";
 
-    /// <summary>Called when a machine needs more, or less if the number is negative.</summary>
-    public static void Add(long bytes)
+    /// <summary>Refuses a client's command.</summary>
+    /// <param name="alarms">The alarms of all members that concern it.</param>
+    /// <exception cref="WetwareException">There is one.</exception>
+    public static void RequireNone(MemoryAlarms alarms)
     {
-        Invariant.Check(Interlocked.Add(ref s_bytes, bytes) >= 0);
+        if (alarms != MemoryAlarms.None)
+        {
+            const string Other = "another member has no more memory; its log and its 'ww status' say what to do";
+            throw new WetwareException(FailureReason.Exhausted, (Alarms & alarms) != 0 ? Refusal : Other);
+        }
+    }
+
+    /// <summary>Called when the memory of a machine has changed.</summary>
+    public static void Change(MemoryUse before, MemoryUse now)
+    {
+        Invariant.Check(Interlocked.Add(ref s_bytes, now.Needed - before.Needed) >= 0);
+        Invariant.Check(Interlocked.Add(ref s_heldBytes, now.Held - before.Held) >= 0);
+        Invariant.Check(Interlocked.Add(ref s_replyBytes, now.Replies - before.Replies) >= 0);
         if (IsShort)
         {
             s_short.Raise();

@@ -28,6 +28,10 @@ internal sealed class Replicas(
 
     private readonly Dictionary<GroupId, RawNode> _cores = [];
     private readonly HashSet<GroupId> _storing = [];
+    private readonly HashSet<GroupId> _unreadable = [];
+
+    /// <summary>Groups whose snapshots await a repair. If one cannot be loaded, its replica stays down, and the others run.</summary>
+    public IReadOnlySet<GroupId> Damaged { get; init; } = new HashSet<GroupId>();
 
     /// <summary>Starts the stored replicas, before the loop starts. So they need no quorum of the first group.</summary>
     /// <exception cref="StorageException">One is too damaged.</exception>
@@ -57,6 +61,11 @@ internal sealed class Replicas(
     public bool Follow(GroupPlace place, MemberDirectory members)
     {
         Invariant.Check(place.Id != GroupInfo.First);
+        if (_unreadable.Contains(place.Id))
+        {
+            return true;
+        }
+
         var core = _cores.GetValueOrDefault(place.Id);
         if (_storing.Contains(place.Id) || _storing.Count == StoringMax)
         {
@@ -100,7 +109,16 @@ internal sealed class Replicas(
         );
         if (!isVacant && stored.LatestSnapshot is { } snapshot)
         {
-            writer.ReadSnapshot(stored.Id, snapshot, state => group.Start(snapshot, state));
+            try
+            {
+                writer.ReadSnapshot(stored.Id, snapshot, state => group.Start(snapshot, state));
+            }
+            catch (Exception damage) when (damage is IOException or LogFormatException && Damaged.Contains(stored.Id))
+            {
+                Invariant.Check(_unreadable.Add(stored.Id));
+                host.Close(group);
+                return core;
+            }
         }
 
         groups.Add(group);

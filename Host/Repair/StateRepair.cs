@@ -5,6 +5,8 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus;
 using Wetware.Host.Net;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 using Wetware.Rpc;
 
@@ -29,10 +31,16 @@ internal sealed class StateRepair(
     ILogger logger
 )
 {
+    /// <summary>What a node tells those who log in during a repair.</summary>
+    public const string Refusal = "the node repairs its data folder";
+
     private const int ReasonCharsMax = 200;
 
     /// <summary>How long the members are asked again. They may be starting too.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+
+    /// <summary>The same for a placement group. The node can run without it, and others may need the groups that are sound.</summary>
+    private static readonly TimeSpan s_placedPatience = TimeSpan.FromSeconds(8);
 
     /// <summary>How long a node runs with damage that it could not repair, before it restarts for another attempt.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMinutes(10);
@@ -40,6 +48,7 @@ internal sealed class StateRepair(
     /// <summary>How long only members with a leader are asked. The state of the others is less certain.</summary>
     private static readonly TimeSpan s_ledFirst = TimeSpan.FromSeconds(5);
 
+    private readonly HashSet<GroupId> _unrepaired = [];
     private TaskCompletionSource<string> _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isTried;
     private bool _wasServed;
@@ -55,12 +64,16 @@ internal sealed class StateRepair(
     /// <summary>Which damage is not repaired, and what to do; empty if there is none. Safe for concurrent use.</summary>
     public string Trouble => _trouble;
 
+    /// <summary>The groups whose repair has failed at this start.</summary>
+    public IReadOnlySet<GroupId> Unrepaired => _unrepaired;
+
     /// <summary>Starts the consensus, after a repair if one is needed.</summary>
     /// <param name="start">Starts it, and calls <see cref="Watch"/> before it loads the state.</param>
     /// <param name="cancellationToken">Cancels the repair. The next one continues its transfer.</param>
     public async Task<T> StartAsync<T>(Func<T> start, CancellationToken cancellationToken)
     {
         // An earlier call may have failed with a log that was replaced since.
+        _unrepaired.Clear();
         (_isTried, _trouble, _damage) = (false, "", new(TaskCreationOptions.RunContinuationsAsynchronously));
         try
         {
@@ -84,9 +97,15 @@ internal sealed class StateRepair(
                     work => _work = work,
                     logger
                 );
-                if (!snapshot.Verify(cancellationToken) && await ReplaceAsync(snapshot, cancellationToken).ConfigureAwait(false) is { } why)
+                if (
+                    !snapshot.Verify(cancellationToken)
+                    && await ReplaceAsync(snapshot, group.Id == GroupInfo.First ? s_patience : s_placedPatience, cancellationToken)
+                        .ConfigureAwait(false)
+                        is { } why
+                )
                 {
-                    GiveUp(why);
+                    _unrepaired.Add(group.Id);
+                    GiveUp($"group {group.Id}: {why}");
                 }
             }
 
@@ -96,6 +115,7 @@ internal sealed class StateRepair(
             }
         }
 
+        _work = _trouble.Length == 0 ? "loading its state" : "starting with damage that no member could repair; see its log";
         return start();
     }
 
@@ -138,7 +158,8 @@ internal sealed class StateRepair(
         await Task.Delay(_wasServed ? s_pause : TimeSpan.Zero, stop).ConfigureAwait(false);
         do
         {
-            await Task.Delay(s_ledFirst, stop).ConfigureAwait(false);
+            // Members with damage in other groups must not restart at the same time again.
+            await Task.Delay(s_ledFirst * (0.5 + (2 * Random.Shared.NextDouble())), stop).ConfigureAwait(false);
         } while (!group.Status.IsReady || !await HasHelperAsync(group, stop).ConfigureAwait(false));
         throw new RestartException("the stored state is still damaged, and a start repairs that", null);
 
@@ -155,16 +176,16 @@ internal sealed class StateRepair(
         }
     }
 
-    /// <summary>Whether another member is ready. A learner has the state too.</summary>
+    /// <summary>Whether another member runs a damaged group. A learner has the state too.</summary>
     private async Task<bool> HasHelperAsync(RaftGroup group, CancellationToken stop)
     {
         foreach (var member in group.Status.Voters.Concat(group.Status.Learners).Except([group.Status.Node]))
         {
             if (find(member, group.Directory) is var (other, _) && pool.Find(other) is { } remote)
             {
-                var asking = RequireLeaderAsync(remote, stop);
-                await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (asking.IsCompletedSuccessfully)
+                var asking = CanHelpAsync(remote, group.Status.Node, stop);
+                await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (asking is { IsCompletedSuccessfully: true, Result: true })
                 {
                     return true;
                 }
@@ -172,6 +193,19 @@ internal sealed class StateRepair(
         }
 
         return false;
+    }
+
+    private async Task<bool> CanHelpAsync(RemoteNode member, NodeId self, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(s_ledFirst);
+        using var answer = member.Consensus.Status(all: true, limit.Token);
+        var groups = GroupStatus.ReadAll((await answer.ConfigureAwait(false)).Groups);
+        return groups is [{ IsReady: true }, ..]
+            && (
+                _unrepaired.Count == 0
+                || groups.Exists(one => _unrepaired.Contains(one.Group) && one.Voters.Concat(one.Learners).Contains(self))
+            );
     }
 
     private void GiveUp(string why)
@@ -183,11 +217,11 @@ internal sealed class StateRepair(
     }
 
     /// <returns>Why no member has provided its state; null if one has.</returns>
-    private async Task<string?> ReplaceAsync(SuspectSnapshot snapshot, CancellationToken cancellationToken)
+    private async Task<string?> ReplaceAsync(SuspectSnapshot snapshot, TimeSpan patience, CancellationToken cancellationToken)
     {
         var directory = new MemberDirectory();
         var (members, reasons) = (snapshot.FindOthers(directory), new Dictionary<NodeId, string>());
-        for (var since = Stopwatch.GetTimestamp(); members.Count > 0 && Stopwatch.GetElapsedTime(since) < s_patience; )
+        for (var since = Stopwatch.GetTimestamp(); members.Count > 0 && Stopwatch.GetElapsedTime(since) < patience; )
         {
             foreach (var member in members)
             {
@@ -211,8 +245,10 @@ internal sealed class StateRepair(
                 {
                     cancellationToken.ThrowIfCancellationRequested();
                     _wasServed |= isAsked && failure is not WetwareException { Reason: FailureReason.Denied };
-                    var why = failure is OperationCanceledException ? "it does not answer" : failure.Message;
-                    // A member that repairs itself too quotes this text, so it must not grow.
+                    var why =
+                        failure is OperationCanceledException ? "it does not answer"
+                        : failure.Message.Contains(Refusal, StringComparison.Ordinal) ? "it repairs its own data"
+                        : failure.Message;
                     reasons[member] = $"member {member}: {why[..Math.Min(why.Length, ReasonCharsMax)]}";
                     _work = $"looking for a sound state ({string.Join("; ", reasons.Values)})";
                 }

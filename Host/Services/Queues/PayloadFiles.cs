@@ -36,7 +36,10 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
 
     /// <summary>Options with which machines store their payloads beside a log.</summary>
     public static PayloadOptions Beside(WriteAheadLog log, long cacheBytes, ILogger logger) =>
-        new(Loops.Heap.Limit(cacheBytes, share: 5), () => new PayloadFiles(log.Snapshots.Parts, TimeSpan.FromSeconds(1), logger));
+        new(Loops.Heap.Limit(cacheBytes, share: 5), () => new PayloadFiles(log.Snapshots.Parts, TimeSpan.FromSeconds(1), logger))
+        {
+            HistoryBytes = Loops.Heap.Limit(4 * Protocol.Queues.QueueLimits.ChangeBytesMax, share: 16),
+        };
 
     public void Write(long write, ReadOnlyMemory<byte> bytes)
     {

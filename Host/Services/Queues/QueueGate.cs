@@ -19,7 +19,8 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="names">The names of the queues in the first group, because most commands contain numbers only.</param>
 /// <param name="placed">The names of the other queues.</param>
 /// <param name="rights">The rights of the session.</param>
-internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights)
+/// <param name="alarms">Returns what any member has no more memory for.</param>
+internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights, Func<MemoryAlarms> alarms)
 {
     private static readonly string[] s_actions = [GrantText.Publish, GrantText.Consume, GrantText.Manage];
     private readonly uint _account = rights.Number;
@@ -29,13 +30,14 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     /// <exception cref="DecodeException">The command is malformed.</exception>
     public async ValueTask<CheckedCommand> CheckAsync(GroupId group, ReadOnlyMemory<byte> command)
     {
-        if (StateMemory.IsShort && CommandEffects.Of(command) == SpaceEffect.Fills)
-        {
-            throw new WetwareException(FailureReason.Exhausted, StateMemory.Refusal);
-        }
-
         var uses = new HashSet<(QueueId Queue, string Action)>();
         var read = Read(group, command, uses);
+        if (alarms() is var raised and not MemoryAlarms.None)
+        {
+            var adds = CommandEffects.Of(command) == SpaceEffect.Fills ? MemoryAlarms.Data : MemoryAlarms.None;
+            StateMemory.RequireNone(raised & (read.IsLease ? MemoryAlarms.Replies : adds));
+        }
+
         var (made, deadLetters) = (read.Opened, read.DeadLetters);
         foreach (var (queue, action) in uses)
         {

@@ -11,8 +11,12 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="payloads">Where the machine stores the payloads of its messages.</param>
 internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine, IDisposable
 {
+    /// <summary>Calls of <see cref="Compact"/> without a command, about one for each tick, after which spare memory is released.</summary>
+    private const int IdleCallsMax = 100;
+
     private QueueMachine _machine = new(payloads);
-    private long _charged;
+    private MemoryUse _charged;
+    private int _idleCalls;
     private long _held;
 
     /// <summary>Called on the machine's thread after each command and each replacement of the state. Set on that thread.</summary>
@@ -34,10 +38,13 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public long BytesHeld => _machine.BytesHeld;
 
+    private MemoryUse Use => new(_machine.BytesNeeded, _machine.BytesHeld, _machine.ReplyBytes);
+
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
         _machine.Apply(index, time, command, reply);
-        Charge(_machine.BytesNeeded);
+        _idleCalls = 0;
+        Charge(Use);
         Observed?.Invoke(_machine);
     }
 
@@ -57,6 +64,12 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
     public bool Compact()
     {
         var hasMore = _machine.Compact();
+        if (++_idleCalls % IdleCallsMax == 0)
+        {
+            _machine.Trim();
+        }
+
+        Charge(Use);
         ReportGarbage();
         return hasMore;
     }
@@ -65,7 +78,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public void Dispose()
     {
-        Charge(0);
+        Charge(default);
         _machine.Dispose();
     }
 
@@ -74,7 +87,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
     {
         _machine.Dispose();
         _machine = new QueueMachine();
-        Charge(0);
+        Charge(default);
         ReportGarbage();
     }
 
@@ -98,7 +111,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
         {
             _machine.Dispose();
             _machine = loaded;
-            Charge(loaded.BytesNeeded);
+            Charge(Use);
             Observed?.Invoke(loaded);
         };
     }
@@ -113,12 +126,12 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
         }
     }
 
-    private void Charge(long bytes)
+    private void Charge(MemoryUse use)
     {
-        if (bytes != _charged)
+        if (use != _charged)
         {
-            StateMemory.Add(bytes - _charged);
-            _charged = bytes;
+            StateMemory.Change(_charged, use);
+            _charged = use;
         }
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
+using Wetware.Host.Consensus;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;
 using Wetware.Protocol.Wire;
@@ -15,11 +16,14 @@ internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, ILogg
     private readonly QueueNames _placed = new(() => homes.ListAsync());
     private readonly Outboxes _outboxes = new(queues, logger);
 
+    /// <summary>Returns what any member has no more memory for.</summary>
+    public Func<MemoryAlarms> Alarms { get; init; } = static () => MemoryAlarms.None;
+
     public string Name => ServiceNames.Queues;
 
     public IServiceSession Open(SessionOpening session)
     {
-        var server = new QueueServer(queues, homes, _outboxes, new QueueGate(_names, _placed, session.Rights), session.Rights);
+        var server = new QueueServer(queues, homes, _outboxes, new QueueGate(_names, _placed, session.Rights, Alarms), session.Rights);
         var queue = session.Rights.Serve<QueueService.Client>(server);
         return new Lent(wire => wire.SetQueue(queue), queue);
     }

@@ -8,6 +8,9 @@ namespace Wetware.Cli.Tests.BadInput;
 /// <summary>The memory of a real node.</summary>
 public sealed class MemoryTests
 {
+    /// <summary>A heap of 256 MiB.</summary>
+    private static readonly Dictionary<string, string> s_small = new(StringComparer.Ordinal) { ["DOTNET_GCHeapHardLimit"] = "10000000" };
+
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -51,23 +54,29 @@ public sealed class MemoryTests
     }
 
     [Fact]
+    public async Task The_member_with_the_least_memory_stops_the_clients_of_the_others()
+    {
+        using var folder = new Folder();
+        using var large = new WwNode("large", folder.FullPath);
+        await large.StartAsync();
+        using var small = new WwNode("small", folder.FullPath, large.Address) { Environment = s_small };
+        await small.StartAsync();
+        await Patience.Until(small.StatusAsync, static status => status is { IsReady: true }, "a member");
+        await using var client = await WetwareClient.ConnectAsync([large.Address], WetwareClientOptions.Default, Limit);
+        var refused = await FillAsync(client.Session.Keys);
+        Assert.Contains("another member has no more memory", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(0, await small.StopAsync());
+    }
+
+    [Fact]
     public async Task It_refuses_keys_in_time_and_makes_large_answers_in_turns()
     {
         using var folder = new Folder();
-        using var node = new WwNode("a", folder.FullPath)
-        {
-            Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["DOTNET_GCHeapHardLimit"] = "10000000" },
-        };
+        using var node = new WwNode("a", folder.FullPath) { Environment = s_small };
         await node.StartAsync();
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
-        var (keys, value) = (client.Session.Keys, new byte[250_000]);
-        var refused = await Assert.ThrowsAnyAsync<WetwareException>(async () =>
-        {
-            for (var i = 0; i < 2_000; i++)
-            {
-                await keys.PutAsync($"{i}", value, cancellationToken: Limit);
-            }
-        });
+        var keys = client.Session.Keys;
+        var refused = await FillAsync(keys);
         Assert.Equal(FailureReason.Exhausted, refused.Reason);
         Assert.Contains("a quarter of its memory", (await node.StatusAsync())!.Note, StringComparison.Ordinal);
 
@@ -82,4 +91,14 @@ public sealed class MemoryTests
         await keys.PutAsync("small", new byte[1], cancellationToken: Limit);
         Assert.Equal(0, await node.StopAsync());
     }
+
+    private static Task<WetwareException> FillAsync(KeyClient keys) =>
+        Assert.ThrowsAnyAsync<WetwareException>(async () =>
+        {
+            var value = new byte[250_000];
+            for (var i = 0; i < 2_000; i++)
+            {
+                await keys.PutAsync($"{i}", value, cancellationToken: Limit);
+            }
+        });
 }
