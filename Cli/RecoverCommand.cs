@@ -118,7 +118,7 @@ internal static class RecoverCommand
         if (recovery.Missing is [_, ..] missing)
         {
             Console.WriteLine(
-                $"It has no replica of the groups {string.Join(", ", missing)}. ALL THEIR QUEUES AND KEYS WILL BE LOST, "
+                $"It has no sound replica of the groups {string.Join(", ", missing)}. ALL THEIR QUEUES AND KEYS WILL BE LOST, "
                     + "unless --with names the folder of a node that has them."
             );
         }

@@ -57,7 +57,7 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The number of groups, with the first one.</summary>
     public int Groups => _groups.Count;
 
-    /// <summary>The placement groups of which there is no replica. They will be empty.</summary>
+    /// <summary>The placement groups of which there is no sound replica. They will be empty.</summary>
     public IReadOnlyList<GroupId> Missing => _groups.Missing;
 
     /// <summary>The queues with damaged messages, and their numbers. The new cluster will not have these messages.</summary>
@@ -169,7 +169,14 @@ public sealed class ClusterRecovery : IDisposable
         var replicas = _log.Groups.Where(static group => !VacantStorage.IsVacant(group) && !group.LacksSnapshot).ToArray();
         foreach (var replica in replicas)
         {
-            _groups.Add(replica.Id, OfflineGroup.Load(_log, replica, payloads with { Sharers = () => replicas.Length }));
+            try
+            {
+                _groups.Add(replica.Id, OfflineGroup.Load(_log, replica, payloads with { Sharers = () => replicas.Length }));
+            }
+            catch (Exception failure) when (replica != stored && ConsensusStore.DamageIn(failure) is not null)
+            {
+                // The group counts as missing, unless another folder has it.
+            }
         }
 
         (Last, Voters) = (_groups.First.Last, _groups.First.Voters);

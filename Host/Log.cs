@@ -75,7 +75,7 @@ internal static partial class Log
         244,
         LogLevel.Warning,
         "the other voters have all data, so this node replaces itself as a new member; its damaged log is now {Folder}: delete it when "
-            + "the node is ready"
+            + "the node is ready, and 'ww group ls' says ok"
     )]
     public static partial void LogSetAside(ILogger logger, string folder);
 

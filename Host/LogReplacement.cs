@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus;
@@ -10,7 +11,7 @@ using Wetware.Protocol.Members;
 namespace Wetware.Host;
 
 /// <summary>
-/// Replaces a log that is so damaged that the node cannot start. If the other voters work without this one, they have all committed
+/// Replaces a log that is so damaged that the node cannot start. If all groups work without this node, the others have all committed
 /// entries. Then the log is set aside, and the node joins as a new member, which has made no promises (decision 0208).
 /// </summary>
 /// <param name="options">The options of the node.</param>
@@ -31,6 +32,11 @@ internal sealed class LogReplacement(
     /// <summary>Damaged logs in a folder. With more, the disk is failing, and copies would only fill it.</summary>
     private const int KeptMax = 3;
     private const int AskedMax = 16;
+
+    /// <summary>How long a node has for the list of groups. It waits for the members that do not answer, such as this one.</summary>
+    private static readonly TimeSpan s_listing = TimeSpan.FromSeconds(15);
+
+    private GroupId[] _needed = [];
 
     /// <summary>Starts the consensus, with a new log if necessary.</summary>
     /// <exception cref="StorageException">The log is damaged, and may be the only copy. It stays in its place.</exception>
@@ -53,7 +59,12 @@ internal sealed class LogReplacement(
 
             if (!await DoOthersWorkAsync(what, cancellationToken).ConfigureAwait(false))
             {
-                throw new StorageException($"{what}; {QuorumAdvice.LostLog}", failure);
+                var advice =
+                    _needed.Length == 0
+                        ? QuorumAdvice.LostLog
+                        : $"keep the folder: group {_needed[0]} has no majority without this node. Start its other voters ('ww group ls'), and "
+                            + "then this node. If they are lost, use 'ww recover --with'";
+                throw new StorageException($"{what}; {advice}", failure);
             }
         }
 
@@ -75,8 +86,8 @@ internal sealed class LogReplacement(
         var (since, before) = (Stopwatch.GetTimestamp(), 0UL);
         do
         {
-            var term = await FindLedTermAsync(cancellationToken).ConfigureAwait(false);
-            if (term != 0 && term == before)
+            var (term, node) = await FindLedTermAsync(cancellationToken).ConfigureAwait(false);
+            if (term != 0 && term == before && await IsSpareAsync(node, cancellationToken).ConfigureAwait(false))
             {
                 return true;
             }
@@ -89,18 +100,41 @@ internal sealed class LogReplacement(
         return false;
     }
 
+    /// <summary>Asks a node whether each placement group of this one has a majority of other voters that are up.</summary>
+    private async Task<bool> IsSpareAsync(Multiaddr node, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(s_listing);
+        try
+        {
+            var groups = await pool.AskAsync(node, remote => new WetwareSession(remote.Session).Groups.ListAsync(limit.Token), limit.Token)
+                .ConfigureAwait(false);
+            _needed = [.. groups.Skip(1).Where(IsNeededBy).Select(static group => group.Id)];
+            return _needed.Length == 0;
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
+    private bool IsNeededBy(GroupInfo group) =>
+        group.Voters.Union(group.Wanted).Any(voter => MemberInfo.IsOf(voter, self))
+        && group.Voters.Except(group.Down).Count() <= group.Voters.Length / 2;
+
     /// <summary>The term in which another node has a leader and is up to date; zero if there is no such node.</summary>
-    private async Task<ulong> FindLedTermAsync(CancellationToken cancellationToken)
+    private async Task<(ulong Term, Multiaddr Node)> FindLedTermAsync(CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.DialTimeout);
         var asked = membership.Known.Distinct().Shuffle().Take(AskedMax).Select(address => AskAsync(address, limit.Token));
-        return (await Task.WhenAll(asked).ConfigureAwait(false)).DefaultIfEmpty().Max();
+        return (await Task.WhenAll(asked).ConfigureAwait(false)).DefaultIfEmpty().MaxBy(static found => found.Term);
     }
 
-    private async Task<ulong> AskAsync(Multiaddr address, CancellationToken limit)
+    private async Task<(ulong Term, Multiaddr Node)> AskAsync(Multiaddr address, CancellationToken limit)
     {
         var groups = await PeerStatus.AskAsync(pool, address, limit).ConfigureAwait(false);
-        return groups is [{ IsReady: true } status, ..] && !MemberInfo.IsOf(status.Leader, self) ? status.Term.Value : 0;
+        return (groups is [{ IsReady: true } status, ..] && !MemberInfo.IsOf(status.Leader, self) ? status.Term.Value : 0, address);
     }
 }

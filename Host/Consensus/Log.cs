@@ -11,7 +11,8 @@ internal static partial class Log
     [LoggerMessage(
         248,
         LogLevel.Warning,
-        "this node votes despite --votes=false, which applies only when a node joins; 'ww member replace' moves its vote to another one"
+        "this node votes despite --votes=false, which applies only when a node joins; "
+            + "'ww member replace' and 'ww group move' move its votes to others"
     )]
     public static partial void StillVotes(ILogger logger);
 

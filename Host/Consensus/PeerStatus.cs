@@ -16,18 +16,7 @@ internal sealed record PeerStatus(ulong History, NodeId Leader, Term Term, LogIn
     {
         try
         {
-            var remote = await pool.MeetAsync(address).WaitAsync(limit).ConfigureAwait(false);
-            try
-            {
-                return await AskAsync(remote, limit).ConfigureAwait(false);
-            }
-            finally
-            {
-                if (address.Peer.IsNone)
-                {
-                    await remote.DisposeAsync().ConfigureAwait(false);
-                }
-            }
+            return await pool.AskAsync(address, remote => AskAsync(remote, limit), limit).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {

@@ -47,6 +47,24 @@ internal sealed class PeerPool : IAsyncDisposable
     public Task<RemoteNode> MeetAsync(Multiaddr address) =>
         address.Peer is { IsNone: false } peer ? GetAsync(peer, [address]) : _dialer.DialAsync(address, PeerId.None, _stop.Token);
 
+    /// <summary>Asks the node at an address. A connection that is not the pool's is closed afterwards.</summary>
+    /// <exception cref="WetwareException">It could not be reached.</exception>
+    public async Task<T> AskAsync<T>(Multiaddr address, Func<RemoteNode, Task<T>> ask, CancellationToken limit)
+    {
+        var remote = await MeetAsync(address).WaitAsync(limit).ConfigureAwait(false);
+        try
+        {
+            return await ask(remote).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (address.Peer.IsNone)
+            {
+                await remote.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
     /// <summary>Checks whether a peer can be reached at these addresses, even if there is a connection to another one.</summary>
     /// <exception cref="WetwareException">It cannot.</exception>
     public async Task TryAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses)

@@ -39,6 +39,12 @@ internal sealed class Replicas(
     {
         foreach (var stored in log.Groups.Where(static group => group.Id != GroupInfo.First).ToArray())
         {
+            if (stored.LacksSnapshot && Damaged.Contains(stored.Id))
+            {
+                _unreadable.Add(stored.Id);
+                continue;
+            }
+
             ConsensusStore.RequireSnapshot(stored, folder);
             ConsensusStore.Mend(log, stored, folder);
             if (VacantStorage.IsVacant(stored))

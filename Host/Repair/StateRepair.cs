@@ -88,7 +88,7 @@ internal sealed class StateRepair(
         Begun?.Invoke();
         using (var log = ConsensusStore.Open(folder, peer, ns, logger))
         {
-            foreach (var group in log.Groups.Where(static group => group.LatestSnapshot is not null).ToArray())
+            foreach (var group in log.Groups.Where(static group => group.LatestSnapshot is not null || group.LacksSnapshot).ToArray())
             {
                 var snapshot = new SuspectSnapshot(
                     log,
@@ -124,7 +124,7 @@ internal sealed class StateRepair(
     public void Watch(WriteAheadLog log)
     {
         Invariant.Check(!_damage.Task.IsCompleted);
-        if (log.Snapshots.Parts.IsSuspect && !_isTried)
+        if ((log.Snapshots.Parts.IsSuspect || log.Groups.Any(static group => group.LacksSnapshot)) && !_isTried)
         {
             _damage.SetResult("");
             throw new StorageException($"log {folder}: the stored state must be verified");

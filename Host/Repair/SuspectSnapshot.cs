@@ -4,6 +4,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Members;
 using Wetware.Queue;
 using Wetware.Raft;
 using Wetware.Raft.Log;
@@ -12,7 +13,7 @@ namespace Wetware.Host.Repair;
 
 /// <summary>The snapshot of a group that does not run, which may be damaged.</summary>
 /// <param name="log">The log.</param>
-/// <param name="group">The group in the log. It has a snapshot.</param>
+/// <param name="group">The group in the log. It has a snapshot, or has lost it.</param>
 /// <param name="self">This member.</param>
 /// <param name="progress">Learns what is being done, for people.</param>
 /// <param name="logger">Learns of damage and of the progress.</param>
@@ -24,12 +25,18 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_progressEvery = TimeSpan.FromSeconds(5);
 
-    private readonly Snapshot _own = group.LatestSnapshot!;
+    private readonly Snapshot _own = group.LacksSnapshot ? Lost(group) : group.LatestSnapshot!;
     private long _told = Stopwatch.GetTimestamp();
 
     /// <summary>Reads the snapshot with all its parts, and returns whether it is sound.</summary>
     public bool Verify(CancellationToken cancellationToken)
     {
+        if (group.LacksSnapshot)
+        {
+            Log.Damaged(logger, $"the snapshot of group {group.Id} is missing");
+            return false;
+        }
+
         try
         {
             using var reader = log.Snapshots.Open(group.Id, _own);
@@ -51,6 +58,13 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
     /// <param name="directory">Receives their addresses, as far as they can be read.</param>
     public List<NodeId> FindOthers(MemberDirectory directory)
     {
+        if (group.LacksSnapshot)
+        {
+            // Every member of the cluster is in the first group.
+            Invariant.Check(group.Id != GroupInfo.First);
+            return new SuspectSnapshot(log, log.Group(GroupInfo.First), self, progress, logger).FindOthers(directory);
+        }
+
         try
         {
             using var state = new StoredState(log.Snapshots.Open(group.Id, _own), logger);
@@ -123,6 +137,13 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         Check(fetched!);
         Use(fetched!);
         return metadata.Index;
+    }
+
+    /// <summary>What the log knows about the snapshot with which it begins.</summary>
+    private static Snapshot Lost(GroupLog group)
+    {
+        _ = group.Term(group.FirstIndex.Previous, out var term);
+        return new Snapshot(new SnapshotMetadata(group.FirstIndex.Previous, term, ConfState.Empty), default);
     }
 
     private static void Require(string? trouble)

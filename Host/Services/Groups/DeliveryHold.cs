@@ -13,7 +13,8 @@ namespace Wetware.Host.Services.Groups;
 /// </summary>
 internal sealed class DeliveryHold : IAsyncDisposable
 {
-    private static readonly TimeSpan s_life = TimeSpan.FromSeconds(30);
+    /// <summary>Shorter than the timeout of a client, which may wait for the hold of a lost node.</summary>
+    private static readonly TimeSpan s_life = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
     private readonly IGroupQueues _queues;
@@ -35,7 +36,7 @@ internal sealed class DeliveryHold : IAsyncDisposable
         Invariant.Check(!_stop.IsCancellationRequested);
         for (var since = TimeProvider.System.GetTimestamp(); !await TryAsync(group, 0, Put(), stop).ConfigureAwait(false); )
         {
-            if (TimeProvider.System.GetElapsedTime(since) > 2 * s_life)
+            if (TimeProvider.System.GetElapsedTime(since) > 5 * s_life)
             {
                 throw new WetwareException(FailureReason.Conflict, "another backup is being opened; try again later");
             }
@@ -69,7 +70,7 @@ internal sealed class DeliveryHold : IAsyncDisposable
     {
         while (true)
         {
-            await Task.Delay(s_life / 6, _stop.Token).ConfigureAwait(false);
+            await Task.Delay(s_life / 4, _stop.Token).ConfigureAwait(false);
             await ChangeAllAsync(Put()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

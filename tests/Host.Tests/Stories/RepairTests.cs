@@ -1,8 +1,12 @@
+using Wetware.Core;
+
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>A damaged snapshot is replaced although no member can help at first.</summary>
 public sealed class RepairTests
 {
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
+
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -29,7 +33,7 @@ public sealed class RepairTests
     {
         await using var cluster = new RestartedCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
-        await cluster[0].Session.Groups.SplitAsync(3, 3, TimeSpan.FromSeconds(90), Limit);
+        await cluster[0].Session.Groups.SplitAsync(3, 3, s_patience, Limit);
         for (var node = 0; node < 3; node++)
         {
             await cluster[node].Session.Keys.In(new((ulong)node + 1)).PutAsync("key", new byte[1], default, Limit);
@@ -40,13 +44,15 @@ public sealed class RepairTests
         await Task.WhenAll(Enumerable.Range(0, 3).Select(node => Task.Run(() => RunAsync(node)))).WaitAsync(TimeSpan.FromMinutes(4), Limit);
         for (var node = 0; node < 3; node++)
         {
-            await cluster[node].WhenReadyAsync(Limit).WaitAsync(TimeSpan.FromSeconds(90), Limit);
+            Assert.Empty(Directory.GetDirectories(cluster.Data(node), "log.damaged-*"));
+            await cluster[node].WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
             Assert.NotNull(await cluster[node].Session.Keys.In(new((ulong)node + 1)).GetAsync("key", Limit));
         }
 
         async Task RunAsync(int node)
         {
             Damage(cluster.Log(node), group: node + 1);
+            Array.ForEach(node == 2 ? Directory.GetFiles(cluster.Log(node), $"{3:x16}-*.snapshot") : [], File.Delete);
             await cluster.StartAsync(node);
             while (cluster[node].Consensus.Damage().Length > 0)
             {
@@ -54,6 +60,34 @@ public sealed class RepairTests
                 await cluster.StartAsync(node);
             }
         }
+    }
+
+    [Fact]
+    public async Task A_node_keeps_an_unusable_log_while_a_group_has_no_majority_without_it()
+    {
+        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        await cluster.FoundAsync();
+        var fourth = cluster.Options(1) with { DataFolder = cluster.Data(3), Listen = WetwareOptions.Default.Listen };
+        await using (var node = await WetwareNode.StartAsync(fourth, null, Limit))
+        {
+            await node.WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
+            await cluster[0].Session.Groups.SplitAsync(2, 3, s_patience, Limit);
+            await cluster[0]
+                .Session.Groups.MoveAsync(
+                    new(2),
+                    [.. new[] { cluster[1], cluster[2], node }.Select(static one => one.Groups[0].Node)],
+                    s_patience,
+                    Limit
+                );
+        }
+
+        await cluster.StopAsync(2);
+        await cluster.PutAsync(0, "led");
+        Array.ForEach(Directory.GetFiles(Path.Combine(fourth.DataFolder, "log"), $"{1:x16}-*.snapshot"), File.Delete);
+        var refused = await Assert.ThrowsAsync<StorageException>(() =>
+            WetwareNode.StartAsync(fourth with { JoinTimeout = TimeSpan.FromSeconds(8) }, null, Limit)
+        );
+        Assert.Contains("keep the folder", refused.Message, StringComparison.Ordinal);
     }
 
     private static void Damage(string log, int group)
