@@ -52,7 +52,7 @@ internal static class GroupCommand
             {
                 throw new WetwareException(
                     FailureReason.Unavailable,
-                    $"group {unled.Id} has no leader; a majority of its voters must be running"
+                    $"group {unled.Id} has no leader; it elects one within seconds if a majority of its voters is running"
                 );
             }
         });

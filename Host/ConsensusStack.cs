@@ -273,6 +273,7 @@ internal sealed class ConsensusStack : IDisposable
         config with
         {
             Seed = Draw(),
+            UncommittedBytesMax = (ulong)Heap.Limit((long)config.UncommittedBytesMax, share: 24),
             ElectionTicks = options.ElectionTicks,
             HeartbeatTicks = options.HeartbeatTicks,
         };

@@ -67,7 +67,7 @@ public sealed class WetwareNode : IAsyncDisposable
         }
 
         _security = Dialer.NewSecurity(key, options.Namespace, options.Insecure, _admission);
-        _dialer = new Dialer(key, options.Namespace, _security, options.DialTimeout) { IsPeer = true, NewQuota = PeerMemory.NewPeer };
+        _dialer = new Dialer(key, options.Namespace, _security, options.DialTimeout) { IsPeer = true, NewQuota = PeerMemory.NewLink };
         _pool = new PeerPool(_dialer, logger);
         _membership = new MembershipStack(options, folder, key, _admission, logger);
         // A lambda, because the gossip does not exist yet.

@@ -49,7 +49,14 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>Writes full chunks before their memory is needed, so that a snapshot finds most of them in files.</summary>
     public void WriteEarly(Chunk begun, Chunk? filling)
     {
-        for (var i = 0; i < _inMemory.Count && Files is not null && _writing.Count < (_isFailing ? 1 : Limits.EarlyWritesMax); i++)
+        for (
+            var i = 0;
+            i < _inMemory.Count
+                && Files is not null
+                && _writing.Count < (_isFailing ? 1 : Limits.EarlyWritesMax)
+                && _writingBytes < Limits.EarlyWritesMax * options.ChunkBytes;
+            i++
+        )
         {
             if (
                 _inMemory[i] is { IsStored: false, IsWriting: false, IsShared: false, Live: > 0 } chunk

@@ -24,6 +24,9 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
         set => Volatile.Write(ref _bytesMax, value);
     }
 
+    /// <summary>Returns whether the connection can use the reserve of the shared quota. Called under a lock, when that is full.</summary>
+    public Func<bool> IsPreferred { get; init; } = static () => false;
+
     /// <summary>The bytes that the peer holds, to the nearest 64 KiB. After the end of its connection, those that it held then.</summary>
     public long Bytes => Volatile.Read(ref _reported);
 
@@ -38,7 +41,7 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
         }
 
         _part = EndElsewhere;
-        shared?.Add(_part);
+        shared?.Add(_part, IsPreferred);
     }
 
     /// <summary>The connection has ended.</summary>

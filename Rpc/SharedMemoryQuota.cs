@@ -4,13 +4,15 @@ namespace Wetware.Rpc;
 
 /// <summary>
 /// Limits the memory that the peers of several connections can make this process hold together. When it is exceeded, the connection that
-/// holds the most ends, so that those that hold little continue. Safe for concurrent use.
+/// holds the most ends, so that those that hold little continue. Three quarters are a reserve for preferred connections: others end first
+/// while these take no more. Safe for concurrent use.
 /// </summary>
 /// <param name="bytesMax">The limit in bytes.</param>
 public sealed class SharedMemoryQuota(long bytesMax)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<Action<string>, long> _parts = [];
+    private readonly Dictionary<Action<string>, Func<bool>> _isPreferred = [];
     private long _bytes;
 
     /// <summary>The limit.</summary>
@@ -21,11 +23,13 @@ public sealed class SharedMemoryQuota(long bytesMax)
 
     /// <summary>Adds a connection.</summary>
     /// <param name="part">Ends the connection for a reason, on another thread. It also stands for the connection here.</param>
-    internal void Add(Action<string> part)
+    /// <param name="isPreferred">Returns whether it can use the reserve.</param>
+    internal void Add(Action<string> part, Func<bool> isPreferred)
     {
         lock (_gate)
         {
             _parts.Add(part, 0);
+            _isPreferred.Add(part, isPreferred);
         }
     }
 
@@ -54,7 +58,9 @@ public sealed class SharedMemoryQuota(long bytesMax)
             Volatile.Write(ref _bytes, _bytes + bytes - before);
             if (_bytes > bytesMax)
             {
-                (largest, held) = _parts.MaxBy(static part => part.Value);
+                var kinds = _parts.ToLookup(one => _isPreferred[one.Key]());
+                var isReserveFull = kinds[true].Sum(static one => one.Value) > bytesMax / 4 * 3;
+                (largest, held) = kinds[isReserveFull].MaxBy(static one => one.Value);
                 Take(largest);
             }
         }
@@ -67,7 +73,7 @@ public sealed class SharedMemoryQuota(long bytesMax)
         if (_parts.Remove(part, out var bytes))
         {
             Volatile.Write(ref _bytes, _bytes - bytes);
-            Invariant.Check(_bytes >= 0);
+            Invariant.Check(_isPreferred.Remove(part) && _bytes >= 0);
         }
     }
 }

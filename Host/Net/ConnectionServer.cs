@@ -156,8 +156,8 @@ internal sealed class ConnectionServer(
     private async Task ServeAsync(PeerConnection secured, string remote, Stranger stranger, CancellationToken stop)
     {
         RpcConnection connection;
-        var memory = PeerMemory.NewStranger();
         var login = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var memory = PeerMemory.NewStranger(IsLink);
         using (var bootstrap = terminal(secured, LogIn))
         {
             var options = RpcOptions.Inline with
@@ -167,10 +167,7 @@ internal sealed class ConnectionServer(
                 SilenceMax = TimeSpan.FromSeconds(Limits.SilenceSecondsMax),
                 SendQueueBytesMax = Limits.SendQueueBytesMax,
                 Memory = memory,
-                Pace = new CallPace(Limits.WastedCallsPerSecondMax, TimeProvider.System)
-                {
-                    MayPause = () => MayPause(secured.Peer, remote, isNode: login.Task is { IsCompletedSuccessfully: true, Result: true }),
-                },
+                Pace = new CallPace(Limits.WastedCallsPerSecondMax, TimeProvider.System) { MayPause = () => MayPause(remote, IsLink()) },
             };
             connection = RpcConnection.Start(secured.Transport, options);
         }
@@ -191,6 +188,8 @@ internal sealed class ConnectionServer(
         await WhileOpenAsync(connection, remote, isClient: login.Task is { IsCompletedSuccessfully: true, Result: false })
             .ConfigureAwait(false);
         Heap.Released(memory.Bytes);
+
+        bool IsLink() => login.Task is { IsCompletedSuccessfully: true, Result: true } && (secured.Peer.IsNone || IsMember(secured.Peer));
 
         // The next call may arrive before this method continues, so the quota must be larger by then.
         void LogIn(bool isNode)
@@ -215,10 +214,10 @@ internal sealed class ConnectionServer(
         }
     }
 
-    private bool MayPause(PeerId peer, string remote, bool isNode)
+    private bool MayPause(string remote, bool isMember)
     {
         // A pause would stop Raft too, and clients could cause it with calls that a member relays.
-        if (isNode && (peer.IsNone || IsMember(peer)))
+        if (isMember)
         {
             return false;
         }

@@ -9,7 +9,10 @@ internal static class PeerMemory
     public static SharedMemoryQuota All { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / Limits.MemoryShare);
 
     /// <summary>The quota of a connection without a login.</summary>
-    public static MemoryQuota NewStranger() => new(Limits.StrangerBytesMax, All);
+    public static MemoryQuota NewStranger(Func<bool> isMember) => new(Limits.StrangerBytesMax, All) { IsPreferred = isMember };
+
+    /// <summary>The quota of a connection that this node opens to another one.</summary>
+    public static MemoryQuota NewLink() => new(Limits.PeerBytesMax, All) { IsPreferred = static () => true };
 
     /// <summary>The quota of a connection to a known peer.</summary>
     public static MemoryQuota NewPeer() => new(Limits.PeerBytesMax, All);

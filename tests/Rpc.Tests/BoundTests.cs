@@ -302,6 +302,20 @@ public sealed class BoundTests
         RpcOptions Sharing() => RpcOptions.Default with { Memory = new MemoryQuota(1 << 30, shared) };
     }
 
+    [Fact]
+    public void A_preferred_connection_ends_only_beyond_the_reserve()
+    {
+        var (shared, ended) = (new SharedMemoryQuota(100), new List<string>());
+        Action<string> link = _ => ended.Add("link"),
+            client = _ => ended.Add("client");
+        shared.Add(link, static () => true);
+        shared.Add(client, static () => false);
+        shared.Update(client, 31);
+        shared.Update(link, 70);
+        shared.Update(link, 101);
+        Assert.Equal(["client", "link"], ended);
+    }
+
     private static async Task<string> AskForACapabilityAsync(ScriptedPeer peer, uint question)
     {
         await peer.SendAsync(message =>

@@ -21,6 +21,9 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     /// <summary>Files that wait to be written. Then the machine waits too, so that memory stays bounded.</summary>
     private const int WaitingMax = 16;
 
+    /// <summary>The same in bytes, because a large payload is one chunk.</summary>
+    private const int WaitingBytesMax = 16 << 20;
+
     /// <summary>How many times its patience a read can take. The machine cannot continue without it, so the consensus then stops.</summary>
     private const int ReadWaitsMax = 30;
 
@@ -46,7 +49,11 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
         lock (_gate)
         {
             Invariant.Check(write > 0 && !bytes.IsEmpty && !_isDisposed);
-            for (var since = Stopwatch.GetTimestamp(); _waiting.Count >= WaitingMax; )
+            for (
+                var since = Stopwatch.GetTimestamp();
+                _waiting.Count >= WaitingMax || _waiting.Sum(static one => (long)one.Bytes.Length) >= WaitingBytesMax;
+
+            )
             {
                 if (!_isHung && Stopwatch.GetElapsedTime(since) >= patience)
                 {

@@ -24,6 +24,8 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
     /// <summary>The longest query, in bytes. It contains at most two keys.</summary>
     private const int QueryBytesMax = 64 << 10;
 
+    private readonly WaitingCommands _waiting = new();
+
     public async ValueTask ProposeAsync(CallContext<QueueService.ProposeParams.Reader, QueueService.ProposeResults.Builder> call)
     {
         var (sent, group) = (call.Params.Command.Memory, GroupOf(call.Params.Group));
@@ -37,9 +39,12 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
             return;
         }
 
-        var sending = command is { Opened: null, Deleted: null, Targets: null }
-            ? queues.SendAsync(new(group, RequestKind.Command, command.Bytes), call.Cancellation)
-            : SendWithDirectoryAsync(group, command, call.Cancellation);
+        var sending = _waiting.SendAsync(
+            sent.Length,
+            (Server: this, group, command, call.Cancellation),
+            static one => one.Server.SendAsync(one.group, one.command, one.Cancellation),
+            call.Cancellation
+        );
         var outcome = await sending.ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
     }
@@ -149,6 +154,11 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
 
     private ValueTask<AnswerTurns.Turn> TurnAsync(ReadOnlyMemory<byte> query, CancellationToken stop) =>
         IsForOneItem(query) ? rights.Life.Turns.ForItemAsync(stop) : rights.Life.Turns.ForListAsync(stop);
+
+    private Task<Outcome> SendAsync(GroupId group, CheckedCommand command, CancellationToken stop) =>
+        command is { Opened: null, Deleted: null, Targets: null }
+            ? queues.SendAsync(new(group, RequestKind.Command, command.Bytes), stop)
+            : SendWithDirectoryAsync(group, command, stop);
 
     /// <summary>Sends a request during a turn. A cancellation would end the turn, but the answer would still be made.</summary>
     private Task<Outcome> FinishAsync(GroupRequest request) => queues.SendAsync(request, CancellationToken.None);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Cli.Tests.Crashes;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Core;
@@ -66,6 +67,28 @@ public sealed class MemoryTests
         var refused = await FillAsync(client.Session.Keys);
         Assert.Contains("another member has no more memory", refused.Message, StringComparison.Ordinal);
         Assert.Equal(0, await small.StopAsync());
+    }
+
+    [Fact]
+    public async Task Small_nodes_outlive_many_clients_with_large_messages()
+    {
+        using var trio = await Trio.StartAsync(s_small);
+        var payload = new byte[4_000_000];
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, 10)
+                .Select(async _ =>
+                {
+                    await using var client = await WetwareClient.ConnectAsync([trio.Nodes[0].Address], WetwareClientOptions.Default, Limit);
+                    var queue = await client.Session.Queues.OpenAsync("large", default, Limit);
+                    for (var i = 0; i < 3; i++)
+                    {
+                        // A node may close the connection, but must live.
+                        await Task.WhenAny(queue.PublishAsync(payload, default, Limit).AsTask());
+                    }
+                })
+        );
+        Assert.All(trio.Nodes, static node => Assert.True(node.IsRunning, node.Log.ToString()));
     }
 
     [Fact]
