@@ -17,7 +17,8 @@ public sealed class QueueMachine : IDisposable
     private readonly ReplyWriter _reply = new();
     private readonly QueryHandler _queries = new();
     private readonly MessageReader _incoming = new();
-    private byte[] _command = new byte[4096];
+    private readonly byte[] _small = new byte[4096];
+    private byte[]? _large;
     private readonly PayloadOptions _payloads;
     private QueueState _state;
     private SessionTable _sessions = new();
@@ -116,7 +117,7 @@ public sealed class QueueMachine : IDisposable
             _commands.Refuse(QueueStatus.Malformed);
         }
 
-        _incoming.Close();
+        Close();
         _state.Seal();
         Compaction.Run(_state);
         Invariant.Check(_reply.Bytes.Length <= QueueLimits.ReplyBytesMax);
@@ -139,7 +140,7 @@ public sealed class QueueMachine : IDisposable
             answer.Write(_queries.Refuse(_state, QueueStatus.Malformed));
         }
 
-        _incoming.Close();
+        Close();
     }
 
     /// <summary>Finds a queue by its name. Returns <see cref="QueueId.None"/> if there is none.</summary>
@@ -275,6 +276,16 @@ public sealed class QueueMachine : IDisposable
         }
     }
 
+    private void Close()
+    {
+        _incoming.Close();
+        if (_large is not null)
+        {
+            ByteArrays.Return(_large);
+            _large = null;
+        }
+    }
+
     /// <summary>Copies a message and opens the copy, because the reader keeps a reference to its memory.</summary>
     private void Open(ReadOnlySpan<byte> message)
     {
@@ -283,12 +294,9 @@ public sealed class QueueMachine : IDisposable
             throw new DecodeException("the message exceeds the limit for commands");
         }
 
-        if (_command.Length < message.Length)
-        {
-            _command = new byte[System.Numerics.BitOperations.RoundUpToPowerOf2((uint)message.Length)];
-        }
-
-        message.CopyTo(_command);
-        _incoming.Open(_command.AsMemory(0, message.Length));
+        // A node can have thousands of machines, which must not each keep room for the largest command.
+        var copy = message.Length <= _small.Length ? _small : _large = ByteArrays.Rent(message.Length);
+        message.CopyTo(copy);
+        _incoming.Open(copy.AsMemory(0, message.Length));
     }
 }

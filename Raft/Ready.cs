@@ -62,6 +62,9 @@ public sealed class Ready
     /// <summary>Whether there is anything to apply.</summary>
     public bool NeedsApply => CommittedEntries.Length > 0;
 
+    /// <summary>Releases the messages and entries after all work is done, earlier than the next use would.</summary>
+    public void ReleaseEntries() => _outbox.Clear();
+
     /// <summary>Takes all waiting work from the core, which then counts as handed out.</summary>
     internal void Fill(RaftCore core, ref HardState shownHardState, ref SoftState shownSoftState, bool mayApplyUnstable)
     {

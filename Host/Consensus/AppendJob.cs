@@ -11,4 +11,11 @@ internal sealed class AppendJob
 
     /// <summary>The hard state, entries and snapshot. It is not filled again until the job has returned.</summary>
     public Ready Ready { get; } = new();
+
+    /// <summary>Releases the entries, which an idle group would keep.</summary>
+    public AppendJob Cleared()
+    {
+        Ready.ReleaseEntries();
+        return this;
+    }
 }

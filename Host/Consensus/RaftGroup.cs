@@ -213,7 +213,7 @@ internal sealed class RaftGroup
             }
             else
             {
-                _idleJobs.Push(job);
+                Recycle(job);
             }
         }
 
@@ -348,6 +348,8 @@ internal sealed class RaftGroup
         Deliver();
     }
 
+    private void Recycle(AppendJob job) => _idleJobs.Push(job.Cleared());
+
     private void Deliver()
     {
         while (!_isInstalling && _durable.TryDequeue(out var job))
@@ -388,6 +390,6 @@ internal sealed class RaftGroup
             }
         }
 
-        _idleJobs.Push(job);
+        Recycle(job);
     }
 }

@@ -54,6 +54,15 @@ internal sealed class EntryCache(int bytesMax)
         _bytes += entry.Data.Length;
     }
 
+    /// <summary>Removes durable entries far beyond the limit. An idle group would keep them.</summary>
+    public void Shrink(LogIndex durable)
+    {
+        while (_bytes > 2L * bytesMax && _first <= durable.Value)
+        {
+            DropFirst();
+        }
+    }
+
     /// <summary>Removes the entries up to <paramref name="index"/>.</summary>
     public void DropThrough(ulong index)
     {

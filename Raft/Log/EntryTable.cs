@@ -49,7 +49,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     public void BeginFlush() => _flushing = StoredLast;
 
     /// <summary>Records that the write has ended, and the entries are durable.</summary>
-    public void EndFlush() => Durable = _flushing;
+    public void EndFlush() => _cache.Shrink(Durable = _flushing);
 
     /// <summary>Records that all entries are durable, because they were read from the disk.</summary>
     public void BecomeDurable() => Durable = _flushing = StoredLast;

@@ -134,7 +134,7 @@ internal sealed class BatchBuffer(int sectorBytes)
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void Grow(int more)
     {
-        var bytes = (int)Math.Min(AlignedBytes.LengthMax, Math.Max((long)_end + more, 2L * _bytes.Length));
+        var bytes = (int)Math.Min(AlignedBytes.LengthMax, ((long)_end + more) * 5 / 4);
         Invariant.Check(bytes - _end >= more);
         _bytes = _bytes.Grow(bytes, _end);
     }
