@@ -60,22 +60,25 @@ internal static class Commands
     {
         using var interruption = new Interruption();
         var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
-        if (parsed.Action is HelpAction || ConnectOptions.Of(parsed.CommandResult.Command) is null)
+        if (parsed.Action is HelpAction)
+        {
+            return HelpCommand.Show(parsed);
+        }
+
+        InputFiles.Require(parsed.CommandResult);
+        if (ConnectOptions.Of(parsed.CommandResult.Command) is null)
         {
             return await OnceAsync().ConfigureAwait(false);
         }
 
-        // A missing input must not hide behind a failure to connect.
-        var input = parsed.CommandResult.Command.Options.FirstOrDefault(static option => option.Name == "--file");
-        if (input is not null && parsed.GetResult(input) is { Tokens: [{ Value: not "-" and var file }] } && !Path.Exists(file))
+        WaitNotice.Enable();
+        if (RepeatedList.IsAsked(parsed))
         {
-            throw new FileNotFoundException(null, file);
+            return await RepeatedList.RunAsync(OnceAsync, interruption.Token).ConfigureAwait(false);
         }
 
-        WaitNotice.Enable();
-        return await (RepeatedList.IsAsked(parsed) ? RepeatedList.RunAsync(OnceAsync, interruption.Token) : OnceAsync()).ConfigureAwait(
-            false
-        );
+        using var notice = WaitNotice.Begin(parsed.CommandResult);
+        return await OnceAsync().ConfigureAwait(false);
 
         Task<int> OnceAsync() => parsed.InvokeAsync(invocation, interruption.Token);
     }

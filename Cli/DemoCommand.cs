@@ -26,10 +26,16 @@ internal static class DemoCommand
         };
         var delay = new Option<uint>("--delay")
         {
-            Description = "Milliseconds between two requests to the site, so that the crawl can be observed.",
+            Description = "Milliseconds between two requests to the site. Without a delay, requests run in parallel.",
             HelpName = "ms",
-            DefaultValueFactory = _ => 5,
         };
+        pages.Validators.Add(static result =>
+        {
+            if (result.Tokens is [{ Value: "0" }])
+            {
+                result.AddError("--pages must be at least 1, not '0'.");
+            }
+        });
         var insecure = SharedOptions.Insecure();
         var json = SharedOptions.Json();
         var command = new Command(

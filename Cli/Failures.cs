@@ -25,6 +25,8 @@ internal static class Failures
         failure switch
         {
             ConnectException => ExitCode.CannotConnect,
+            StorageException { InnerException: FileNotFoundException or DirectoryNotFoundException }
+                when ConnectOptions.Of(parsed.CommandResult.Command) is not null => ExitCode.NotFound,
             { InnerException: StorageException } => ExitCode.Failure,
             WetwareException { Reason: FailureReason.NotFound } or FileNotFoundException or DirectoryNotFoundException => ExitCode.NotFound,
             WetwareException { Reason: FailureReason.Unavailable or FailureReason.TimedOut or FailureReason.OutcomeUnknown }

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Wetware.Cli;
 
-/// <summary>Starts this program again with other arguments.</summary>
+/// <summary>Starts this program again with other arguments, and without the options in the environment.</summary>
 internal static class Self
 {
     public static ProcessStartInfo StartInfo(IEnumerable<string> arguments)
@@ -17,6 +17,14 @@ internal static class Self
         foreach (var argument in arguments)
         {
             start.ArgumentList.Add(argument);
+        }
+
+        // With the user's WW_JOIN, a node of the demo would join a real cluster.
+        foreach (
+            var name in start.Environment.Keys.Where(static name => name.StartsWith("WW_", StringComparison.OrdinalIgnoreCase)).ToList()
+        )
+        {
+            start.Environment.Remove(name);
         }
 
         return start;

@@ -21,25 +21,21 @@ internal static class UsageError
             return $"{origin}: {WithoutType(parsed.Errors[0].Message)}";
         }
 
-        var command = parsed.CommandResult.Command;
         if (parsed.Errors.Count == 0 && parsed.CommandResult.Children.OfType<ArgumentResult>().FirstOrDefault(IsEmptyName) is { } empty)
         {
             return $"the {empty.Argument.Name} must not be empty.";
         }
 
-        var path =
-            command is RootCommand
-                ? "ww"
-                : "ww "
-                    + (command.Parents.OfType<Command>().FirstOrDefault() is { } parent and not RootCommand ? parent.Name + " " : "")
-                    + command.Name;
         var error =
-            Stray(parsed) is { } stray
-                ? $"{(stray.StartsWith('-') ? "unknown option" : command is RootCommand ? "unknown command" : "unexpected")} '{stray}'."
-            : parsed.Errors.Count > 0 ? WithoutType(parsed.Errors[0].Message)
+            Stray(parsed) is { } stray ? Unknown(stray, parsed.CommandResult.Command)
+            : parsed.Errors.Count > 0 ? Describe(parsed.Errors[0])
             : null;
-        return error is null ? null : $"{error} Try '{path} --help'.";
+        return error is null ? null : $"{error} Try '{PathOf(parsed.CommandResult)} --help'.";
     }
+
+    /// <summary>The words that select a command, such as <c>ww queue dead ls</c>.</summary>
+    public static string PathOf(CommandResult result) =>
+        result.Parent is CommandResult parent ? $"{PathOf(parent)} {result.Command.Name}" : "ww";
 
     /// <summary>
     /// Explains options that are invalid together, which is known only when all are read. Names them as on the command line, with their
@@ -59,6 +55,28 @@ internal static class UsageError
 
         return origins.Count > 0 ? $"{string.Join(", ", origins)}: {message}" : message;
     }
+
+    private static string Unknown(string word, Command command)
+    {
+        var (what, known) =
+            word.StartsWith('-') ? ("unknown option", Names(command.Options))
+            : command.Subcommands.Count > 0 ? ("unknown command", Names(command.Subcommands))
+            : ("unexpected", []);
+        return $"{what} '{word}'{(known.Length > 0 && NearestName.Advice(word, known) is { Length: > 0 } advice ? advice : ".")}";
+    }
+
+    private static string Describe(ParseError error) =>
+        error.SymbolResult switch
+        {
+            CommandResult { Command: RootCommand } => "a command is missing.",
+            CommandResult { Command: { Action: null } group } => $"a command is missing: {string.Join(", ", Names(group.Subcommands))}.",
+            ArgumentResult { Parent: CommandResult, Tokens: [], Argument: { Arity.MinimumNumberOfValues: > 0 } argument } =>
+                $"the argument <{argument.HelpName ?? argument.Name}> is missing.",
+            _ => WithoutType(error.Message),
+        };
+
+    private static string[] Names(IEnumerable<Symbol> symbols) =>
+        [.. symbols.Where(static symbol => !symbol.Hidden).Select(static symbol => symbol.Name)];
 
     /// <summary>
     /// A word that is not an argument, or an option that was taken as a value of an argument with several words. After "--", every word is

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Wetware.Client.Net;
+using Wetware.Core;
 
 namespace Wetware.Cli;
 
@@ -50,7 +51,7 @@ internal static class WhoAmICommand
         Console.WriteLine($"peer   {account.Peer}");
         Console.WriteLine($"roles  {(account.Roles.Count > 0 ? string.Join(", ", account.Roles) : "-")}");
         Console.WriteLine($"ends   {end ?? "-"}");
-        Console.WriteLine($"node   {client.Session.Peer}");
+        Console.WriteLine($"node   {NodeName.Of(client.Session.Peer)}");
         Console.WriteLine($"at     {address}");
         Console.WriteLine($"by     {account.Rule}");
         PrintGrants(account.Grants);

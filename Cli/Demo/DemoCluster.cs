@@ -22,12 +22,9 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        for (var i = 1; i <= count; i++)
-        {
-            var node = new NodeProcess($"node {i}", Path.Combine(folder, $"node-{i}"), i == 1 ? null : _nodes[0].Address, isInsecure);
-            _nodes.Add(node);
-            await node.StartAsync(cancellationToken).ConfigureAwait(false);
-        }
+        await Add(1, join: null).StartAsync(cancellationToken).ConfigureAwait(false);
+        var others = Enumerable.Range(2, count - 1).Select(number => Add(number, _nodes[0].Address).StartAsync(cancellationToken));
+        await Task.WhenAll(others).ConfigureAwait(false);
     }
 
     /// <summary>Waits until every node votes.</summary>
@@ -80,6 +77,12 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
 
     public void Dispose() => _nodes.ForEach(node => node.Dispose());
 
+    private NodeProcess Add(int number, string? join)
+    {
+        _nodes.Add(new NodeProcess($"node {number}", Path.Combine(folder, $"node-{number}"), join, isInsecure));
+        return _nodes[^1];
+    }
+
     private Connector NewConnector(IReadOnlyList<string> addresses, TimeSpan timeout) =>
         new(addresses, discover: [], WetwareClientOptions.Default with { Insecure = isInsecure, Timeout = timeout });
 
@@ -89,9 +92,10 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
         while (true)
         {
             var statuses = new StatusTable();
-            foreach (var node in _nodes.Where(node => node.IsRunning))
+            var asked = _nodes.Where(node => node.IsRunning).ToDictionary(node => node, node => AskAsync(node, timeout, cancellationToken));
+            foreach (var (node, answer) in asked)
             {
-                if (await AskAsync(node, timeout, cancellationToken).ConfigureAwait(false) is { } status)
+                if (await answer.ConfigureAwait(false) is { } status)
                 {
                     statuses[node] = status;
                 }

@@ -40,6 +40,7 @@ internal sealed record DemoReport
         ulong id,
         CrawlStatus status,
         IReadOnlySet<string> expected,
+        ulong pages,
         TimeSpan elapsed,
         TimeSpan timeout,
         CancellationToken cancellationToken
@@ -55,6 +56,9 @@ internal sealed record DemoReport
         }
 
         var found = items.Select(item => item.Url).ToHashSet(StringComparer.Ordinal);
+
+        // At the limit of pages, the order of the responses decides which URLs are in. So only their number is known.
+        var matched = (ulong)expected.Count < pages ? found.Count(expected.Contains) : Math.Min(found.Count, expected.Count);
         return new DemoReport
         {
             Expected = expected.Count,
@@ -65,9 +69,9 @@ internal sealed record DemoReport
             Retries = status.Retries,
             Term = term.Value,
             LeaderChanges = LeaderLog.Changes(cluster),
-            Lost = expected.Count(url => !found.Contains(url)),
+            Lost = expected.Count - matched,
             Duplicates = items.Count - found.Count,
-            Unexpected = found.Count(url => !expected.Contains(url)),
+            Unexpected = found.Count - matched,
             Digest = digest,
         };
     }

@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Demo;
@@ -26,7 +27,7 @@ internal static class DemoRun
                 || site.StartsWith("https://", StringComparison.OrdinalIgnoreCase)
             );
         await using var server = isUrl ? null : await SiteServer.StartAsync(site ?? DefaultSite(), cancellationToken).ConfigureAwait(false);
-        var root = isUrl ? new Uri(site!) : server!.Root;
+        var root = server?.Root ?? ParseUrl(site!);
         Say(json, $"site      {root}");
         var expected = await SiteWalk.WalkAsync(root, pages, cancellationToken).ConfigureAwait(false);
         server?.StartOver();
@@ -108,7 +109,9 @@ internal static class DemoRun
         var elapsed = TimeProvider.System.GetElapsedTime(started);
         await saboteur.FinishAsync(cancellationToken).ConfigureAwait(false);
         progress.Clear();
-        return await DemoReport.MakeAsync(cluster, id, status, expected, elapsed, s_timeout, cancellationToken).ConfigureAwait(false);
+        return await DemoReport
+            .MakeAsync(cluster, id, status, expected, pages, elapsed, s_timeout, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private static async Task<ulong> StartCrawlAsync(
@@ -130,6 +133,11 @@ internal static class DemoRun
         };
         return await client.Session.Crawls.StartAsync(request, cancellationToken).ConfigureAwait(false);
     }
+
+    private static Uri ParseUrl(string site) =>
+        Uri.TryCreate(site, UriKind.Absolute, out var url)
+            ? url
+            : throw new WetwareOptionsException($"--site: '{site}' is not a valid URL");
 
     /// <summary>The site that is installed with the program.</summary>
     private static string DefaultSite()

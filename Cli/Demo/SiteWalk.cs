@@ -28,6 +28,11 @@ internal static class SiteWalk
         while (waiting.TryDequeue(out var next))
         {
             var visit = await VisitAsync(fetcher, next, rules, cancellationToken);
+            if (known.Count == 1 && visit is not { IsPage: true })
+            {
+                throw new DemoException($"{root} gives no page to crawl; check that the site runs and allows robots");
+            }
+
             foreach (var found in visit is null ? [] : PageReader.Read(visit, Settings).Links)
             {
                 if (found.Authority == seed.Authority && (ulong)known.Count < pages && known.Add(found.Text))

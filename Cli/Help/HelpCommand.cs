@@ -29,10 +29,21 @@ internal static class HelpCommand
             }
             else
             {
-                root.Parse([.. parsed.GetValue(words)!, "--help"]).Invoke();
+                Show(root.Parse([.. parsed.GetValue(words)!, "--help"]));
             }
         });
         return command;
+    }
+
+    /// <summary>Prints the help that a command line asks for. A list of commands shows only the first sentence of each.</summary>
+    public static int Show(ParseResult parsed)
+    {
+        foreach (var command in parsed.CommandResult.Command.Subcommands)
+        {
+            command.Description = ManualPage.FirstSentence(command);
+        }
+
+        return parsed.Invoke();
     }
 
     private static ManualPage Find(ManualPage parent, string word)

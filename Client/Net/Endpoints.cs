@@ -109,5 +109,29 @@ internal static class Endpoints
     public static Multiaddr WithoutPeer(Multiaddr address) => Multiaddr.Parse(address.ToString().Split("/p2p/")[0]);
 
     private static Multiaddr Parse(string text, string what) =>
-        Multiaddr.TryParse(text, out var address, out var error) ? address : throw new WetwareOptionsException($"{what} '{text}': {error}");
+        Multiaddr.TryParse(text, out var address, out var error)
+            ? address
+            : throw new WetwareOptionsException($"{what} '{text}': {error}{Advice(text)}");
+
+    /// <summary>Translates the usual <c>host:port</c> into what to type instead.</summary>
+    private static string Advice(string text)
+    {
+        if (text.StartsWith('/'))
+        {
+            return "";
+        }
+
+        if (!Uri.TryCreate("tcp://" + text, UriKind.Absolute, out var url) || url.Port < 0)
+        {
+            return ", as in /ip4/127.0.0.1/tcp/8822";
+        }
+
+        var protocol = url.HostNameType switch
+        {
+            UriHostNameType.IPv4 => "ip4",
+            UriHostNameType.IPv6 => "ip6",
+            _ => "dns4",
+        };
+        return $"; write /{protocol}/{url.DnsSafeHost}/tcp/{url.Port}";
+    }
 }

@@ -84,7 +84,7 @@ internal static partial class Log
     )]
     public static partial void ClockJumped(ILogger logger, TimeSpan jump, string direction);
 
-    [LoggerMessage(27, LogLevel.Information, "{Address} contains no peer id; peer {Peer} answered there")]
+    [LoggerMessage(27, LogLevel.Information, "{Address} names no peer; to accept only the node that answered, append /p2p/{Peer}")]
     public static partial void Unpinned(ILogger logger, string address, string peer);
 
     [LoggerMessage(40, LogLevel.Information, "not a member of the cluster yet: {Reason}")]

@@ -270,7 +270,8 @@ internal sealed class MemberJoiner(
                 throw new WetwareException($"{address} is the address of this node itself");
             }
 
-            if (address.Peer.IsNone && !(_unpinned.TryGetValue(address, out var known) && known == remote.Peer))
+            var canBePinned = address.Peer.IsNone && !address.TryFind(MultiaddrProtocol.Unix, out _);
+            if (canBePinned && !(_unpinned.TryGetValue(address, out var known) && known == remote.Peer))
             {
                 _unpinned[address] = remote.Peer;
                 Log.Unpinned(logger, address.ToString(), remote.Peer.ToString());

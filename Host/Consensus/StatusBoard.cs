@@ -77,7 +77,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
 
         if (before.Leader != soft.Leader)
         {
-            Log.LeaderChanged(logger, id.Value, soft.Leader.ToString(), Status.Term.Value);
+            Log.LeaderChanged(logger, id.Value, soft.Leader == NodeId.None ? "unknown" : soft.Leader.ToString(), Status.Term.Value);
             if (soft.Leader != NodeId.None)
             {
                 Metrics.LeaderChanges.Add(1);

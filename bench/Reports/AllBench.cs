@@ -83,8 +83,7 @@ internal static class AllBench
             Console.WriteLine($"wrote {report}: {runs.Count} runs, {failed} failed");
             return failed == 0 ? 0 : 1;
         }
-        catch (Exception failure)
-            when (failure is IOException or UnauthorizedAccessException or JsonException or OperationCanceledException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException)
         {
             Console.Error.WriteLine($"bench: {(failure is JsonException ? $"{history} is not a history: " : "")}{failure.Message}");
             return 1;

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Wetware.Tooling;
 
@@ -8,6 +10,10 @@ namespace Wetware.Tooling;
 internal static class Areas
 {
     private const int UsageExitCode = 2;
+    private const int InterruptedExitCode = 130;
+
+    /// <summary>The time that an interrupted area has to stop its processes and to delete its folders.</summary>
+    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(10);
 
     /// <summary>Runs the area that the arguments select. Returns the exit code: 0 for success, 2 for invalid arguments.</summary>
     public static int Run(string description, Area[] areas, string[] args)
@@ -34,12 +40,39 @@ internal static class Areas
     {
         if (parsed.Errors.Count == 0)
         {
-            return parsed.Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
+            var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
+            return parsed.Action is AsynchronousCommandLineAction ? RunUntilSignal(parsed, invocation) : parsed.Invoke(invocation);
         }
 
         Console.Error.WriteLine($"{root.Name}: {Trouble(parsed)}");
         Console.Error.WriteLine($"try: {Path(parsed.CommandResult)} --help");
         return UsageExitCode;
+    }
+
+    /// <summary>The first SIGINT or SIGTERM cancels the area, and a second one ends the process.</summary>
+    private static int RunUntilSignal(ParseResult parsed, InvocationConfiguration invocation)
+    {
+        using var stop = new CancellationTokenSource();
+        using var late = new Timer(static _ => Environment.Exit(InterruptedExitCode));
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Cancel);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Cancel);
+        try
+        {
+            var code = parsed.InvokeAsync(invocation, stop.Token).GetAwaiter().GetResult();
+            return stop.IsCancellationRequested ? InterruptedExitCode : code;
+        }
+        catch (Exception) when (stop.IsCancellationRequested)
+        {
+            // A terminal also interrupts the child processes, so any failure can follow.
+            return InterruptedExitCode;
+        }
+
+        void Cancel(PosixSignalContext signal)
+        {
+            signal.Cancel = !stop.IsCancellationRequested;
+            late.Change(s_grace, Timeout.InfiniteTimeSpan);
+            _ = stop.CancelAsync();
+        }
     }
 
     // Reports the unknown argument in one line, instead of a missing one that results from it.
@@ -60,6 +93,11 @@ internal static class Areas
             var clock = Stopwatch.StartNew();
             var code = Run(root, root.Parse($"{area.Command.Name} {line}"));
             Console.WriteLine($"-- {area.Command.Name}: {(code == 0 ? "ok" : $"exit code {code}")} in {clock.Elapsed.TotalSeconds:0.0} s");
+            if (code == InterruptedExitCode)
+            {
+                return code;
+            }
+
             failed += code == 0 ? 0 : 1;
         }
 

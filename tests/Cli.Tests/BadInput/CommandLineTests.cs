@@ -23,6 +23,24 @@ public class CommandLineTests
     [Fact]
     public async Task An_unknown_command() => (await Ww.RunAsync("fly")).Refused(2, "unknown command 'fly'", "ww --help");
 
+    [Theory]
+    [InlineData("stauts", "did you mean 'status'?")]
+    [InlineData("queue dead ls a --jsno", "did you mean '--json'? Try 'ww queue dead ls --help'")]
+    [InlineData("kv", "a command is missing: get, put")]
+    [InlineData("queue pub", "<queue> is missing")]
+    [InlineData("ls --join localhost:1", "write /dns4/localhost/tcp/1")]
+    [InlineData("ls --join [::1]:1", "write /ip6/::1/tcp/1")]
+    [InlineData("demo --json --site http://", "not a valid URL")]
+    public async Task An_error_says_what_to_type(string line, string advice) => (await Ww.RunAsync(line.Split(' '))).Refused(2, advice);
+
+    [Theory]
+    [InlineData("blob put")]
+    [InlineData("policy set")]
+    [InlineData("crawl --urls")]
+    [InlineData("status --identity")]
+    public async Task A_missing_file_is_noticed_before_the_connection(string line) =>
+        (await Ww.RunAsync([.. line.Split(' '), "absent.txt", "--join", "/ip4/127.0.0.1/tcp/1"])).Refused(4, "absent.txt");
+
     [Fact]
     public async Task No_command() => (await Ww.RunAsync()).Refused(2, "ww --help");
 
