@@ -10,19 +10,23 @@ internal static class NearestName
         return nearest.Name is { } name && nearest.Edits <= Math.Max(2, typed.Length / 3) ? $"; did you mean '{name}'?" : "";
     }
 
-    /// <summary>The number of letters to add, remove or change (Levenshtein distance), ignoring case.</summary>
+    /// <summary>The number of letters to add, remove, change or swap (optimal string alignment distance), ignoring case.</summary>
     private static int Edits(string one, string other)
     {
+        (one, other) = (one.ToUpperInvariant(), other.ToUpperInvariant());
         var row = Enumerable.Range(0, other.Length + 1).ToArray();
+        var (last, older) = (new int[row.Length], new int[row.Length]);
         for (var i = 1; i <= one.Length; i++)
         {
-            var diagonal = row[0];
+            (older, last, row) = (last, row, older);
             row[0] = i;
             for (var j = 1; j <= other.Length; j++)
             {
-                var change = diagonal + (char.ToUpperInvariant(one[i - 1]) == char.ToUpperInvariant(other[j - 1]) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.Min(change, Math.Min(row[j], row[j - 1]) + 1);
+                row[j] = Math.Min(last[j - 1] + (one[i - 1] == other[j - 1] ? 0 : 1), Math.Min(last[j], row[j - 1]) + 1);
+                if (i > 1 && j > 1 && one[i - 1] == other[j - 2] && one[i - 2] == other[j - 1])
+                {
+                    row[j] = Math.Min(row[j], older[j - 2] + 1);
+                }
             }
         }
 
