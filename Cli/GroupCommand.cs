@@ -1,20 +1,22 @@
 using System.CommandLine;
 using System.Text.Json;
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Members;
 
 namespace Wetware.Cli;
 
-/// <summary><c>ww group</c>: shows, adds and moves placement groups.</summary>
+/// <summary><c>ww group</c>: shows, adds, splits and moves placement groups.</summary>
 internal static class GroupCommand
 {
     public static Command Create() =>
         new(
             "group",
-            "Show, add and move placement groups. Each replicates its queues and keys on some of the nodes, and has its own leader."
+            "Show, add, split and move placement groups. Each replicates its queues and keys on some nodes, and has its own leader."
         )
         {
             List(),
+            Grow(),
             Split(),
             Move(),
         };
@@ -30,6 +32,7 @@ internal static class GroupCommand
             down = group.Down.Select(static node => node.ToString()),
             queues = group.Queues,
             moving = group.IsMoving,
+            splitFrom = group.SplitFrom?.Value,
             pinned = group.IsPinned,
             state = State(group),
         };
@@ -58,18 +61,13 @@ internal static class GroupCommand
         });
     }
 
-    private static Command Split()
+    private static Command Grow()
     {
         var count = new Argument<int>("groups") { Description = "How many groups the cluster is to have, with the first one." };
-        var replicas = new Option<int>("--replicas")
-        {
-            Description = "The voters of each new group.",
-            HelpName = "3|5",
-            DefaultValueFactory = static _ => 3,
-        };
+        var replicas = Replicas();
         var command = new Command(
-            "split",
-            "Add groups for new queues and partitions. Existing queues stay in their groups. This cannot be undone."
+            "grow",
+            "Add empty groups for new queues and partitions. Existing queues stay in their groups. This cannot be undone."
         )
         {
             count,
@@ -77,9 +75,82 @@ internal static class GroupCommand
         };
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
-            await client.Session.Groups.SplitAsync(parsed.GetValue(count), parsed.GetValue(replicas), timeout, stop).ConfigureAwait(false);
+            await client.Session.Groups.GrowAsync(parsed.GetValue(count), parsed.GetValue(replicas), timeout, stop).ConfigureAwait(false);
             Console.WriteLine($"the cluster has {parsed.GetValue(count)} groups; 'ww queue create' uses them with --partitions or --group");
         });
+    }
+
+    private static Option<int> Replicas() =>
+        new("--replicas")
+        {
+            Description = "The voters of each new group.",
+            HelpName = "3|5",
+            DefaultValueFactory = static _ => 3,
+        };
+
+    private static Command Split()
+    {
+        var group = new Argument<ulong?>("group") { Description = "The number of the group.", Arity = ArgumentArity.ZeroOrOne };
+        var queues = new Argument<string[]>("queue") { Description = "The queues or partitions that move. [default: about half]" };
+        var (replicas, yes) = (
+            Replicas(),
+            new Option<bool>("--yes", "-y") { Description = "Do it. Otherwise, only show what would move." }
+        );
+        var cancel = new Option<bool>("--cancel") { Description = "Cancel the split that is still copying." };
+        var command = new Command("split", "Move queues of a group to a new one while their clients run. This cannot be undone.")
+        {
+            group,
+            queues,
+            replicas,
+            yes,
+            cancel,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(cancel) == result.GetResult(group) is { Tokens.Count: > 0 })
+            {
+                result.AddError("specify either a group or --cancel.");
+            }
+        });
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
+        {
+            if (parsed.GetValue(group) is not { } source)
+            {
+                await client.Session.Groups.CancelSplitAsync(stop).ConfigureAwait(false);
+                return;
+            }
+
+            var options = new SplitOptions
+            {
+                Queues = parsed.GetValue(queues) ?? [],
+                Replicas = parsed.GetValue(replicas),
+                IsDryRun = !parsed.GetValue(yes),
+            };
+            var (into, moved) = await SplitAsync(client.Session.Groups, new(source), options, timeout, stop).ConfigureAwait(false);
+            Console.WriteLine($"{(options.IsDryRun ? "would move" : "moved")} to group {into}:");
+            Console.WriteLine(string.Join('\n', moved.Select(static name => "  " + name)));
+            if (options.IsDryRun)
+            {
+                throw new CommandException(
+                    $"their leases could no longer share a transaction with leases or keys of group {source}; repeat the command with --yes"
+                );
+            }
+        });
+    }
+
+    private static async Task<(GroupId Group, IReadOnlyList<string> Queues)> SplitAsync(
+        GroupClient groups,
+        GroupId source,
+        SplitOptions options,
+        TimeSpan timeout,
+        CancellationToken stop
+    )
+    {
+        var clock = System.Diagnostics.Stopwatch.StartNew();
+        using var line = new ProgressLine();
+        return await groups
+            .SplitAsync(source, options with { Progress = percent => line.Show($"copied {percent} %", clock.Elapsed) }, timeout, stop)
+            .ConfigureAwait(false);
     }
 
     private static Command Move()
@@ -126,6 +197,7 @@ internal static class GroupCommand
         [
             group.Leader == NodeId.None ? "no leader" : null,
             group.Down.IsEmpty ? null : $"down: {string.Join(' ', group.Down)}",
+            group.SplitFrom is { } source ? $"splitting from group {source}: {group.SplitPercent} %" : null,
             group.IsMoving ? $"moving to {string.Join(' ', group.Wanted)}" : null,
         ];
         return string.Join("; ", troubles.OfType<string>().DefaultIfEmpty("ok")) + (group.IsPinned ? "; pinned" : "");

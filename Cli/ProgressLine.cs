@@ -41,7 +41,7 @@ internal sealed class ProgressLine : IDisposable
         }
     }
 
-    private void Show(string line, TimeSpan elapsed)
+    public void Show(string line, TimeSpan elapsed)
     {
         if (_isTerminal)
         {

@@ -16,13 +16,13 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
     /// <summary>
     /// Commands in progress from which on others wait. A single one would leave the leader idle while its answer is under way.
     /// </summary>
-    private const int InProgressMax = 4;
+    private const int InProgressMax = 2;
 
     /// <summary>Operations of a joined transaction: the machine carries them out in a fraction of a millisecond.</summary>
-    private const int OperationsMax = 256;
+    private const int OperationsMax = 512;
 
     /// <summary>Bytes of payloads in a joined transaction, unless a single one is larger.</summary>
-    private const int PayloadBytesMax = 64 << 10;
+    private const int PayloadBytesMax = 256 << 10;
 
     // Commands are also sent under this lock, so that they leave in the order of their callers. The lock does not last until the answer.
     private readonly Lock _gate = new();
@@ -34,6 +34,9 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
     /// smaller. Each group can always have one, so none waits for another.
     /// </summary>
     public StrongBox<int> AllInProgress { get; init; } = new();
+
+    /// <summary>Puts need a joiner of their own: a split leaves a queue behind if it was in a transaction with a key.</summary>
+    public static bool IsPut(QueueCommand command) => command.Operations is [{ Kind: OperationKind.Put }];
 
     /// <summary>Carries out a command, alone or together with others.</summary>
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken)
@@ -65,10 +68,22 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
         command.Kind == CommandKind.Transact
         && command.Operations.Count is > 0 and < OperationsMax
         && !command.IsAcross
-        && command.Operations.All(static operation =>
-            operation.Kind is OperationKind.Enqueue or OperationKind.Ack or OperationKind.Nack or OperationKind.Extend or OperationKind.Pace
+        && (
+            IsPut(command)
+            || command.Operations.All(static operation =>
+                operation.Kind
+                    is OperationKind.Enqueue
+                        or OperationKind.Ack
+                        or OperationKind.Nack
+                        or OperationKind.Extend
+                        or OperationKind.Pace
+            )
         )
         && BytesOf(command) < PayloadBytesMax;
+
+    /// <summary>Two values of one key need two revisions.</summary>
+    private static bool Suits(List<Waiter> batch, QueueCommand command) =>
+        !(IsPut(command) && batch.Exists(other => other.Key.Span.SequenceEqual(command.Operations[0].Key!.Value.Span)));
 
     // The sum can exceed an int, because the limits are checked later.
     private static long BytesOf(QueueCommand command) =>
@@ -108,7 +123,7 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
             {
                 operations += next.Command.Operations.Count;
                 bytes += BytesOf(next.Command);
-                if (batch.Count > 0 && (operations > OperationsMax || bytes > PayloadBytesMax))
+                if (batch.Count > 0 && (operations > OperationsMax || bytes > PayloadBytesMax || !Suits(batch, next.Command)))
                 {
                     break;
                 }
@@ -207,7 +222,9 @@ internal sealed class CommandJoiner(Func<QueueCommand, CancellationToken, ValueT
 
     private sealed class Waiter(QueueCommand command, CancellationToken cancellation)
     {
-        public QueueCommand Command => command;
+        public QueueCommand Command { get; } = command;
+
+        public ReadOnlyMemory<byte> Key { get; } = command.Operations[0].Key.GetValueOrDefault();
 
         public CancellationToken Cancellation => cancellation;
 

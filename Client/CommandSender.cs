@@ -36,6 +36,7 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
     private readonly QueueTelemetry _telemetry = new();
     private readonly Channel<Place> _free = Channel.CreateUnbounded<Place>();
     private Func<QueueCommand, CancellationToken, ValueTask<QueueReply>>? _carryOut;
+    private Func<QueueCommand, CancellationToken, ValueTask<QueueReply>>? _put;
     private Task _opening = Task.CompletedTask;
     private int _sessions;
 
@@ -48,7 +49,9 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
         _telemetry.WatchAsync(
             command,
-            _carryOut ??= new CommandJoiner(CarryOutAsync) { AllInProgress = AllInProgress }.ExecuteAsync,
+            CommandJoiner.IsPut(command)
+                ? _put ??= new CommandJoiner(CarryOutAsync).ExecuteAsync
+                : _carryOut ??= new CommandJoiner(CarryOutAsync) { AllInProgress = AllInProgress }.ExecuteAsync,
             cancellationToken
         );
 

@@ -6,7 +6,7 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// Shows, adds and moves placement groups, through any node. Repeating a change has no effect. The cluster completes a change even if its
+/// Shows, adds, splits and moves placement groups, through any node. The cluster completes a change even if its
 /// caller stops waiting. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call.
 /// </summary>
 public sealed class GroupClient
@@ -41,20 +41,83 @@ public sealed class GroupClient
     /// <param name="replicas">The voters of each new group: 3 or 5. It has fewer while the cluster has fewer nodes.</param>
     /// <param name="timeout">The longest wait for the next group.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    public async Task SplitAsync(int count, int replicas, TimeSpan timeout, CancellationToken cancellationToken = default)
+    public async Task GrowAsync(int count, int replicas, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
         await AskAsync(
                 async admin =>
                 {
-                    using var answer = admin.Split(uint.CreateSaturating(count), byte.CreateSaturating(replicas), cancellationToken);
+                    using var answer = admin.Grow(uint.CreateSaturating(count), byte.CreateSaturating(replicas), cancellationToken);
                     await answer.ConfigureAwait(false);
                     return true;
                 },
                 cancellationToken
             )
             .ConfigureAwait(false);
-        await WaitAsync(static group => group.IsMoving, timeout, cancellationToken).ConfigureAwait(false);
+        await WaitAsync(static group => group.IsMoving ? 1 : 0, timeout, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>
+    /// Moves queues of a group to a new one, with their messages, leases and readers. Clients wait for a moment, and follow them. Keys
+    /// stay. Afterwards, a transaction cannot have leases or keys of both groups.
+    /// </summary>
+    /// <param name="group">The group.</param>
+    /// <param name="options">Which queues move.</param>
+    /// <param name="timeout">The longest wait for the next percent.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The new group, and its queues.</returns>
+    public async Task<(GroupId Group, IReadOnlyList<string> Queues)> SplitAsync(
+        GroupId group,
+        SplitOptions options,
+        TimeSpan timeout,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        // With its number in the order, a repeated call cannot split twice.
+        var into = new GroupId((ulong)(await ListAsync(cancellationToken).ConfigureAwait(false)).Count + 1);
+        var (queues, isFilled) = (await AskAsync(OrderAsync, cancellationToken).ConfigureAwait(false), options.IsDryRun);
+        await WaitAsync(one => one.Id == into && !options.IsDryRun ? Left(one) : 0, timeout, cancellationToken).ConfigureAwait(false);
+        return isFilled
+            ? (into, queues)
+            : throw new WetwareException(
+                FailureReason.Conflict,
+                $"the split was cancelled by an operator, or the log of group 1's leader says why; group {into} stays empty"
+            );
+
+        int Left(GroupInfo target)
+        {
+            isFilled = target.Queues > 0;
+            options.Progress?.Invoke(target.SplitFrom is null ? 100 : target.SplitPercent);
+            return target.SplitFrom is null ? 0 : 101 - target.SplitPercent;
+        }
+
+        async Task<string[]> OrderAsync(MemberAdmin.Client admin)
+        {
+            var request = admin.SplitRequest();
+            var wire = request.Params;
+            (wire.Group, wire.Into, wire.Replicas, wire.IsDry) = (
+                group.Value,
+                into.Value,
+                byte.CreateSaturating(options.Replicas),
+                options.IsDryRun
+            );
+            TextList.Write(wire.InitQueues(options.Queues.Count), options.Queues);
+            using var answer = request.Send(cancellationToken);
+            return TextList.Read((await answer.ConfigureAwait(false)).Queues);
+        }
+    }
+
+    /// <summary>Cancels a split that is still copying, if there is one. Its queues do not move, and its group stays empty.</summary>
+    public Task CancelSplitAsync(CancellationToken cancellationToken = default) =>
+        AskAsync(
+            async admin =>
+            {
+                using var answer = admin.CancelSplit(cancellationToken);
+                await answer.ConfigureAwait(false);
+                return true;
+            },
+            cancellationToken
+        );
 
     /// <summary>Moves a group with its data to other members while it serves its clients, and keeps it there.</summary>
     /// <param name="group">Any group except the first one.</param>
@@ -87,7 +150,11 @@ public sealed class GroupClient
                 cancellationToken
             )
             .ConfigureAwait(false);
-        await WaitAsync(one => one.Id == group && one.IsPinned && (one.IsMoving || one.Leader != one.Wanted[0]), timeout, cancellationToken)
+        await WaitAsync(
+                one => one.Id == group && one.IsPinned && (one.IsMoving || one.Leader != one.Wanted[0]) ? 1 : 0,
+                timeout,
+                cancellationToken
+            )
             .ConfigureAwait(false);
     }
 
@@ -102,16 +169,20 @@ public sealed class GroupClient
             Queues = (int)wire.Queues,
             IsMoving = wire.IsMoving,
             IsPinned = wire.IsPinned,
+            SplitFrom = wire.SplitFrom == 0 ? null : new GroupId(wire.SplitFrom),
+            SplitPercent = wire.SplitPercent,
         };
 
-    private async Task WaitAsync(Func<GroupInfo, bool> isAwaited, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task WaitAsync(Func<GroupInfo, int> work, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var (since, fewest) = (0L, int.MaxValue);
-        while ((await ListAsync(cancellationToken).ConfigureAwait(false)).Where(isAwaited).ToArray() is [var first, ..] awaited)
+        while (
+            (await ListAsync(cancellationToken).ConfigureAwait(false)).Where(group => work(group) > 0).ToArray() is [var first, ..] awaited
+        )
         {
-            if (awaited.Length < fewest)
+            if (awaited.Sum(work) is var left && left < fewest)
             {
-                (since, fewest) = (TimeProvider.System.GetTimestamp(), awaited.Length);
+                (since, fewest) = (TimeProvider.System.GetTimestamp(), left);
             }
             else if (TimeProvider.System.GetElapsedTime(since) > timeout)
             {

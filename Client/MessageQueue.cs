@@ -10,23 +10,28 @@ public sealed class MessageQueue
     /// <summary>How long to wait for a message at a node before its quorum is checked.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(10);
 
+    /// <summary>The same for further consumers. One check is enough for the client to leave the node, or to find a message.</summary>
+    private static readonly TimeSpan s_longWait = TimeSpan.FromSeconds(60);
+
     /// <summary>How long to wait after a node has refused to wait.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
     private readonly QueueCommands _commands;
+    private readonly QueueId _id;
+    private bool _isChecked;
 
     internal MessageQueue(QueueCommands commands, string name, QueueId id, QueueOptions options)
     {
         _commands = commands;
-        (Name, Id, Options) = (name, id, options);
+        (Name, _id, Options) = (name, id, options);
     }
 
     /// <summary>Its name.</summary>
     public string Name { get; }
 
     /// <summary>Its number in commands.</summary>
-    public QueueId Id { get; }
+    public QueueId Id => _commands.Moves.Follow(_id);
 
-    /// <summary>Its placement group, which never changes.</summary>
+    /// <summary>Its placement group, as far as this client knows. Only a split changes it.</summary>
     public GroupId Group => Id.Group;
 
     /// <summary>The options of the queue.</summary>
@@ -221,12 +226,29 @@ public sealed class MessageQueue
         }
     }
 
+    private async ValueTask<bool> AwaitReadyAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _isChecked, true))
+        {
+            return await _commands.AwaitReadyAsync(Id, s_longWait, cancellationToken).ConfigureAwait(false);
+        }
+
+        try
+        {
+            return await _commands.AwaitReadyAsync(Id, s_wait, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Volatile.Write(ref _isChecked, false);
+        }
+    }
+
     /// <summary>Waits until the queue may have a message to lease.</summary>
     internal async ValueTask RestAsync(CancellationToken cancellationToken)
     {
         try
         {
-            while (!await _commands.AwaitReadyAsync(Id, s_wait, cancellationToken).ConfigureAwait(false))
+            while (!await AwaitReadyAsync(cancellationToken).ConfigureAwait(false))
             {
                 // A node without a quorum receives no messages, so waiting there would have no end.
                 if ((await StatsAsync(cancellationToken).ConfigureAwait(false)).Ready > 0)

@@ -9,7 +9,7 @@ namespace Wetware.Client;
 /// <param name="count">The number of partitions.</param>
 /// <param name="isSpread">Whether they are in several groups. Otherwise, each turn has one message.</param>
 /// <param name="time">The clock.</param>
-internal sealed class PartitionTurns(int count, bool isSpread, TimeProvider time)
+internal sealed class PartitionTurns(int count, Func<bool> isSpread, TimeProvider time)
 {
     /// <summary>Messages of a turn: a few full commands.</summary>
     private const int RunMax = 1_024;
@@ -38,7 +38,7 @@ internal sealed class PartitionTurns(int count, bool isSpread, TimeProvider time
                 // A round is at most a quarter of all earlier ones, so that the partitions stay about equal wherever it ends.
                 _total += _taken;
                 var most = Math.Min(_total / 4, _taken * (s_round / (took + TimeSpan.FromTicks(1)))) / count;
-                (_run, _taken, _roundAt) = (isSpread ? (int)Math.Clamp(most, 1, RunMax) : 1, 0, time.GetTimestamp());
+                (_run, _taken, _roundAt) = (isSpread() ? (int)Math.Clamp(most, 1, RunMax) : 1, 0, time.GetTimestamp());
             }
 
             return (_first + (_taken++ / _run)) % count;

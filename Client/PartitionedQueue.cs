@@ -22,7 +22,7 @@ public sealed class PartitionedQueue
     {
         Invariant.Check(partitions.Count is > 0 and <= PartitionsMax);
         (_keys, Name, Partitions) = (keys, name, partitions);
-        _turns = new(partitions.Count, partitions.Any(partition => partition.Group != partitions[0].Group), TimeProvider.System);
+        _turns = new(partitions.Count, () => partitions.Any(partition => partition.Group != partitions[0].Group), TimeProvider.System);
     }
 
     /// <summary>Its name.</summary>

@@ -43,9 +43,11 @@ public sealed class QueueClient
         }
 
         QueueFailures.ThrowUnlessOk(reply.Status, name);
-        return placement.Group == default || placement.Group == reply.Queue.Group
+        return
+            placement.Group == default
+            || await Commands.Moves.WasInAsync(placement.Group, reply.Queue, cancellationToken).ConfigureAwait(false)
             ? new MessageQueue(Commands, name, reply.Queue, options)
-            : throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists in group {reply.Queue.Group}, and stays there");
+            : throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists in group {reply.Queue.Group}");
     }
 
     /// <summary>Creates a queue of values, or finds an existing one.</summary>
@@ -124,12 +126,16 @@ public sealed class QueueClient
         ArgumentException.ThrowIfNullOrEmpty(name);
         QueueFailures.RequireName(name);
         var answer = await Commands.QueryAsync(QueueQuery.Find(name), cancellationToken).ConfigureAwait(false);
-        if (
+        // A split can move the queue between two questions.
+        var asked = GroupInfo.First;
+        while (
             answer.Status == QueueStatus.QueueUnknown
             && (await Commands.LocateAsync(name, cancellationToken).ConfigureAwait(false)).Find(home => home.Name == name)
                 is (not null, var group)
+            && group != asked
         )
         {
+            asked = group;
             answer = await Commands.QueryAsync(QueueQuery.Find(name).In(group), cancellationToken).ConfigureAwait(false);
         }
 
@@ -145,11 +151,14 @@ public sealed class QueueClient
         var groups = homes.Select(static home => home.Group).Append(GroupInfo.First).Distinct().Order();
         var answers = await Task.WhenAll(groups.Select(group => Commands.QueryAsync(QueueQuery.Queues.In(group), cancellationToken)))
             .ConfigureAwait(false);
+        var placed = homes.Select(static home => home.Name).ToHashSet(StringComparer.Ordinal);
         return
         [
             .. answers
                 .SelectMany(static answer => answer.Queues)
-                .Where(queue => queue.Id.Group == GroupInfo.First || homes.Contains((queue.Name, queue.Id.Group))),
+                .Where(queue =>
+                    queue.Id.Group == GroupInfo.First ? !placed.Contains(queue.Name) : homes.Contains((queue.Name, queue.Id.Group))
+                ),
         ];
     }
 

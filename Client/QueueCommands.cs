@@ -21,7 +21,9 @@ public sealed class QueueCommands : IQueueCommands
     private readonly ConcurrentDictionary<GroupId, CommandSender> _senders = new();
     private readonly StrongBox<int> _inProgress = new();
 
-    internal QueueCommands(ISessionSource source) => _source = source;
+    internal QueueCommands(ISessionSource source) => (_source, Moves) = (source, new(source));
+
+    internal QueueMoves Moves { get; }
 
     /// <summary>Executes a command exactly once, even if an answer is lost or the leader changes.</summary>
     /// <exception cref="WetwareException">
@@ -32,22 +34,30 @@ public sealed class QueueCommands : IQueueCommands
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return command.Kind == CommandKind.Lease
-            ? LeaseAsync(command, cancellationToken)
-            : SenderOf(command.Group).ExecuteAsync(command, cancellationToken);
+        return command.Kind == CommandKind.Lease ? LeaseAsync(command, cancellationToken) : SendAsync(command, cancellationToken);
     }
 
     /// <summary>Answers a query: linearizably, unless it is stale.</summary>
     /// <exception cref="WetwareException">The session does not include the queues, or the node was lost or has no quorum.</exception>
-    public Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken = default)
+    public async Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
         var bytes = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, bytes);
-        return RpcFailures.TranslateAsync(
-            () => QueryAsync(query.Queue.Group, query.IsStale, bytes.WrittenMemory, cancellationToken),
-            cancellationToken
-        );
+        for (var since = TimeProvider.System.GetTimestamp(); ; )
+        {
+            var queue = Moves.Follow(query.Queue);
+            var answer = await RpcFailures
+                .TranslateAsync(() => QueryAsync(queue.Group, query.IsStale, bytes.WrittenMemory, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
+            if (
+                answer.Status is not (QueueStatus.QueueMoving or QueueStatus.QueueUnknown)
+                || !await Moves.LearnAsync(answer.Status, [queue], since, cancellationToken).ConfigureAwait(false)
+            )
+            {
+                return answer;
+            }
+        }
     }
 
     /// <summary>Waits until a queue may have a message to lease, or until the time is over. Writes nothing to the log.</summary>
@@ -184,10 +194,33 @@ public sealed class QueueCommands : IQueueCommands
             AllInProgress = _inProgress,
         };
 
+    private async ValueTask<QueueReply> SendAsync(QueueCommand command, CancellationToken cancellationToken)
+    {
+        for (var since = TimeProvider.System.GetTimestamp(); ; )
+        {
+            command = Moves.Follow(command);
+            var reply = await SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+            if (
+                reply.Status is not (QueueStatus.QueueMoving or QueueStatus.QueueUnknown)
+                || !await Moves
+                    .LearnAsync(
+                        reply.Status,
+                        [command.Queue, .. command.Operations.Select(static one => one.Queue)],
+                        since,
+                        cancellationToken
+                    )
+                    .ConfigureAwait(false)
+            )
+            {
+                return command.IsAcross ? reply with { Across = command } : reply;
+            }
+        }
+    }
+
     /// <summary>Leases messages, and reads those that are too large for the reply.</summary>
     private async ValueTask<QueueReply> LeaseAsync(QueueCommand command, CancellationToken cancellationToken)
     {
-        var reply = await SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+        var reply = await SendAsync(command, cancellationToken).ConfigureAwait(false);
         if (!reply.Messages.Any(static message => message.IsLeftOut))
         {
             return reply;

@@ -115,6 +115,7 @@ internal static class QueueFailures
             QueueStatus.QueueUnknown => new(FailureReason.NotFound, $"there is no queue '{queue}'"),
             QueueStatus.QueueDiffers => new(FailureReason.Conflict, $"queue '{queue}' exists with other options"),
             QueueStatus.QueueElsewhere => new(FailureReason.Conflict, $"queue '{queue}' is in another group"),
+            QueueStatus.QueueMoving => new(FailureReason.Unavailable, "a split is still moving the queue; see 'ww group ls'"),
             QueueStatus.QueuesFull => Exhausted($"no room for queue '{queue}'", nameof(QueueLimits.QueuesMax), QueueLimits.QueuesMax),
             QueueStatus.AccountFull => new(
                 FailureReason.Exhausted,

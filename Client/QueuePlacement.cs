@@ -12,6 +12,9 @@ public readonly record struct QueuePlacement
 
     internal bool IsSpread { get; private init; }
 
-    /// <summary>A certain group, so that transactions with its other queues are atomic. A queue in another one is a conflict.</summary>
+    /// <summary>
+    /// A certain group, so that transactions with its other queues are atomic. A queue in another one is a conflict, unless a split has
+    /// taken it from this one.
+    /// </summary>
     public static QueuePlacement In(GroupId group) => new() { Group = group };
 }

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -38,7 +36,7 @@ public sealed class QueueReader
     public async ValueTask CommitAsync(ulong offset, QueueTransaction? transaction = null, CancellationToken cancellationToken = default)
     {
         transaction ??= new QueueTransaction(_commands, Queue.Group);
-        transaction.KeysIn(Queue.Group).Expect(_key, _revision).Put(_key, Encode(offset + 1));
+        transaction.KeysBeside(Queue.Id).Expect(_key, _revision).Put(_key, ReaderKeys.Encode(Queue.Id, offset + 1));
         _revision = await transaction.CommitKeyAsync(cancellationToken).ConfigureAwait(false);
         Position = offset + 1;
     }
@@ -51,17 +49,18 @@ public sealed class QueueReader
         CancellationToken cancellationToken
     )
     {
-        var (reader, keys) = (new QueueReader(commands, queue, $"readers/{queue.Name}/{group}"), new KeyClient(commands, queue.Group));
+        var reader = new QueueReader(commands, queue, ReaderKeys.Prefix(queue.Name) + group);
         while (true)
         {
-            var entry = await keys.GetAsync(reader._key, cancellationToken).ConfigureAwait(false);
+            var entry = await new KeyClient(commands, queue.Group).GetAsync(reader._key, cancellationToken).ConfigureAwait(false);
             reader._revision = entry?.Revision ?? 0;
-            reader.Position = reader.Decode(entry) ?? await queue.OffsetOfAsync(start, cancellationToken).ConfigureAwait(false);
+            reader.Position = ReaderKeys.Decode(queue.Id, entry is null ? [] : entry.Value.Span)
+                ?? await queue.OffsetOfAsync(start, cancellationToken).ConfigureAwait(false);
             try
             {
                 // This changes the revision, so that the last reader cannot commit any more.
-                var take = new QueueTransaction(commands, queue.Group).Expect(reader._key, reader._revision);
-                reader._revision = await take.Put(reader._key, reader.Encode(reader.Position))
+                var take = new QueueTransaction(commands, queue.Group).KeysBeside(queue.Id).Expect(reader._key, reader._revision);
+                reader._revision = await take.Put(reader._key, ReaderKeys.Encode(queue.Id, reader.Position))
                     .CommitKeyAsync(cancellationToken)
                     .ConfigureAwait(false);
                 return reader;
@@ -71,20 +70,5 @@ public sealed class QueueReader
                 // Another reader was opened or has committed in the meantime.
             }
         }
-    }
-
-    /// <summary>The number of the queue distinguishes it from a deleted one with the same name.</summary>
-    private byte[] Encode(ulong position) =>
-        Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{Queue.Id.Value}:{position}"));
-
-    private ulong? Decode(KeyEntry? entry)
-    {
-        var parts = (entry is null ? "" : Encoding.UTF8.GetString(entry.Value.Span)).Split(':');
-        return
-            parts.Length == 2
-            && parts[0] == Queue.Id.Value.ToString(CultureInfo.InvariantCulture)
-            && ulong.TryParse(parts[1], CultureInfo.InvariantCulture, out var position)
-            ? position
-            : null;
     }
 }

@@ -18,10 +18,10 @@ public sealed class QueueTransaction
     private readonly List<QueueOperation> _operations = [];
     private readonly List<MessageQueue?> _queues = [];
     private readonly List<Lease> _leases = [];
-    private GroupId _keys;
+    private QueueId _keys;
     private bool _isCommitted;
 
-    internal QueueTransaction(QueueCommands commands, GroupId keys) => (_commands, _keys) = (commands, keys);
+    internal QueueTransaction(QueueCommands commands, GroupId keys) => (_commands, _keys) = (commands, new() { Group = keys });
 
     /// <summary>Publishes a message.</summary>
     /// <exception cref="WetwareException">The message exceeds a limit, which is named.</exception>
@@ -108,13 +108,15 @@ public sealed class QueueTransaction
     /// </exception>
     public async ValueTask<IReadOnlyList<PublishResult>> CommitAsync(CancellationToken cancellationToken = default)
     {
-        var outcomes = await CommitAllAsync(cancellationToken).ConfigureAwait(false);
-        var (results, home) = (new List<PublishResult>(), QueueCommand.Transact(_operations).Group);
+        var reply = await CommitAllAsync(cancellationToken).ConfigureAwait(false);
+        var (results, outcomes, home) = (new List<PublishResult>(), reply.Outcomes, reply.Across?.Group);
         for (var i = 0; i < outcomes.Count; i++)
         {
             if (_operations[i].Kind == OperationKind.Enqueue)
             {
-                results.Add(_operations[i].Queue.Group == home ? PublishResult.Of(outcomes[i]) : new(PublishOutcome.Forwarded, 0));
+                results.Add(
+                    reply.Across?.Operations[i].Queue.Group == home ? PublishResult.Of(outcomes[i]) : new(PublishOutcome.Forwarded, 0)
+                );
             }
         }
 
@@ -124,16 +126,16 @@ public sealed class QueueTransaction
     /// <summary>Executes all operations, or none.</summary>
     /// <returns>The revision of the last operation, which changes a key; 0 if there was nothing to change.</returns>
     internal async ValueTask<ulong> CommitKeyAsync(CancellationToken cancellationToken) =>
-        (await CommitAllAsync(cancellationToken).ConfigureAwait(false))[^1].Offset;
+        (await CommitAllAsync(cancellationToken).ConfigureAwait(false)).Outcomes[^1].Offset;
 
-    /// <summary>Sets the placement group of the keys in further operations.</summary>
-    internal QueueTransaction KeysIn(GroupId group)
+    /// <summary>Lets the keys of further operations follow a queue to its group.</summary>
+    internal QueueTransaction KeysBeside(QueueId queue)
     {
-        _keys = group;
+        _keys = queue;
         return this;
     }
 
-    private async ValueTask<IReadOnlyList<OperationResult>> CommitAllAsync(CancellationToken cancellationToken)
+    private async ValueTask<QueueReply> CommitAllAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (_isCommitted)
@@ -144,7 +146,7 @@ public sealed class QueueTransaction
         _isCommitted = true;
         if (_operations.Count == 0)
         {
-            return [];
+            return new();
         }
 
         _leases.ForEach(static lease => lease.RequireHeld());
@@ -161,7 +163,7 @@ public sealed class QueueTransaction
         }
 
         Invariant.Check(reply.Outcomes.Count == _operations.Count);
-        return reply.Outcomes;
+        return reply;
     }
 
     private void Throw(QueueStatus status, int failed)
@@ -180,9 +182,9 @@ public sealed class QueueTransaction
         }
 
         var key = KeyNames.Decode(_operations[failed].Key ?? default);
-        throw status == QueueStatus.KeyChanged
-            ? new WetwareException(FailureReason.Conflict, $"key '{key}' has another revision than expected")
-            : QueueFailures.Explain(status, key);
+        throw status == QueueStatus.QueueUnknown ? new WetwareException(FailureReason.NotFound, $"the queue of '{key}' was deleted")
+        : status == QueueStatus.KeyChanged ? new WetwareException(FailureReason.Conflict, $"key '{key}' has another revision than expected")
+        : QueueFailures.Explain(status, key);
     }
 
     private async ValueTask<QueueReply> ExecuteAsync(CancellationToken cancellationToken)
@@ -218,7 +220,7 @@ public sealed class QueueTransaction
             throw WetwareException.TooLarge("a transaction's number of operations", _operations.Count + 1, limit);
         }
 
-        _operations.Add(queue is null ? operation.In(_keys) : operation);
+        _operations.Add(queue is null ? operation.Beside(_keys) : operation);
         _queues.Add(queue);
         return this;
     }

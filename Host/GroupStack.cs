@@ -7,6 +7,7 @@ using Wetware.Host.Net;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Queues;
 using Wetware.Queue;
 
 namespace Wetware.Host;
@@ -20,8 +21,10 @@ internal sealed class GroupStack : IAsyncDisposable
     private readonly ConsensusStack _consensus;
     private readonly GroupDirectory _directory;
     private readonly GroupController _controller;
+    private readonly FormerMember _former;
     private readonly Chore _following;
     private readonly Chore _placing;
+    private readonly Chore _splitting;
     private (ulong Keys, ulong Directory) _revisions;
 
     public GroupStack(
@@ -43,13 +46,15 @@ internal sealed class GroupStack : IAsyncDisposable
         Router = new GroupRouter(_directory, peers, options.ProposalTimeout);
         Router.Add(new ReplicaQueues(proposer, consensus.Machine, loop, first, Router, logger));
         Homes = new QueueHomes(keys, Router, FindLedAsync);
-        Admin = new GroupAdmin(_directory, peers, sites, Homes);
+        Admin = new GroupAdmin(_directory, peers, sites, Homes, Router);
         Backups = new ClusterBackups(consensus.Backups, _directory, peers, Router);
-        Desk = new GroupDesk(loop, Router, Backups);
+        Desk = new GroupDesk(loop, Router, _directory, Backups);
         desk.WhyNeeded = Admin.WhyNeeded;
         _controller = new GroupController(loop, first, _directory, peers, sites, logger);
+        _former = new FormerMember(first, peers);
         _following = new Chore("the replicas of groups", TimeSpan.FromMilliseconds(500), FollowAsync, logger);
         _placing = new Chore("the placement of groups", TimeSpan.FromSeconds(2), PlaceAsync, logger);
+        _splitting = new Chore("the split of a group", TimeSpan.FromMilliseconds(250), stop => SplitAsync(logger, stop), logger);
         _ = loop.Post(new RaftEvent(RaftEventKind.Call, first.Id) { Subject = () => Start(Change) });
 
         Proposer NewProposer(RaftGroup group, Func<string> note) =>
@@ -100,6 +105,7 @@ internal sealed class GroupStack : IAsyncDisposable
         await _following.DisposeAsync().ConfigureAwait(false);
         await _placing.DisposeAsync().ConfigureAwait(false);
         Backups.Dispose();
+        await _splitting.DisposeAsync().ConfigureAwait(false);
         Router.Stop();
     }
 
@@ -124,6 +130,7 @@ internal sealed class GroupStack : IAsyncDisposable
         {
             _following.Wake();
             _placing.Wake();
+            _splitting.Wake();
         }
     }
 
@@ -140,13 +147,13 @@ internal sealed class GroupStack : IAsyncDisposable
     private async Task<bool> FollowAsync(CancellationToken stop)
     {
         var first = _consensus.Group;
-        if (!first.Status.IsReady)
+        var isReady = first.Status.IsReady;
+        var places = await _directory.ReadAsync(isLinear: isReady).WaitAsync(stop).ConfigureAwait(false);
+        if (!isReady)
         {
-            await _directory.ReadAsync(isLinear: false).ConfigureAwait(false);
-            return true;
+            places = _consensus.Loop.Groups.All.Length > 1 ? await _former.FindLeftAsync(stop).ConfigureAwait(false) : [];
         }
 
-        var places = await _directory.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         if (
             await _consensus
                 .Loop.CallAsync(first.Id, () => places.Count(place => !_consensus.Replicas.Follow(place, first.Directory)))
@@ -156,7 +163,7 @@ internal sealed class GroupStack : IAsyncDisposable
             _following.Wake();
         }
 
-        return false;
+        return !isReady;
     }
 
     private async Task<bool> PlaceAsync(CancellationToken stop)
@@ -165,7 +172,32 @@ internal sealed class GroupStack : IAsyncDisposable
         {
             _placing.Wake();
         }
+        else if (!_consensus.Group.Status.IsReady)
+        {
+            _following.Wake();
+        }
 
         return true;
+    }
+
+    private async Task<bool> SplitAsync(ILogger logger, CancellationToken stop)
+    {
+        var plan = SplitPlan.Decode(
+            (await Router.AskAsync(QueueQuery.Get(SplitPlan.Key) with { IsStale = true }, stop).ConfigureAwait(false)).Keys
+        );
+        using var leading = CancellationTokenSource.CreateLinkedTokenSource(_consensus.Group.Leadership, stop);
+        try
+        {
+            if (plan is not null && _consensus.Group.Status.IsLeader && _directory.Places.GetValueOrDefault(plan.Target)?.IsFounded == true)
+            {
+                await Splitter.RunAsync(Router, () => Task.Delay(50, leading.Token), logger, leading.Token).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (leading.IsCancellationRequested)
+        {
+            // The next leader continues.
+        }
+
+        return plan is not null;
     }
 }

@@ -1,6 +1,6 @@
 using Wetware.Core;
+using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Host;
 
@@ -24,7 +24,7 @@ internal sealed record NodeReadings(
     Func<bool> IsBlocked,
     Func<bool> IsDamaged,
     Func<bool> IsUnreached,
-    Func<IReadOnlyList<QueueInfo>> Queues,
+    Func<IReadOnlyList<QueueSum>> Queues,
     Func<long> Keys
 )
 {

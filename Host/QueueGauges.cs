@@ -33,12 +33,35 @@ internal static class QueueGauges
                 "By",
                 "Payloads and headers of a queue's messages."
             ),
+            meter.CreateObservableUpDownCounter(
+                "wetware.queue.usage",
+                () =>
+                    Read<long>(
+                        nodes,
+                        static sum => [("memory", sum.Usage.MemoryBytes), ("disk", sum.Usage.DiskBytes)],
+                        "wetware.queue.medium"
+                    ),
+                "By",
+                "What a queue takes of the node's memory and disk."
+            ),
+            meter.CreateObservableGauge(
+                "wetware.queue.reader.lag",
+                () => Read<long>(nodes, static sum => [("", sum.Usage.ReaderLag)]),
+                "{message}",
+                "Messages that the slowest group of a queue's readers has not committed."
+            ),
             meter.CreateObservableGauge(
                 "wetware.queue.oldest.age",
                 () => Read<double>(nodes, static sum => [("", sum.Age(DateTimeOffset.UtcNow))]),
                 "s",
                 "The time since the oldest message of a queue was published."
             ),
+            .. OfGroups(meter, nodes),
+        ];
+    }
+
+    private static Instrument[] OfGroups(Meter meter, Func<IEnumerable<NodeReadings>> nodes) =>
+        [
             meter.CreateObservableUpDownCounter(
                 "wetware.queue.leading",
                 () => ReadGroups(nodes, static group => group.IsLeader ? 1 : 0),
@@ -52,18 +75,14 @@ internal static class QueueGauges
                 "The last entry of a queue's group that the node has applied."
             ),
         ];
-    }
 
     private static Measurement<long>[] ReadGroups(Func<IEnumerable<NodeReadings>> nodes, Func<GroupStatus, long> value) =>
         [
             .. nodes()
                 .SelectMany(node =>
-                    from queue in node.Queues()
-                        .OrderBy(static queue => queue.Id.Value)
-                        .DistinctBy(static queue => queue.Name, StringComparer.Ordinal)
-                        .Take(QueueSum.NamedMax)
-                    join status in node.Groups() on queue.Id.Group equals status.Group
-                    select new Measurement<long>(value(status), Tags(node, queue.Name, "", ""))
+                    from queue in QueueSum.Of(node.Queues()).Take(QueueSum.NamedMax)
+                    join status in node.Groups() on queue.Group equals status.Group
+                    select new Measurement<long>(value(status), Tags(node, queue.Queue, "", ""))
                 ),
         ];
 

@@ -22,7 +22,6 @@ using Wetware.Host.Services.Registry;
 using Wetware.Host.Services.Relays;
 using Wetware.Host.Services.View;
 using Wetware.Host.Sessions;
-using Wetware.Protocol.Queues;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -77,7 +76,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     public int Programs => _processes.Count;
 
     /// <summary>Returns the queues of this node's replicas. Blocks for a moment. Valid after <see cref="Open"/>.</summary>
-    public Func<IReadOnlyList<QueueInfo>> Queues { get; private set; } = static () => [];
+    public Func<IReadOnlyList<QueueSum>> Queues { get; private set; } = static () => [];
 
     /// <summary>The revocations of the cluster. Valid once the services are open.</summary>
     public RevocationBook Revocations { get; private set; } = null!;

@@ -50,6 +50,12 @@ public sealed record GroupStatus
     /// <summary>Whether this node leads.</summary>
     public bool IsLeader { get; init; }
 
+    /// <summary>The size of the state. Only surveys have it.</summary>
+    internal long Bytes { get; init; }
+
+    /// <summary>The room on the node's disk. Only surveys have it.</summary>
+    internal long FreeBytes { get; init; } = long.MaxValue;
+
     internal static List<GroupStatus> ReadAll(Capnp.StructListReader<Wire.GroupStatus.Reader> list)
     {
         var groups = new List<GroupStatus>();
@@ -70,6 +76,8 @@ public sealed record GroupStatus
                     Voters = NodeList.Read(wire.Voters),
                     Learners = NodeList.Read(wire.Learners),
                     RepairsUpTo = new LogIndex(wire.RepairsUpTo),
+                    Bytes = Math.Clamp(wire.Bytes, 0, 2 * Queues.QueueLimits.PayloadBytesTotalMax),
+                    FreeBytes = Math.Max(0, wire.FreeBytes),
                     Note = wire.Note.ToString(),
                 }
             );

@@ -104,6 +104,9 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
             case CommandKind.DeleteQueue:
                 DeleteQueue(command.DeletedQueue);
                 break;
+            case CommandKind.Transfer:
+                new TransferHandler(state, reply).Execute(command.Transfer);
+                break;
             default:
                 Refuse(QueueStatus.Malformed);
                 break;
@@ -130,13 +133,13 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         }
         else if (state.Queues.Find(name) is { } queue)
         {
-            if (queue.Options == options)
+            if (queue.Options == options && queue.IsServing)
             {
                 reply.Queue((uint)queue.Number, state.Clock);
             }
             else
             {
-                Refuse(QueueStatus.QueueDiffers);
+                Refuse(queue.IsServing ? QueueStatus.QueueDiffers : QueueStatus.QueueMoving);
             }
         }
         else if (state.Keys.Find([.. QueueLimits.HomeKeys, .. name]) != 0)
@@ -181,7 +184,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         }
         else
         {
-            Refuse(QueueStatus.QueueUnknown);
+            Refuse(state.Queues.WhyAbsent(id));
         }
     }
 
@@ -189,7 +192,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
     {
         if (state.Queues.Find(id) is not { } queue)
         {
-            Refuse(QueueStatus.QueueUnknown);
+            Refuse(state.Queues.WhyAbsent(id));
         }
         else if (queue.Live + (ulong)(queue.Backlog?.Blocks.Count ?? 0) > QueueLimits.PurgeCountMax)
         {

@@ -44,7 +44,7 @@ internal static class Compaction
         for (var (start, left) = (0, chunk.Live); left > 0; )
         {
             var (queue, offset, bytes) = state.Payloads.ReadHeader(chunk, start);
-            var owner = state.Queues.Find(new QueueId((uint)Math.Abs((long)queue)));
+            var owner = state.Queues.FindAny(new QueueId((uint)Math.Abs((long)queue)));
             var slot = (queue < 0 ? owner?.Backlog?.Blocks.Index : owner?.Index)?.Find(offset) ?? 0;
             if (slot != 0 && state.Messages.Read(slot).Payload.IsAt(chunk.Number, start))
             {

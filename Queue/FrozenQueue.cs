@@ -1,31 +1,9 @@
-using Wetware.Protocol.Queues;
-
 namespace Wetware.Queue;
 
 /// <summary>A copy of a queue that any thread can read until the queue is released.</summary>
 internal sealed class FrozenQueue(LiveQueue queue)
 {
-    public readonly int Number = queue.Number;
-    public readonly byte[] Name = queue.Name;
-    public readonly QueueOptions Options = queue.Options;
-    public readonly uint Account = queue.Account;
-    public readonly byte[] DeadLetters = queue.DeadLetters;
-
-    /// <summary>When the messages were published.</summary>
-    public readonly Timeline.Span[] Times = [.. queue.Timeline.Spans];
-
-    /// <summary>The counters in the order of the snapshot's format.</summary>
-    public readonly ulong[] Counters =
-    [
-        queue.NextOffset,
-        queue.NextOrder,
-        queue.Acked,
-        queue.Dropped,
-        queue.Duplicates,
-        queue.Refused,
-        queue.Expired,
-        queue.Nacked,
-    ];
+    public readonly QueueHead Head = new(queue);
 
     /// <summary>Its lanes; null if it has none.</summary>
     public readonly LaneRecord[]? Lanes = queue.Lanes?.All.Select(static lane => lane.Record).ToArray();
@@ -36,9 +14,6 @@ internal sealed class FrozenQueue(LiveQueue queue)
 
     /// <summary>The newer and the older keys; empty if it does not detect duplicates.</summary>
     public readonly FrozenKeys[] Keys = queue.Keys is { } keys ? [new(keys.New), new(keys.Old)] : [];
-
-    /// <summary>When the newer keys began.</summary>
-    public readonly ulong KeysSince = queue.Keys?.Since ?? 0;
 
     /// <summary>The numbers of its pages of messages; 0 for empty ones.</summary>
     public readonly int[] Pages = queue.Index.Pages();

@@ -26,6 +26,9 @@ internal sealed class KeySet
     /// <summary>The sum of the keys' hashes, which does not depend on their order.</summary>
     public ulong HashSum { get; private set; }
 
+    /// <summary>The keys, with zeros between them. Equal sets have the same keys in each part.</summary>
+    public IReadOnlyList<PagedArray<UInt128>> Parts => _tables;
+
     /// <summary>The fingerprint of a key. It is never zero, because zero marks an empty place.</summary>
     public static UInt128 Fingerprint(ReadOnlySpan<byte> key)
     {

@@ -21,7 +21,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 
         if (state.Queues.Find(command.LeaseQueue) is not { } queue)
         {
-            reply.Status(QueueStatus.QueueUnknown, 0, state.Clock);
+            reply.Status(state.Queues.WhyAbsent(command.LeaseQueue), 0, state.Clock);
             return;
         }
 

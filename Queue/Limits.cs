@@ -56,6 +56,15 @@ internal static class Limits
     /// <summary>Chunks that stay in memory for blocks, which are read one by one. Older ones are left to the system's cache.</summary>
     internal const int BlockChunksMax = 8;
 
+    /// <summary>Bytes of payloads in a step of a split, so that it delays others only a little. One message can be larger.</summary>
+    internal const int TransferBytesMax = 1 << 20;
+
+    /// <summary>Messages in a step of a split, so that their fields fit in a command beside the largest payload.</summary>
+    internal const int TransferCountMax = 15_000;
+
+    /// <summary>Milliseconds that a lease lasts at least after a split, because its holder could not extend it meanwhile.</summary>
+    internal const ulong TransferGraceMilliseconds = 5_000;
+
     /// <summary>Checks the relations between the limits once, when the first machine is made.</summary>
     internal static void Check()
     {
@@ -66,6 +75,7 @@ internal static class Limits
         );
         Core.Invariant.Check(QueueLimits.OperationsMax * ReplyBytesPerMessage < QueueLimits.ReplyBytesMax);
         Core.Invariant.Check(QueueLimits.PackedBytesMax + (2 * ScannedBlockBytesMax) < QueueLimits.PayloadBytesMax);
+        Core.Invariant.Check(QueueLimits.PayloadBytesMax + (TransferCountMax * SavedMessageFormat.BytesMax) < QueueLimits.CommandBytesMax);
         Core.Invariant.Check(QueueLimits.ValueBytesMax <= ArenaChunkBytes);
         Core.Invariant.Check(QueueLimits.PayloadBytesMax + QueueLimits.KeyBytesMax < QueueLimits.CommandBytesMax);
         Core.Invariant.Check(QueueLimits.ReplyBytesMax <= ArenaChunkBytes); // The arena stores a reply as one block.

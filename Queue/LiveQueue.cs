@@ -18,14 +18,14 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public readonly OffsetIndex Index = new(messages, number);
 
     /// <summary>The ready messages.</summary>
-    public readonly ReadyList Line = new(messages);
+    public ReadyList Line = new(messages);
 
-    public readonly GroupLines Groups = new(messages);
+    public GroupLines Groups = new(messages);
 
     public readonly KnownKeys? Keys = options is { Dedupe: true, IsPacked: false } ? new KnownKeys(options.DedupeMilliseconds) : null;
 
     /// <summary>When the messages were published.</summary>
-    public readonly Timeline Timeline = new();
+    public Timeline Timeline = new();
 
     /// <summary>The name of the queue for dead messages; empty if they stay.</summary>
     public readonly byte[] DeadLetters = System.Text.Encoding.UTF8.GetBytes(options.DeadLetters);
@@ -35,6 +35,11 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     /// <summary>Its keys and the messages without slots; null unless it is packed.</summary>
     public Backlog? Backlog;
+
+    public QueuePhase Phase;
+
+    /// <summary>Whether it was in a transaction with keys of clients. Older snapshots lack this, so the digest does too.</summary>
+    public bool IsUsedWithKeys;
 
     public ulong NextOffset;
 
@@ -68,6 +73,8 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>Whether the queue was deleted, and is no longer part of the state.</summary>
     public bool IsRemoved;
     private ulong _hash;
+
+    public bool IsServing => Phase == QueuePhase.Serving;
 
     // Every accepted message has an offset or is in the backlog.
     public ulong Accepted => NextOffset + Packed;
@@ -108,7 +115,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
             Nacked = Nacked,
             Waiting = Waiting + Packed + Ready - Offered,
             Bytes = Bytes + (Backlog?.Bytes ?? 0),
-            Oldest = Live == 0 ? 0 : Timeline.Spans[0].First,
+            Oldest = Live == 0 || Timeline.Spans.Count == 0 ? 0 : Timeline.Spans[0].First,
         };
 
     public ref ulong CountOf(MessageState state)
@@ -148,7 +155,8 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>Whether a dead message of another queue can move here.</summary>
     /// <param name="bytes">Bytes of its payload and headers.</param>
     public bool CanTake(ulong bytes) =>
-        Keys is null
+        IsServing
+        && Keys is null
         && Backlog is null
         && (Options.AcceptedMax == 0 || Accepted < Options.AcceptedMax)
         && (Options.DropsOldest ? bytes <= BytesMax : Live < MessagesMax && Bytes + bytes <= BytesMax)
@@ -170,7 +178,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         hash = StateHash.Mix(hash ^ Expired, Nacked);
         hash = StateHash.Mix(hash, Keys?.Hash ?? Backlog?.Hash ?? 0);
         hash = RetentionCodec.IsNeeded(Options) ? StateHash.Mix(hash, HashOfRetention()) : hash;
-        hash += Lanes?.Hash ?? 0;
+        hash += (Lanes?.Hash ?? 0) + (ulong)Phase;
         Lanes?.IsDirty = false;
         hash = IsRemoved ? 0 : hash;
         var moved = hash - _hash;

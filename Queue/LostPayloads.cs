@@ -15,7 +15,7 @@ internal sealed class LostPayloads
     /// <exception cref="IOException">It is a block of a packed queue, whose content decides what later commands do.</exception>
     public ReadOnlySpan<byte> Read(int queue, int length) =>
         queue > 0
-            ? (_zeros ??= new byte[QueueLimits.PayloadBytesMax]).AsSpan(0, length)
+            ? (_zeros ??= new byte[QueueLimits.StoredBytesMax]).AsSpan(0, length)
             : throw new IOException("a damaged file has URLs of a crawl that the rest of the log needs");
 
     /// <summary>Called for each payload that is stored.</summary>

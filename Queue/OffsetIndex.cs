@@ -68,6 +68,9 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
         return 0;
     }
 
+    /// <summary>The slot of the message after another one, or 0.</summary>
+    public int After(int slot) => FindFrom(messages.OffsetOf(slot) + 1);
+
     /// <summary>Removes a message.</summary>
     public void Remove(int slot)
     {

@@ -15,7 +15,7 @@ internal sealed class PayloadLoader(QueueState state)
     /// <summary>Reads the lengths of the whole chunks.</summary>
     public void LoadChunks(SnapshotReader reader)
     {
-        var bytesMax = Math.Max(Limits.PayloadChunkBytes, PayloadRecord.Bytes(QueueLimits.PayloadBytesMax));
+        var bytesMax = Math.Max(Limits.PayloadChunkBytes, PayloadRecord.Bytes(QueueLimits.StoredBytesMax));
         for (var left = reader.Count(Limits.PayloadChunksMax, sizeof(uint)); left > 0; left--)
         {
             var bytes = reader.UInt32();
@@ -30,7 +30,7 @@ internal sealed class PayloadLoader(QueueState state)
     /// <summary>Adds the payload of the next message.</summary>
     public PayloadPlace Add(RecordPlace place, bool hasHeaders)
     {
-        SnapshotReader.Require(place.Length <= QueueLimits.PayloadBytesMax && place.Chunk <= _chunks.Count, "the snapshot exceeds a limit");
+        SnapshotReader.Require(place.Length <= QueueLimits.StoredBytesMax && place.Chunk <= _chunks.Count, "the snapshot exceeds a limit");
         var bytes = PayloadRecord.Bytes((int)place.Length);
         if (place.Chunk == 0)
         {

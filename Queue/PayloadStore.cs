@@ -266,7 +266,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 
         var (queue, offset, length) =
             start + PayloadRecord.HeaderBytes < chunk.Used ? PayloadRecord.ReadHeader(chunk.Bytes.AsSpan(start)) : default;
-        return length is > 0 and <= Protocol.Queues.QueueLimits.PayloadBytesMax
+        return length is > 0 and <= Protocol.Queues.QueueLimits.StoredBytesMax
             ? (queue, offset, PayloadRecord.Bytes(length))
             : throw new IOException("a file with queued messages is damaged");
     }

@@ -50,6 +50,10 @@ internal sealed class QueryHandler : IDisposable
                 new KeyQueries(state, Begin(state)).Changes(query.Changes);
                 _output.Finish();
                 break;
+            case Wire.Query.Which.Transfer:
+                QueueExport.Answer(state, query.Transfer, Begin(state));
+                _output.Finish();
+                break;
             default:
                 return Refuse(state, QueueStatus.Malformed);
         }
@@ -69,6 +73,7 @@ internal sealed class QueryHandler : IDisposable
     {
         wire.Id = (uint)queue.Number;
         wire.SetName(queue.Name);
+        wire.IsUsedWithKeys = queue.IsUsedWithKeys;
         wire.Dedupe = queue.Options.Dedupe;
         wire.AttemptsMax = queue.Options.AttemptsMax;
         wire.AcceptedMax = queue.Options.AcceptedMax;
@@ -114,9 +119,10 @@ internal sealed class QueryHandler : IDisposable
 
     private void Find(QueueState state, ReadOnlySpan<byte> name)
     {
-        if (state.Queues.Find(name) is not { } queue)
+        var queue = state.Queues.Find(name);
+        if (queue is not { IsServing: true })
         {
-            Refuse(state, QueueStatus.QueueUnknown);
+            Refuse(state, queue is null ? QueueStatus.QueueUnknown : QueueStatus.QueueMoving);
             return;
         }
 
@@ -128,7 +134,7 @@ internal sealed class QueryHandler : IDisposable
     {
         if (state.Queues.Find(id) is not { } queue)
         {
-            Refuse(state, QueueStatus.QueueUnknown);
+            Refuse(state, state.Queues.WhyAbsent(id));
             return;
         }
 
@@ -167,7 +173,7 @@ internal sealed class QueryHandler : IDisposable
     {
         if (state.Queues.Find(new QueueId(scan.Queue)) is not { } queue)
         {
-            Refuse(state, QueueStatus.QueueUnknown);
+            Refuse(state, state.Queues.WhyAbsent(new QueueId(scan.Queue)));
             return;
         }
 

@@ -182,6 +182,13 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The counts of a queue, or null if the queue does not exist.</summary>
     public QueueStats? Stats(QueueId queue) => _state.Queues.Find(queue)?.Stats;
 
+    /// <summary>Whether a queue was deleted, or a split has taken it. A replica that is behind may not know a queue yet.</summary>
+    public bool HasLeft(QueueId queue) =>
+        _state.Queues.FindAny(queue) is { } known ? known.Phase == QueuePhase.Leaving : queue.Value <= _state.Queues.LastNumber;
+
+    /// <summary>What a queue takes of this replica, or null if the queue is not in service here.</summary>
+    public QueueUsage? UsageOf(QueueId queue) => _state.Queues.Find(queue) is { } found ? QueueUsage.Of(_state, found) : null;
+
     /// <summary>
     /// Continues without the messages whose payloads are damaged. Only for the last copy of a state, because it then differs from others.
     /// </summary>

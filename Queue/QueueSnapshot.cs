@@ -14,6 +14,7 @@ namespace Wetware.Queue;
 internal static class QueueSnapshot
 {
     public const uint Magic = 0x3651_5757; // "WWQ6"
+    public const int Format = (int)(Magic >> 24) - '0';
     public const int QueueBytesMin = 80;
     public const int SpanBytes = 24;
 
@@ -98,32 +99,8 @@ internal static class QueueSnapshot
 
     private static void SaveQueue(ref SnapshotWriter writer, FrozenState state, FrozenQueue queue, int[] chunks)
     {
-        writer.UInt32((uint)queue.Number);
-        writer.UInt32(queue.Account);
-        writer.Bytes(queue.Name);
-        LaneSnapshot.SaveKind(ref writer, queue.Options);
-        writer.UInt32(queue.Options.AttemptsMax);
-        writer.UInt64(queue.Options.AcceptedMax);
-        writer.UInt64(queue.Options.MessagesMax);
-        writer.UInt64(queue.Options.BytesMax);
-        writer.Byte(queue.Options.DropsOldest ? (byte)1 : (byte)0);
-        writer.UInt64(queue.Options.RetentionMilliseconds);
-        writer.UInt64(queue.Options.DedupeMilliseconds);
-        writer.Bytes(queue.DeadLetters);
-        foreach (var counter in queue.Counters)
-        {
-            writer.UInt64(counter);
-        }
-
-        writer.UInt32((uint)queue.Times.Length);
-        foreach (var span in queue.Times)
-        {
-            writer.UInt64(span.First);
-            writer.UInt64(span.Last);
-            writer.UInt64(span.Offset);
-        }
-
-        writer.UInt64(queue.KeysSince);
+        queue.Head.SaveOptions(ref writer);
+        queue.Head.SaveCounters(ref writer);
         for (var set = 0; set < KeySets; set++)
         {
             SaveKeys(ref writer, set < queue.Keys.Length ? queue.Keys[set] : null);
@@ -147,20 +124,10 @@ internal static class QueueSnapshot
             for (var (page, i) = Open(state, number); i >= 0; i = page!.FindFrom(i + 1))
             {
                 ref readonly var message = ref page![i];
-                ref readonly var delivery = ref state.Deliveries[message.Delivery];
-                var isDelivered = message.Delivery != 0;
-                var saved = new SavedMessage(
+                var saved = SavedMessage.Of(
                     page.First + (uint)i,
-                    message.State,
-                    message.Order,
-                    isDelivered ? delivery.At : 0,
-                    isDelivered ? delivery.Lease : 0,
-                    isDelivered ? delivery.Attempts : 0,
-                    message.PayloadHash,
-                    isDelivered ? delivery.Expires : 0,
-                    message.Priority,
-                    message.Payload.HasHeaders,
-                    isDelivered ? delivery.Group : 0
+                    message,
+                    message.Delivery == 0 ? default : state.Deliveries[message.Delivery]
                 );
                 writer.Message(ref format, saved, Locate(message.Payload, chunks));
             }

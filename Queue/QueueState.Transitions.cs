@@ -149,12 +149,12 @@ internal sealed partial class QueueState
     {
         var state = Messages.Read(slot).State;
         Invariant.Check(state != MessageState.None);
-        if (state == MessageState.Ready && queue.Lanes is null)
+        if (state == MessageState.Ready && queue is { IsServing: true, Lanes: null })
         {
             queue.Line.Remove(slot);
         }
 
-        if (Messages.Read(slot).Delivery is not 0 and var delivery && Messages.Deliveries.Read(delivery).At > 0)
+        if (queue.IsServing && Messages.Read(slot).Delivery is not 0 and var delivery && Messages.Deliveries.Read(delivery).At > 0)
         {
             Timers.Remove(delivery);
         }
@@ -182,7 +182,7 @@ internal sealed partial class QueueState
     private void Remove(LiveQueue queue, int slot)
     {
         var (state, group, payload) = (Messages.Read(slot).State, Messages.GroupOf(slot), Messages.Read(slot).Payload);
-        if (state == MessageState.Waiting)
+        if (queue.IsServing && state == MessageState.Waiting)
         {
             queue.Groups.Remove(group, slot);
         }
@@ -193,7 +193,7 @@ internal sealed partial class QueueState
         Payloads.Free(payload);
         queue.Index.Remove(slot);
         Touch(queue);
-        if (queue.Lanes is null && state is not (MessageState.Dead or MessageState.Waiting))
+        if (queue is { IsServing: true, Lanes: null } && state is not (MessageState.Dead or MessageState.Waiting))
         {
             Pass(queue, group);
         }

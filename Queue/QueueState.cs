@@ -317,7 +317,7 @@ internal sealed partial class QueueState
 
     private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, in NewMessage added)
     {
-        Invariant.Check(stored.Length <= QueueLimits.PayloadBytesMax && (ulong)stored.Length <= queue.BytesMax);
+        Invariant.Check(stored.Length <= QueueLimits.StoredBytesMax && (ulong)stored.Length <= queue.BytesMax);
         var offset = queue.NextOffset++;
         var slot = queue.Index.Add(offset);
         ref var message = ref Messages[slot];

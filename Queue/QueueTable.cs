@@ -37,7 +37,13 @@ internal sealed class QueueTable
         return count;
     }
 
-    public LiveQueue? Find(QueueId id) =>
+    /// <summary>Finds a queue that is in service.</summary>
+    public LiveQueue? Find(QueueId id) => FindAny(id) is { IsServing: true } queue ? queue : null;
+
+    /// <summary>Why a queue is not in service.</summary>
+    public QueueStatus WhyAbsent(QueueId id) => FindAny(id) is null ? QueueStatus.QueueUnknown : QueueStatus.QueueMoving;
+
+    public LiveQueue? FindAny(QueueId id) =>
         _places[id.Value % QueueLimits.QueuesMax] is { } queue && (uint)queue.Number == id.Value ? queue : null;
 
     public LiveQueue? Find(ReadOnlySpan<byte> name)

@@ -12,8 +12,8 @@ internal static class Retention
         var room = QueueLimits.PurgeCountMax;
         foreach (var queue in state.Queues.Retaining)
         {
-            room -= state.Purge(queue, FirstKept(queue, state.Clock), room);
-            while (room > 0 && queue.Options.DropsOldest && IsOver(queue))
+            room -= queue.IsServing ? state.Purge(queue, FirstKept(queue, state.Clock), room) : 0;
+            while (room > 0 && queue is { IsServing: true, Options.DropsOldest: true } && IsOver(queue))
             {
                 room -= state.Purge(queue, queue.NextOffset, 1);
             }
@@ -27,7 +27,7 @@ internal static class Retention
     {
         foreach (var queue in state.Queues.Retaining)
         {
-            if (queue.Keys?.Forget(state.Clock) == true)
+            if (queue.IsServing && queue.Keys?.Forget(state.Clock) == true)
             {
                 state.Touch(queue);
             }
@@ -40,7 +40,7 @@ internal static class Retention
         var due = state.NextDue;
         foreach (var queue in state.Queues.Retaining)
         {
-            if (queue.Options.RetentionMilliseconds > 0 && queue.Live > 0)
+            if (queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 })
             {
                 // What the last command had no room for is due at once.
                 due = QueueState.Earliest(due, Math.Max(queue.Timeline.FirstEnd + queue.Options.RetentionMilliseconds, state.Clock));

@@ -31,6 +31,29 @@ internal readonly record struct SavedMessage(
     /// <summary>Whether the message needs a <see cref="Delivery"/>.</summary>
     public bool IsDelivered => Lease > 0 || At > 0 || Expires > 0 || Group > 0;
 
+    public bool HasState => State != MessageState.None && Enum.IsDefined(State);
+
+    public static SavedMessage Of(ulong offset, in Message message, in Delivery delivery) =>
+        new(
+            offset,
+            message.State,
+            message.Order,
+            delivery.At,
+            delivery.Lease,
+            delivery.Attempts,
+            message.PayloadHash,
+            delivery.Expires,
+            message.Priority,
+            message.Payload.HasHeaders,
+            delivery.Group
+        );
+
+    public static SavedMessage Of(MessageStore messages, int slot)
+    {
+        ref readonly var message = ref messages.Read(slot);
+        return Of(messages.OffsetOf(slot), message, message.Delivery == 0 ? default : messages.Deliveries.Read(message.Delivery));
+    }
+
     /// <summary>Whether the fields fit together, and the message fits in its queue.</summary>
     public bool IsConsistent(LiveQueue queue, ulong clock) =>
         (Lease > 0 || Attempts == 0)

@@ -120,48 +120,20 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
 
     private void LoadQueue(int number)
     {
-        var account = ReadAccount();
-        var name = _reader.Bytes(QueueLimits.QueueNameBytesMax).ToArray();
-        SnapshotReader.Require(
-            name.Length > 0 && state.Queues.Find(name) is null,
-            "the snapshot contains a queue without a name or with a duplicate one"
-        );
-        var (dedupe, lanes, isPacked) = LaneSnapshot.LoadKind(_reader);
-        var attemptsMax = _reader.UInt32();
-        var options = ReadRetention(new QueueOptions(dedupe, _reader.UInt64(), attemptsMax, _reader.UInt64()) { Lanes = lanes });
-        var queue = state.AddQueue(number, name, options with { IsPacked = isPacked }, account);
-        queue.NextOffset = _reader.UInt64();
-        queue.NextOrder = _reader.UInt64();
-        queue.Acked = _reader.UInt64();
-        queue.Dropped = _reader.UInt64();
-        queue.Duplicates = _reader.UInt64();
-        queue.Refused = _reader.UInt64();
-        queue.Expired = _reader.UInt64();
-        queue.Nacked = _reader.UInt64();
-        LoadTimeline(queue);
-        LoadKeys(queue);
+        var queue = QueueHead.LoadOptions(_reader, _format, state, number);
+        QueueHead.LoadCounters(_reader, _format, state, queue);
+        LoadKeys(queue.Keys?.New);
+        if (HasRetention)
+        {
+            LoadKeys(queue.Keys?.Old);
+        }
+
         LaneSnapshot.Load(_reader, queue.Lanes);
         LoadMessages(queue);
         if (queue.Backlog is { } backlog)
         {
             SnapshotReader.Require(HasChunks, "the snapshot's queue options are unknown");
             new BacklogLoader(_reader, backlog, queue.Lanes).Load(_payloads, _format, Limits.SlotsMax - state.Messages.Count);
-        }
-    }
-
-    private void LoadKeys(LiveQueue queue)
-    {
-        if (HasRetention)
-        {
-            var since = _reader.UInt64();
-            SnapshotReader.Require(since <= state.Clock, "the snapshot's times are out of order");
-            queue.Keys?.RestoreSince(since);
-        }
-
-        LoadKeys(queue.Keys?.New);
-        if (HasRetention)
-        {
-            LoadKeys(queue.Keys?.Old);
         }
     }
 
@@ -176,115 +148,32 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         }
     }
 
-    private QueueOptions ReadRetention(QueueOptions options)
-    {
-        if (!HasRetention)
-        {
-            return options;
-        }
-
-        options = options with { BytesMax = _reader.UInt64(), DropsOldest = _reader.Byte() == 1 };
-        options = options with { RetentionMilliseconds = _reader.UInt64(), DedupeMilliseconds = _reader.UInt64() };
-        var deadLetters = _reader.Bytes(QueueLimits.QueueNameBytesMax);
-        return options with { DeadLetters = System.Text.Encoding.UTF8.GetString(deadLetters) };
-    }
-
-    private void LoadTimeline(LiveQueue queue)
-    {
-        if (!HasRetention)
-        {
-            // The times are unknown, so the messages count as new.
-            if (queue.NextOffset > 0)
-            {
-                queue.Timeline.Add(state.Clock, 0);
-            }
-
-            return;
-        }
-
-        var (time, offset) = (0UL, 0UL);
-        var count = _reader.Count(Timeline.SpansMax, QueueSnapshot.SpanBytes);
-        for (var i = 0; i < count; i++)
-        {
-            var span = new Timeline.Span(_reader.UInt64(), _reader.UInt64(), _reader.UInt64());
-            SnapshotReader.Require(
-                (i == 0 || (span.First > time && span.Offset > offset))
-                    && span.First <= span.Last
-                    && span.Last <= state.Clock
-                    && span.Offset < queue.NextOffset,
-                "the snapshot's times are out of order"
-            );
-            queue.Timeline.Append(span);
-            (time, offset) = (span.Last, span.Offset);
-        }
-    }
-
     private void LoadMessages(LiveQueue queue)
     {
         var count = _reader.Count(
             Limits.SlotsMax - state.Messages.Count,
             HasPayloadsFirst ? SavedMessageFormat.BytesMin : OldMessageBytesMin
         );
-        var (ready, format) = (new List<int>(count), default(SavedMessageFormat));
-        var (least, first, lastOrder, isInOrder) = (0UL, ulong.MaxValue, 0UL, true);
+        var (format, least, first) = (default(SavedMessageFormat), 0UL, ulong.MaxValue);
         for (var i = 0; i < count; i++)
         {
             var place = default(RecordPlace);
             var saved = HasPayloadsFirst ? format.Read(_reader, _format, out place) : ReadOldMessage();
             first = Math.Min(first, saved.Offset);
-            SnapshotReader.Require(queue.Timeline.Covers(first), "the snapshot lacks the time of a message");
+            SnapshotReader.Require(!queue.IsServing || queue.Timeline.Covers(first), "the snapshot lacks the time of a message");
             SnapshotReader.Require(saved.Offset >= least && saved.Offset < queue.NextOffset, "the snapshot's messages are out of order");
             SnapshotReader.Require(saved.Offset - first <= QueueLimits.OffsetSpanMax, "the snapshot's messages are too far apart");
-            SnapshotReader.Require(saved.IsConsistent(queue, state.Clock), "the snapshot contains a message in an impossible state");
+            SnapshotReader.Require(
+                queue.IsServing ? saved.IsConsistent(queue, state.Clock) : saved.HasState,
+                "the snapshot contains a message in an impossible state"
+            );
             least = saved.Offset + 1;
-            var slot = _builder.AddMessage(queue, saved);
-            LoadPayload(queue, slot, place, saved.HasHeaders);
-            if (saved.State is MessageState.Ready or MessageState.Waiting)
-            {
-                ready.Add(slot);
-                isInOrder &= saved.Order > lastOrder;
-                lastOrder = saved.Order;
-            }
-            else if (saved.State != MessageState.Dead)
-            {
-                SnapshotReader.Require(_builder.TryAddToGroup(queue, slot), "two messages of the snapshot lead the same group");
-            }
+            LoadPayload(queue, _builder.AddMessage(queue, saved), place, saved.HasHeaders);
         }
 
-        if (!isInOrder)
+        if (queue.IsServing)
         {
-            ready.Sort((one, other) => state.Messages.Read(one).Order.CompareTo(state.Messages.Read(other).Order));
-        }
-
-        AddInOrder(queue, ready);
-    }
-
-    private void AddInOrder(LiveQueue queue, List<int> slots)
-    {
-        var last = 0UL;
-        foreach (var slot in slots)
-        {
-            var order = state.Messages.Read(slot).Order;
-            SnapshotReader.Require(order > last, "two messages of the snapshot have the same place in a queue");
-            last = order;
-        }
-
-        // A message can only wait for one that leads its group.
-        foreach (var isWaiting in new[] { false, true })
-        {
-            foreach (var slot in slots)
-            {
-                if (state.Messages.Read(slot).State == MessageState.Waiting != isWaiting)
-                {
-                    continue;
-                }
-
-                SnapshotReader.Require(_builder.TryAddToGroup(queue, slot), "a message of the snapshot has the wrong place in its group");
-                if (!isWaiting)
-                {
-                    _builder.AddReady(queue, slot);
-                }
-            }
+            _builder.Serve(queue);
         }
     }
 

@@ -1,9 +1,10 @@
+using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
 
-/// <summary>Fills a state with the messages of a snapshot.</summary>
+/// <summary>Fills a state with the messages of a snapshot or a split.</summary>
 /// <param name="state">The state.</param>
 internal sealed class StateBuilder(QueueState state)
 {
@@ -14,25 +15,20 @@ internal sealed class StateBuilder(QueueState state)
     public int AddMessage(LiveQueue queue, in SavedMessage saved)
     {
         var slot = queue.Index.Add(saved.Offset);
-        if (saved.IsDelivered)
-        {
-            ref var delivery = ref state.Messages.Deliver(slot);
-            (delivery.At, delivery.Lease, delivery.Attempts) = (saved.At, saved.Lease, saved.Attempts);
-            (delivery.Expires, delivery.Group) = (saved.Expires, saved.Group);
-        }
-
         ref var message = ref state.Messages[slot];
-        (message.State, message.Order, message.PayloadHash) = (saved.State, saved.Order, saved.PayloadHash);
         Invariant.Check(message.Priority == 0);
-        message.Priority = saved.Priority;
-        queue.CountOf(saved.State)++;
-        state.Messages.Seal(slot);
-        if (saved.At > 0)
-        {
-            state.Timers.Add(message.Delivery);
-        }
-
+        (message.Priority, message.PayloadHash) = (saved.Priority, saved.PayloadHash);
+        Set(queue, slot, saved);
         return slot;
+    }
+
+    /// <summary>Gives a message a later state, in a queue that is out of service.</summary>
+    public void Update(LiveQueue queue, int slot, in SavedMessage saved)
+    {
+        Invariant.Check(!queue.IsServing);
+        state.Messages.Unseal(slot);
+        queue.CountOf(state.Messages.Read(slot).State)--;
+        Set(queue, slot, saved);
     }
 
     /// <summary>Sets the place of a payload that is in the snapshot.</summary>
@@ -45,19 +41,93 @@ internal sealed class StateBuilder(QueueState state)
     }
 
     /// <summary>Stores the payload of a message from a snapshot.</summary>
-    public void AddPayload(LiveQueue queue, int slot, ReadOnlySpan<byte> payload)
+    public void AddPayload(LiveQueue queue, int slot, ReadOnlySpan<byte> payload, bool hasHeaders = false)
     {
         state.Messages.Unseal(slot);
         ref var message = ref state.Messages[slot];
-        message.Payload = state.Payloads.Add(state.Messages.QueueOf(slot), state.Messages.OffsetOf(slot), payload, hasHeaders: false);
+        message.Payload = state.Payloads.Add(state.Messages.QueueOf(slot), state.Messages.OffsetOf(slot), payload, hasHeaders);
         message.PayloadHash = (uint)StateHash.Of(payload);
         queue.Bytes += (uint)payload.Length;
         state.Messages.Seal(slot);
     }
 
+    /// <summary>Puts the messages of a queue in their lines, and starts their timers.</summary>
+    /// <exception cref="QueueSnapshotException">They do not fit together. The queue keeps its phase.</exception>
+    public void Serve(LiveQueue queue)
+    {
+        (queue.Line, queue.Groups) = (new(state.Messages), new(state.Messages));
+        var (ready, timed, last, isInOrder) = (new List<int>((int)(queue.Ready + queue.Waiting)), new List<int>(), 0UL, true);
+        for (var slot = queue.Index.FindFrom(0); slot != 0; slot = queue.Index.After(slot))
+        {
+            ref var message = ref state.Messages[slot];
+            (message.Next, message.Previous) = (0, 0);
+            if (IsTimed(message))
+            {
+                timed.Add(message.Delivery);
+            }
+
+            if (message.State is MessageState.Ready or MessageState.Waiting)
+            {
+                ready.Add(slot);
+                (isInOrder, last) = (isInOrder && message.Order > last, message.Order);
+            }
+            else if (message.State != MessageState.Dead)
+            {
+                SnapshotReader.Require(TryAddToGroup(queue, slot), "two messages of the snapshot lead the same group");
+            }
+        }
+
+        if (!isInOrder)
+        {
+            Sort(CollectionsMarshal.AsSpan(ready));
+        }
+
+        AddInOrder(queue, ready);
+        timed.ForEach(state.Timers.Add);
+        queue.Phase = QueuePhase.Serving;
+        state.Touch(queue);
+    }
+
+    /// <summary>Takes a queue out of service.</summary>
+    public void Close(LiveQueue queue)
+    {
+        Invariant.Check(queue is { IsServing: true, Lanes: null, Backlog: null });
+        for (var slot = queue.Index.FindFrom(0); slot != 0 && state.Timers.Count > 0; slot = queue.Index.After(slot))
+        {
+            if (IsTimed(state.Messages.Read(slot)))
+            {
+                state.Timers.Remove(state.Messages.Read(slot).Delivery);
+            }
+        }
+
+        queue.Phase = QueuePhase.Leaving;
+        state.Touch(queue);
+    }
+
+    private bool IsTimed(in Message message) => message.Delivery != 0 && state.Messages.Deliveries.Read(message.Delivery).At > 0;
+
+    private void Set(LiveQueue queue, int slot, in SavedMessage saved)
+    {
+        if (saved.IsDelivered)
+        {
+            ref var delivery = ref state.Messages.Deliver(slot);
+            (delivery.At, delivery.Lease, delivery.Attempts) = (saved.At, saved.Lease, saved.Attempts);
+            (delivery.Expires, delivery.Group) = (saved.Expires, saved.Group);
+        }
+        else
+        {
+            state.Messages.EndWait(slot);
+        }
+
+        ref var message = ref state.Messages[slot];
+        (message.State, message.Order) = (saved.State, saved.Order);
+        queue.CountOf(saved.State)++;
+        state.Messages.Seal(slot);
+    }
+
     /// <summary>Adds a message from a snapshot to its group.</summary>
     /// <returns>Whether this fits its state: a message that waits for others does not lead its group, and others do.</returns>
-    public bool TryAddToGroup(LiveQueue queue, int slot)
+    private bool TryAddToGroup(LiveQueue queue, int slot)
     {
         if (queue.Lanes is { } lanes)
         {
@@ -68,10 +138,34 @@ internal sealed class StateBuilder(QueueState state)
         return group == 0 || queue.Groups.Enter(group, slot) == (state.Messages.Read(slot).State != MessageState.Waiting);
     }
 
-    /// <summary>Appends a ready message from a snapshot.</summary>
-    public void AddReady(LiveQueue queue, int slot)
+    private void Sort(Span<int> slots)
     {
-        Invariant.Check(state.Messages.Read(slot).State == MessageState.Ready);
-        queue.Append(slot);
+        var orders = new ulong[slots.Length];
+        for (var i = 0; i < slots.Length; i++)
+        {
+            orders[i] = state.Messages.Read(slots[i]).Order;
+        }
+
+        orders.AsSpan().Sort(slots);
+        for (var i = 1; i < orders.Length; i++)
+        {
+            SnapshotReader.Require(orders[i] > orders[i - 1], "two messages of the snapshot have the same place in a queue");
+        }
+    }
+
+    private void AddInOrder(LiveQueue queue, List<int> slots)
+    {
+        // A message can only wait for one that leads its group.
+        foreach (var wanted in new[] { MessageState.Ready, MessageState.Waiting })
+        {
+            foreach (var slot in slots.Where(slot => state.Messages.Read(slot).State == wanted).Take((int)queue.CountOf(wanted)))
+            {
+                SnapshotReader.Require(TryAddToGroup(queue, slot), "a message of the snapshot has the wrong place in its group");
+                if (wanted == MessageState.Ready)
+                {
+                    queue.Append(slot);
+                }
+            }
+        }
     }
 }

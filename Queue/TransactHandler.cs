@@ -13,12 +13,16 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     private readonly Transaction _transaction = new(state);
     private readonly KeyOperations _keys = new(state);
 
+    /// <summary>Whether the transaction has keys of clients that stay in this group.</summary>
+    private bool _hasKeys;
+
     /// <summary>Performs all operations, or none. Then the reply names the one that failed.</summary>
     /// <param name="operations">The operations.</param>
     /// <param name="account">The account that gave the command; 0 for the cluster itself.</param>
     public void Transact(OperationsReader operations, uint account)
     {
         _keys.Begin(account);
+        _hasKeys = false;
         var status = CheckAll(operations, out var failed);
         if (status != QueueStatus.Ok)
         {
@@ -33,6 +37,10 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         {
             var outcome = Perform(operations[i], out var offset);
             reply.Outcome(i, outcome, offset);
+            if (_hasKeys)
+            {
+                state.Queues.Find(operations[i].Queue)?.IsUsedWithKeys = true;
+            }
         }
 
         reply.Finish();
@@ -79,12 +87,23 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 : _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds),
             OperationKind.Revive => _transaction.CheckDead(operation.Queue, operation.Token.Offset, leaves: false),
             OperationKind.Drop => _transaction.CheckDead(operation.Queue, operation.Token.Offset, leaves: true),
-            OperationKind.Expect => _keys.CheckExpect(operation.Key, operation.Revision),
-            OperationKind.Put => _keys.CheckPut(operation.Key, operation.Value.Length, operation.TimeToLive),
-            OperationKind.Delete => KeyOperations.CheckDelete(operation.Key),
+            OperationKind.Expect or OperationKind.Put or OperationKind.Delete => CheckKey(operation),
             OperationKind.Pace => CheckPace(operation),
             _ => QueueStatus.Malformed,
         };
+
+    private QueueStatus CheckKey(in OperationReader operation)
+    {
+        var key = operation.Key;
+        _hasKeys |= operation.Queue == QueueId.None && !key.StartsWith(QueueLimits.ReservedNames);
+        return operation.Kind switch
+        {
+            _ when operation.Queue != QueueId.None && state.Queues.Find(operation.Queue) is null => state.Queues.WhyAbsent(operation.Queue),
+            OperationKind.Expect => _keys.CheckExpect(key, operation.Revision),
+            OperationKind.Put => _keys.CheckPut(key, operation.Value.Length, operation.TimeToLive),
+            _ => KeyOperations.CheckDelete(key),
+        };
+    }
 
     private QueueStatus CheckPace(in OperationReader operation)
     {

@@ -35,7 +35,7 @@ internal sealed class Transaction(QueueState state)
     public QueueStatus CheckEnqueue(QueueId id, bool hasKey, ReadOnlySpan<byte> key, in NewMessage message)
     {
         if (
-            message.Length > QueueLimits.PayloadBytesMax
+            (message.Length > QueueLimits.PayloadBytesMax && (message.Length > QueueLimits.StoredBytesMax || !IsReserved(id)))
             || key.Length > QueueLimits.KeyBytesMax
             || message.Delay > QueueLimits.TimeToLiveMillisecondsMax
             || message.TimeToLive > QueueLimits.TimeToLiveMillisecondsMax
@@ -48,7 +48,7 @@ internal sealed class Transaction(QueueState state)
 
         if (state.Queues.Find(id) is not { } queue)
         {
-            return QueueStatus.QueueUnknown;
+            return state.Queues.WhyAbsent(id);
         }
 
         if (hasKey != queue.Options.Dedupe && queue.Lanes is null)
@@ -91,7 +91,7 @@ internal sealed class Transaction(QueueState state)
     {
         if (state.Queues.Find(id) is not { } queue)
         {
-            return QueueStatus.QueueUnknown;
+            return state.Queues.WhyAbsent(id);
         }
 
         var slot = queue.Index.Find(offset);
@@ -203,11 +203,13 @@ internal sealed class Transaction(QueueState state)
             : QueueStatus.Ok;
     }
 
+    private bool IsReserved(QueueId id) => state.Queues.Find(id)?.Name.AsSpan().StartsWith(QueueLimits.ReservedNames) == true;
+
     private QueueStatus CheckLease(QueueId id, LeaseToken token, bool leaves)
     {
         if (state.Queues.Find(id) is not { } queue)
         {
-            return QueueStatus.QueueUnknown;
+            return state.Queues.WhyAbsent(id);
         }
 
         var slot = queue.Index.Find(token.Offset);

@@ -12,7 +12,11 @@ internal static class GroupArea
     public static Command Command()
     {
         var (seed, runs) = (new SeedOption(), new CountOption("--runs", 200, $"The number of runs with {Steps} events each."));
-        var command = new Command("groups", "Placement groups that move while clients publish across them and nodes fail.") { seed, runs };
+        var command = new Command("groups", "Placement groups that move and split while clients publish across them and nodes fail.")
+        {
+            seed,
+            runs,
+        };
         command.SetAction(parsed => Run(seed.Of(parsed), (ulong)parsed.GetValue(runs)));
         return command;
     }
@@ -20,7 +24,7 @@ internal static class GroupArea
     private static int Run(ulong seed, ulong runs)
     {
         Console.WriteLine($"fuzz groups --seed {seed} --runs {runs}");
-        var (moves, messages) = (0L, 0L);
+        var (moves, splits, messages) = (0L, 0L, 0L);
         for (var run = 0UL; run < runs; run++)
         {
             var world = new PlacedWorld(seed + run);
@@ -32,10 +36,10 @@ internal static class GroupArea
                 return 1;
             }
 
-            (moves, messages) = (moves + world.Moves, messages + world.Messages);
+            (moves, splits, messages) = (moves + world.Moves, splits + world.Splits.Completed, messages + world.Messages);
         }
 
-        Console.WriteLine($"{moves} moves; {messages} messages across groups, each once and in order");
+        Console.WriteLine($"{moves} moves; {splits} splits; {messages} messages across groups, each once and in order");
         return 0;
     }
 }

@@ -57,6 +57,9 @@ interface Consensus {
     done @1 (crc :UInt32) -> ();
     # CRC-32C over all chunks. The message is only processed if it matches.
   }
+
+  places @13 (node :UInt64, history :UInt64) -> (places :List(Data));
+  # Tells a member that an operator has removed where the groups are, so that it can delete its replicas. Empty for other nodes.
 }
 
 struct Message {

@@ -29,11 +29,16 @@ interface MemberAdmin {
   groups @7 () -> (groups :List(Group));
   # All groups of the cluster, as their members report them.
 
-  split @8 (count :UInt32, replicas :UInt8) -> ();
+  grow @8 (count :UInt32, replicas :UInt8) -> ();
   # Adds placement groups until the cluster has this many groups. Returns before they are ready.
 
   move @9 (group :UInt64, members :List(UInt64)) -> ();
   # Pins a placement group to these members. The first one is to lead. With none, the cluster places it again. Returns before it has moved.
+
+  split @10 (group :UInt64, into :UInt64, queues :List(Text), replicas :UInt8, isDry :Bool) -> (queues :List(Text));
+  # Starts to move queues of a group to a new one, whose number must be the next. With no names, the cluster chooses about half of them.
+
+  cancelSplit @11 () -> ();
 }
 
 struct Group {
@@ -45,6 +50,8 @@ struct Group {
   queues @5 :UInt32;
   isMoving @6 :Bool;
   isPinned @7 :Bool;
+  splitFrom @8 :UInt64;
+  splitPercent @9 :UInt8;
 }
 
 interface Backup {
@@ -153,4 +160,10 @@ struct GroupStatus {
 
   note @12 :Text;
   # What an operator should know, such as why the node is not a member; empty if there is nothing.
+
+  bytes @13 :Int64;
+  # The size of the state.
+
+  freeBytes @14 :Int64 = 0x7fffffffffffffff;
+  # The room on the disk of the node.
 }

@@ -71,11 +71,24 @@ struct Command {
       groups @22 :List(UInt64);
       # The group of each operation.
     }
+
+    transfer @23 :Transfer;
   }
 
   account @18 :UInt32;
   # The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
   # for it.
+}
+
+struct Transfer {
+  # A step that takes a queue to a new placement group (decision 0532). Only the cluster itself can give it.
+
+  step @0 :UInt8;
+  queue @1 :UInt32;
+  from @2 :UInt64;
+  copied @3 :UInt64;
+  fields @4 :Data;
+  payloads @5 :Data;
 }
 
 struct Retention {
@@ -159,6 +172,7 @@ struct Lanes {
 
 struct Operation {
   queue @0 :UInt32;
+  # For a key: 0, or a queue that must be in this group, because the key moves with it.
 
   union {
     enqueue :group {
@@ -256,6 +270,7 @@ enum Status {
   queueKeysFull @18;
   queueSpanFull @19;
   queueElsewhere @20;
+  queueMoving @21;
 }
 
 struct Reply {
@@ -371,6 +386,9 @@ struct Query {
       count @18 :UInt32;
       key @19 :Data;
     }
+
+    transfer @20 :Transfer;
+    # Reads a part of a queue. The answer has one entry, with the fields as its headers.
   }
 }
 
@@ -432,6 +450,7 @@ struct Answer {
     acceptedMax @5 :UInt64;
     messagesMax @6 :UInt64;
     retention @7 :Retention;
+    isUsedWithKeys @8 :Bool;
   }
 }
 

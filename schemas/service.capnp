@@ -28,9 +28,13 @@ interface QueueService {
   locate @6 (prefix :Text) -> (homes :List(Home));
   # The queues outside the first group whose names start with the prefix, the oldest first.
 
+  moves @7 (group :UInt64) -> (homes :List(Home));
+  # The queues that splits have taken from a group, with their next groups. They keep their numbers.
+
   struct Home {
     name @0 :Text;
     group @1 :UInt64;
+    queue @2 :UInt32;
   }
 }
 

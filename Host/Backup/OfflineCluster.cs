@@ -63,6 +63,7 @@ internal sealed class OfflineCluster : IDisposable
 
         if (_groups.Count > 1)
         {
+            var moves = MendSplits();
             var queues = _groups
                 .SelectMany(static group =>
                     group
@@ -70,7 +71,7 @@ internal sealed class OfflineCluster : IDisposable
                         .Queues.Select(queue => queue with { Id = queue.Id with { Group = group.Key } })
                 )
                 .ToDictionary(static queue => queue.Id);
-            MendOutboxes(queues);
+            MendOutboxes(queues, moves);
             MendHomes(queues);
             Place(self.Node);
         }
@@ -95,12 +96,70 @@ internal sealed class OfflineCluster : IDisposable
     private static void Change(OfflineGroup group, QueueOperation operation) =>
         QueueFailures.ThrowUnlessOk(group.Execute(QueueCommand.Transact(operation)), "the directory");
 
+    /// <summary>Completes the move of each queue that its new group has opened, and undoes the others.</summary>
+    /// <returns>The complete moves, the earliest first.</returns>
+    private List<QueueMove> MendSplits()
+    {
+        var (moves, keys, complete) = (
+            First.List(QueueMove.Prefix).ConvertAll(QueueMove.Decode),
+            First.List(SplitPlan.Key),
+            new List<QueueMove>()
+        );
+        foreach (var id in _groups.Keys)
+        {
+            Take(id, new(TransferStep.Revert));
+        }
+
+        if (SplitPlan.Decode(keys) is { } plan)
+        {
+            moves.AddRange(
+                from queue in plan.Queues
+                let name = NameOf(plan.After(queue))
+                where name.Length > 0 && (NameOf(plan.Before(queue)) == name || plan.IsAt(SplitPlan.Closed))
+                select new QueueMove(plan.Before(queue), plan.After(queue), name)
+            );
+        }
+
+        keys.ForEach(key => Change(First, QueueOperation.Delete(key.Key)));
+        foreach (var move in moves.Distinct().OrderByDescending(static move => move.To.Group))
+        {
+            var isOpen = NameOf(move.To) == move.Name || complete.Exists(later => later.From == move.To);
+            Change(First, isOpen ? move.Put() : QueueOperation.Delete(QueueMove.KeyOf(move.From)));
+            if (isOpen)
+            {
+                complete.Insert(0, move);
+                Take(move.From.Group, Transfer.Close([move.From.Value]));
+                Take(move.From.Group, new(TransferStep.Release, move.From.Value));
+                // A group that is behind must not give the number to another queue.
+                Take(move.From.Group, new(TransferStep.Discard, move.From.Value));
+            }
+        }
+
+        return complete;
+
+        string NameOf(QueueId queue) => Encoding.UTF8.GetString(_groups[queue.Group].Machine.Current.NameOf(queue));
+    }
+
+    private void Take(GroupId group, Transfer step)
+    {
+        QueueStatus status;
+        do
+        {
+            status = QueueCodec.DecodeReply(_groups[group].Apply(step.Encode(RequestKind.Command))).Status;
+        } while (status == QueueStatus.QueueNotEmpty);
+
+        QueueFailures.ThrowUnlessOk(status, "a split");
+    }
+
     /// <summary>
     /// Lost offsets and numbers of queues are used again. No cursor may skip the new messages, and no outbox reach a new queue.
     /// </summary>
-    private void MendOutboxes(Dictionary<QueueId, QueueInfo> queues)
+    private void MendOutboxes(Dictionary<QueueId, QueueInfo> queues, List<QueueMove> moves)
     {
-        var outboxes = queues.Values.SelectMany(static queue => Outbox.Among(queue.Id.Group, [queue])).ToList();
+        var outboxes = queues
+            .Values.SelectMany(static queue => Outbox.Among(queue.Id.Group, [queue]))
+            .Select(outbox => moves.Aggregate(outbox, static (one, move) => one.Target == move.From ? one with { Target = move.To } : one))
+            .ToList();
         foreach (var id in outboxes.Where(outbox => !queues.ContainsKey(outbox.Target)).Select(static outbox => outbox.Id))
         {
             while (_groups[id.Group].Execute(QueueCommand.DeleteQueue(id)) == QueueStatus.QueueNotEmpty)
@@ -140,7 +199,7 @@ internal sealed class OfflineCluster : IDisposable
             )
         )
         {
-            byte[] key = [.. QueueLimits.HomeKeys, .. Encoding.UTF8.GetBytes(name)];
+            var key = QueueHomes.KeyOf(name);
             if (First.Machine.Current.Find(name) == QueueId.None && First.Machine.Current.RevisionOf(key) == 0)
             {
                 Change(First, QueueOperation.Put(key, QueueHomes.Encode(id)));

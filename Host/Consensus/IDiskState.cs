@@ -13,4 +13,7 @@ internal interface IDiskState
 
     /// <summary>Bytes that can still be written if the disk is full.</summary>
     long ReserveBytes => 0;
+
+    /// <summary>The room on the disk. Safe for concurrent use.</summary>
+    long FreeBytes => long.MaxValue;
 }

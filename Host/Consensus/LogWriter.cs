@@ -56,6 +56,8 @@ internal sealed class LogWriter : ILogWriter
 
     public DiskTrouble Trouble => _disk.Trouble;
 
+    public long FreeBytes => _log.Room.FreeBytes;
+
     public long ReserveBytes => _log.Room.ReserveBytes;
 
     public void Append(AppendJob job)

@@ -73,6 +73,9 @@ internal sealed class RaftGroup
 
     public MemberDirectory Directory { get; }
 
+    /// <summary>The size of the state at the last tick. Safe for concurrent use.</summary>
+    public long Bytes { get; private set; }
+
     public ForkedHistory Fork { get; }
 
     /// <summary>Why this member refuses commands and reads; empty if it does not. Safe for concurrent use.</summary>
@@ -157,6 +160,7 @@ internal sealed class RaftGroup
 
     public void Tick(long now)
     {
+        Bytes = _machine.Bytes;
         _node.Tick();
         _node.ForgetSilentLeader();
         _pending.Expire(now);

@@ -56,6 +56,13 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>The groups. Only the loop can add or remove one after the start.</summary>
     public RaftGroups Groups => _groups;
 
+    /// <summary>Like <see cref="Status"/>, with the sizes of the states and the room on the disk.</summary>
+    public IEnumerable<GroupStatus> Survey()
+    {
+        var free = _log.FreeBytes;
+        return Status.Select(status => status with { Bytes = Find(status.Group)?.Bytes ?? 0, FreeBytes = free });
+    }
+
     /// <summary>Adds a group. Must be called before <see cref="Start"/>.</summary>
     public void Add(RaftGroup group)
     {

@@ -30,6 +30,9 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     /// <summary>Whether the group has no leader at the moment. Not stored.</summary>
     public bool IsStuck { get; init; }
 
+    /// <summary>The size of its state. Not stored.</summary>
+    public long Bytes { get; init; }
+
     public bool IsFounded => Settled > LogIndex.Zero;
 
     public bool IsMoving => !IsFounded || !Leaving.IsEmpty || !Coming.IsEmpty;

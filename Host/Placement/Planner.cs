@@ -6,7 +6,8 @@ namespace Wetware.Host.Placement;
 /// <summary>
 /// Chooses the members and leaders of groups, for one round. Its goals, in this order: every group has its replicas, they are in different
 /// zones, nodes have equally many, and nodes lead equally many. Among equal nodes, the one with less traffic gets the next replica. Traffic
-/// alone moves nothing, so the placement comes to rest. It has no clock and no randomness.
+/// alone moves nothing, so the placement comes to rest. A node gets a replica only if its disk has room for it. The planner has no clock
+/// and no randomness.
 /// </summary>
 internal sealed class Planner
 {
@@ -14,6 +15,9 @@ internal sealed class Planner
     /// Replicas that a node receives at the same time. Further moves wait, so that clients keep most of its disk and network.
     /// </summary>
     public const int ArrivalsMax = 8;
+
+    /// <summary>Bytes that a new replica leaves free on its disk: a segment of the log. A node with less room gets none.</summary>
+    private const long FreeBytesMin = 64 << 20;
 
     private readonly Dictionary<NodeId, Load> _nodes = [];
     private readonly Dictionary<string, Zone> _zones = new(StringComparer.Ordinal);
@@ -40,10 +44,10 @@ internal sealed class Planner
     }
 
     /// <summary>Places a new group; null if no node can take it.</summary>
-    public GroupPlace? Add(GroupId id, int replicas)
+    public GroupPlace? Add(GroupId id, int replicas, long bytes = 0)
     {
         ImmutableArray<NodeId> members = [];
-        while (members.Length < replicas && Best(members) is { } node)
+        while (members.Length < replicas && Best(members, bytes) is { } node)
         {
             members = members.Add(node.Site.Node);
         }
@@ -76,7 +80,7 @@ internal sealed class Planner
             if (
                 place is { IsMoving: false, IsPinned: false, IsStuck: false }
                 && AreOpen(place.Wanted)
-                && (Balance(place.Wanted) ?? Lead(place.Wanted)) is { } wanted
+                && (Balance(place.Wanted, place.Bytes) ?? Lead(place.Wanted)) is { } wanted
             )
             {
                 Begin(place, wanted, changes);
@@ -107,7 +111,7 @@ internal sealed class Planner
             }
 
             var others = place.Wanted.Remove(member);
-            if (Best(others) is { } next)
+            if (Best(others, place.Bytes) is { } next)
             {
                 return place.Wanted.Replace(member, next.Site.Node);
             }
@@ -118,16 +122,18 @@ internal sealed class Planner
             }
         }
 
-        return place.Wanted.Length < place.Replicas && Best(place.Wanted) is { } added ? place.Wanted.Add(added.Site.Node) : null;
+        return place.Wanted.Length < place.Replicas && Best(place.Wanted, place.Bytes) is { } added
+            ? place.Wanted.Add(added.Site.Node)
+            : null;
     }
 
-    private ImmutableArray<NodeId>? Balance(ImmutableArray<NodeId> members)
+    private ImmutableArray<NodeId>? Balance(ImmutableArray<NodeId> members, long bytes)
     {
         var (from, to, most) = (NodeId.None, NodeId.None, (Zones: 0, Replicas: 1));
         foreach (var member in members)
         {
             var (node, others) = (_nodes[member], members.Remove(member));
-            var next = Best(others)!;
+            var next = Best(others, bytes) ?? node;
             var gain = (Zones: Neighbours(node.Zone, others) - Neighbours(next.Zone, others), Replicas: node.Replicas - next.Replicas);
             // A node below the mean would get a replica back later.
             var isLoaded = (long)node.Replicas * node.Zone.Open.Count >= node.Zone.Replicas;
@@ -147,13 +153,17 @@ internal sealed class Planner
     }
 
     /// <summary>The best node for a replica beside some others; null if there is none.</summary>
-    private Load? Best(ImmutableArray<NodeId> others)
+    private Load? Best(ImmutableArray<NodeId> others, long bytes)
     {
         var (best, fewest) = ((Load?)null, int.MaxValue);
         foreach (var zone in _zones.Values)
         {
             var neighbours = Neighbours(zone, others);
-            if (neighbours <= fewest && zone.Lightest(others) is { } node && (neighbours < fewest || node.Rank.CompareTo(best!.Rank) < 0))
+            if (
+                neighbours <= fewest
+                && zone.Lightest(others, bytes) is { } node
+                && (neighbours < fewest || node.Rank.CompareTo(best!.Rank) < 0)
+            )
             {
                 (best, fewest) = (node, neighbours);
             }
@@ -193,6 +203,7 @@ internal sealed class Planner
             node.Zone.Replicas += node.Site.IsOpen ? sign : 0;
             node.Leads += member == place.Wanted[0] ? sign : 0;
             node.Arrivals += canMove && place.Coming.Contains(member) ? sign : 0;
+            node.ComingBytes += place.Coming.Contains(member) ? sign * place.Bytes : 0;
             Invariant.Check(node is { Replicas: >= 0, Leads: >= 0, Arrivals: >= 0 });
             if (isListed)
             {
@@ -213,8 +224,13 @@ internal sealed class Planner
 
         public int Arrivals { get; set; }
 
+        public long ComingBytes { get; set; }
+
         /// <summary>The last part shuffles equal nodes. Otherwise, the same few would share all their groups.</summary>
         public (int, ulong, ulong) Rank => (Replicas, site.Traffic, site.Node.Value * ((2 * (ulong)Replicas) + 1) * 0x9E3779B97F4A7C15);
+
+        /// <summary>A received state is on the disk twice for a while (decision 0520).</summary>
+        public bool HasRoomFor(long bytes) => site.FreeBytes >= FreeBytesMin + (2 * (ComingBytes + bytes));
     }
 
     private sealed class Zone
@@ -224,9 +240,9 @@ internal sealed class Planner
         /// <summary>The replicas of its open nodes.</summary>
         public long Replicas { get; set; }
 
-        public Load? Lightest(ImmutableArray<NodeId> except) =>
-            Open.Min is { } first && !except.Contains(first.Site.Node)
+        public Load? Lightest(ImmutableArray<NodeId> except, long bytes) =>
+            Open.Min is { } first && !except.Contains(first.Site.Node) && first.HasRoomFor(bytes)
                 ? first
-                : Open.FirstOrDefault(node => !except.Contains(node.Site.Node));
+                : Open.FirstOrDefault(node => !except.Contains(node.Site.Node) && node.HasRoomFor(bytes));
     }
 }

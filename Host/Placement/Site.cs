@@ -15,4 +15,7 @@ internal sealed record Site(NodeId Node, string Zone)
 
     /// <summary>The entries that its replicas have applied lately.</summary>
     public ulong Traffic { get; init; }
+
+    /// <summary>The room on its disk.</summary>
+    public long FreeBytes { get; init; } = long.MaxValue;
 }

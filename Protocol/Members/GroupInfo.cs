@@ -35,4 +35,10 @@ public sealed record GroupInfo
 
     /// <summary>Whether an operator has chosen its members. Then only the loss of one moves it.</summary>
     public bool IsPinned { get; init; }
+
+    /// <summary>The group whose queues a split is bringing here; null if there is none.</summary>
+    public GroupId? SplitFrom { get; init; }
+
+    /// <summary>How much of these queues is copied, from 0 to 100.</summary>
+    public int SplitPercent { get; init; }
 }

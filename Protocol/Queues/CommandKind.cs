@@ -26,4 +26,7 @@ public enum CommandKind
 
     /// <summary>Removes a queue with its messages and keys.</summary>
     DeleteQueue = 7,
+
+    /// <summary>A step of a split, which only the cluster itself can give.</summary>
+    Transfer = 9,
 }

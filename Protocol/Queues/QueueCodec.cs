@@ -368,7 +368,10 @@ public static class QueueCodec
             wire.Name.ToString(),
             RetentionCodec.Read(wire.Retention, new QueueOptions(wire.Dedupe, wire.AcceptedMax, wire.AttemptsMax, wire.MessagesMax)),
             Decode(wire.Stats)
-        );
+        )
+        {
+            IsUsedWithKeys = wire.IsUsedWithKeys,
+        };
 
     private static QueueStats Decode(Generated.Stats.Reader wire) =>
         new()

@@ -5,4 +5,8 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Name">The name.</param>
 /// <param name="Options">The options of its creation.</param>
 /// <param name="Stats">The counts.</param>
-public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, QueueStats Stats);
+public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, QueueStats Stats)
+{
+    /// <summary>Whether a transaction has used it together with keys of clients, which a split leaves behind.</summary>
+    internal bool IsUsedWithKeys { get; init; }
+}

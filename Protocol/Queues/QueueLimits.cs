@@ -32,6 +32,9 @@ public static class QueueLimits
     /// </summary>
     public const int PayloadBytesMax = 8 << 20;
 
+    /// <summary>Bytes of a message of a reserved queue, so that an outbox takes the largest one with its key and options.</summary>
+    internal const int StoredBytesMax = PayloadBytesMax + (2 * KeyBytesMax);
+
     /// <summary>
     /// Bytes of a message that the reply to a lease contains, because command sessions keep replies in memory. The client reads a larger
     /// message with a scan.

@@ -49,6 +49,9 @@ public readonly record struct QueueOperation
     /// <summary>Returns the operation for the keys or queues of a placement group.</summary>
     public QueueOperation In(GroupId group) => this with { Queue = Queue with { Group = group } };
 
+    /// <summary>Returns the operation for a key that moves with a queue.</summary>
+    internal QueueOperation Beside(QueueId queue) => this with { Queue = queue };
+
     /// <summary>Returns the operation with copies of its payload and key.</summary>
     internal QueueOperation Copy() =>
         // Null converts to an empty memory, not to no key.

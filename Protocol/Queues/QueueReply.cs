@@ -26,4 +26,7 @@ public sealed record QueueReply
 
     /// <summary>The number of messages that Purge removed.</summary>
     public int Purged { get; init; }
+
+    /// <summary>The transaction with the groups in which the client has found its queues; null if all were in one.</summary>
+    internal QueueCommand? Across { get; init; }
 }

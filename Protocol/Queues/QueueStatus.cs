@@ -65,4 +65,7 @@ public enum QueueStatus
 
     /// <summary>The name belongs to a queue of another placement group.</summary>
     QueueElsewhere = 20,
+
+    /// <summary>A split is taking the queue to another placement group. Try again.</summary>
+    QueueMoving = 21,
 }

@@ -48,6 +48,9 @@ public static class LogLimits
     /// </summary>
     public const int ScarceSegments = 4;
 
+    /// <summary>Mean bytes of a batch above which the next segment is not filled with zeros, because that would halve the rate.</summary>
+    internal const int BulkBatchBytes = 48 << 10;
+
     /// <summary>Unused segments of an earlier run that are kept for reuse: a start needs one. Others are deleted.</summary>
     public const int SpareSegmentsMax = 1;
 

@@ -42,6 +42,9 @@ public sealed class LogRoom
     /// <inheritdoc cref="LogTail.ReserveBytes"/>
     public int ReserveBytes => _tail.ReserveBytes;
 
+    /// <summary>The room on the disk at the last <see cref="Look"/>. Any thread can read it.</summary>
+    public long FreeBytes => _tail.FreeBytes;
+
     /// <summary>Checks whether there is room for the next segment. Call it from time to time.</summary>
     /// <exception cref="LogFailedException">The disk failed.</exception>
     public void Look() => _tail.LookForRoom();

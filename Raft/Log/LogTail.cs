@@ -16,12 +16,13 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     // The current segment, and the place for the next batch in it.
     private Segment? _active;
     private int _position;
+
+    // Of the active segment.
+    private int _batches;
     private ulong _sequence;
     private ulong _nextSegment;
     private ulong _flushingThrough;
 
-    // As of the last look.
-    private long _freeBytes = long.MaxValue;
     private (ulong Segment, long Position) _lookedAt;
 
     /// <summary>The segment that receives the batches.</summary>
@@ -46,7 +47,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// Whether there is room for the next segment, and for one after it: a log that is opened again on a full disk needs the next one.
     /// </summary>
     public LogSpace Space =>
-        !IsPastBeginning || (!maker.IsShort && _freeBytes >= options.SegmentBytes) ? LogSpace.Enough
+        !IsPastBeginning || (!maker.IsShort && FreeBytes >= options.SegmentBytes) ? LogSpace.Enough
         : _position < options.SegmentBytes / 2 ? LogSpace.Short
         : LogSpace.Full;
 
@@ -60,6 +61,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <summary>Bytes that can still be written without another segment.</summary>
     public int ReserveBytes => options.SegmentBytes - _position - PendingBytes;
 
+    /// <summary>As of the last look.</summary>
+    public long FreeBytes { get; private set; } = long.MaxValue;
+
     private bool IsPastBeginning => _position > options.SegmentBytes / LogLimits.SegmentPartBeforeNext;
 
     /// <summary>Payload bytes of the largest entry that fits.</summary>
@@ -69,7 +73,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     public void Start(ulong number, ulong sequence, ulong previous, int end)
     {
         (_sequence, _nextSegment, Durable) = (sequence, number, sequence - 1);
-        _freeBytes = maker.FreeBytes;
+        FreeBytes = maker.FreeBytes;
         Roll();
         _building.Open(_active!, _position, _sequence);
         AddLink(previous, end);
@@ -181,7 +185,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         try
         {
             maker.Look();
-            _freeBytes = maker.FreeBytes;
+            FreeBytes = maker.FreeBytes;
         }
         catch (IOException failure)
         {
@@ -194,10 +198,10 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
     private void PrepareNext()
     {
-        var isScarce = _freeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
+        var isScarce = FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
         if ((IsPastBeginning || isScarce) && !maker.IsBusy)
         {
-            maker.Start(_nextSegment);
+            maker.Start(_nextSegment, isForBulk: !isScarce && _position / Math.Max(1, _batches) > LogLimits.BulkBatchBytes);
         }
     }
 
@@ -207,6 +211,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         {
             _position = _building.Seal();
             _sequence++;
+            _batches++;
             PrepareNext();
         }
     }
@@ -227,7 +232,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         _active?.NeedUntil(_sequence - 1);
         segments.Add(made);
         _active = made;
-        _position = options.SectorBytes;
+        (_position, _batches) = (options.SectorBytes, 0);
         _nextSegment++;
     }
 }

@@ -62,12 +62,14 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
     }
 
     /// <summary>Starts making segment <paramref name="number"/>.</summary>
-    public void Start(ulong number)
+    /// <param name="number">Its number.</param>
+    /// <param name="isForBulk">Whether its batches will be so large that writing zeros first costs more than it saves.</param>
+    public void Start(ulong number, bool isForBulk = false)
     {
         Invariant.Check(_work is null);
         var spare = _spares.Count > 0 ? _spares.Dequeue() : null;
         _number = number;
-        _work = files.Start(() => _made = Make(number, spare));
+        _work = files.Start(() => _made = Make(number, spare, isForBulk));
     }
 
     /// <summary>Waits for the prepared segment and returns it.</summary>
@@ -131,13 +133,14 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
         return made;
     }
 
-    private Segment Make(ulong number, string? spare)
+    private Segment Make(ulong number, string? spare, bool isForBulk)
     {
         var temporary = FileNames.Segment(number) + FileNames.Temporary;
         var file = Acquire(temporary, spare);
         try
         {
-            Fill(file, number);
+            // The room of a new file is reserved, and reads as zeros.
+            Fill(file, number, isForBulk && spare is null ? Math.Max(0, segmentBytes - ChunkBytes) : 0);
             files.Rename(temporary, FileNames.Segment(number));
             files.SyncFolder();
         }
@@ -170,9 +173,9 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
         return files.Open(temporary);
     }
 
-    private void Fill(IFile file, ulong number)
+    private void Fill(IFile file, ulong number, int from)
     {
-        for (var at = 0; at < segmentBytes; at += ChunkBytes)
+        for (var at = from; at < segmentBytes; at += ChunkBytes)
         {
             file.WriteAt(Zeros.AsSpan(0, Math.Min(ChunkBytes, segmentBytes - at)), at);
             if (at / ChunkBytes % ChunksPerSync == ChunksPerSync - 1)

@@ -17,10 +17,12 @@ internal static class BrokerBench
         new(1, 64, 256),
         new(4, 16, 256),
         new(8, 128, 256),
+        new(4, 64, 256) { IsConsumed = true },
         new(1, 64, 10 << 10),
         new(4, 16, 256, ReadPercent: 0),
         new(4, 16, 256, ReadPercent: 90),
         new(4, 16, 256, ReadPercent: 100),
+        new(64, 1, 256, ReadPercent: 90),
     ];
 
     private static readonly Load s_warmUp = new(4, 16, 256);
@@ -28,8 +30,8 @@ internal static class BrokerBench
     private static readonly (string Name, string? Program, Func<TemporaryFolder, CancellationToken, Task<IBroker>> Start)[] s_systems =
     [
         ("ww", null, WwBroker.StartAsync),
-        ("etcd", "/usr/bin/etcd", EtcdBroker.StartAsync),
-        ("nats", "/usr/sbin/nats-server", NatsBroker.StartAsync),
+        ("etcd", "etcd", EtcdBroker.StartAsync),
+        ("nats", "nats-server", NatsBroker.StartAsync),
         ("rabbitmq", "/usr/lib/rabbitmq/bin/rabbitmq-server", RabbitBroker.StartAsync),
     ];
 
@@ -42,8 +44,8 @@ internal static class BrokerBench
         };
         chosen.AcceptOnlyFromAmong([.. s_systems.Select(static system => system.Name)]);
         var rounds = new CountOption("--rounds", 5, "How often each load is run.", min: 1);
-        var seconds = new CountOption("--seconds", 5, "The duration of each load, after a warm-up of half of it.", min: 1);
-        var only = new Option<string>("--load") { Description = "Runs only the loads whose name contains this text, such as 'keys'." };
+        var seconds = new CountOption("--seconds", 5, "The duration of each load, after a warm-up of a quarter of it.", min: 1);
+        var only = new Option<string[]>("--load") { Description = "Runs only the loads whose name contains this text, such as 'keys'." };
         var smoke = new SmokeOption();
         var command = new Command("broker", "Published messages and keys: three nodes, compared with etcd, NATS and RabbitMQ.")
         {
@@ -59,8 +61,12 @@ internal static class BrokerBench
                 var isSmoke = parsed.GetValue(smoke);
                 var names = isSmoke ? ["ww"] : parsed.GetValue(chosen)!;
                 var time = isSmoke ? TimeSpan.FromMilliseconds(200) : TimeSpan.FromSeconds(parsed.GetValue(seconds));
-                var loads = s_loads.Where(load => load.Name.Contains(parsed.GetValue(only) ?? "", StringComparison.Ordinal));
-                return RunAsync(names, loads, isSmoke ? 1 : parsed.GetValue(rounds), time, cancellationToken);
+                var loads = s_loads.Where(load => IsChosen(load.Name) && (!isSmoke || load.Clients < 64));
+                var idle = IsChosen(IdleConsumers.Name) && !isSmoke;
+                return RunAsync(names, loads, idle, isSmoke ? 1 : parsed.GetValue(rounds), time, cancellationToken);
+
+                bool IsChosen(string name) =>
+                    parsed.GetValue(only) is not [_, ..] texts || texts.Any(text => name.Contains(text, StringComparison.Ordinal));
             }
         );
         return command;
@@ -69,6 +75,7 @@ internal static class BrokerBench
     private static async Task<int> RunAsync(
         string[] names,
         IEnumerable<Load> loads,
+        bool withIdle,
         int rounds,
         TimeSpan time,
         CancellationToken cancellationToken
@@ -80,7 +87,7 @@ internal static class BrokerBench
         {
             foreach (var (name, program, start) in s_systems)
             {
-                if (names.Contains(name) || (names.Length == 0 && (program is null || File.Exists(program))))
+                if (names.Contains(name) || (names.Length == 0 && (program is null || Servers.IsInstalled(program))))
                 {
                     brokers.Add(await start(folder, cancellationToken));
                 }
@@ -89,7 +96,7 @@ internal static class BrokerBench
             // Young processes compile their code while they work.
             foreach (var broker in brokers)
             {
-                _ = await s_warmUp.RunAsync(broker, TimeSpan.Zero, 2 * time, cancellationToken);
+                _ = await s_warmUp.RunAsync(broker, TimeSpan.Zero, (broker is WwBroker ? 8 : 2) * time, cancellationToken);
             }
 
             Console.WriteLine($"| load | {string.Join(" | ", brokers.Select(static broker => broker.Name))} |");
@@ -103,6 +110,11 @@ internal static class BrokerBench
             Console.WriteLine(
                 "Messages per second (of Wetware's) · median time of a message · processor time of all servers for a message."
             );
+            if (withIdle && brokers[0] is WwBroker ours)
+            {
+                await IdleConsumers.RunAsync(ours, cancellationToken);
+            }
+
             return 0;
         }
         finally
@@ -127,8 +139,8 @@ internal static class BrokerBench
         {
             for (var i = 0; i < brokers.Count; i++)
             {
-                var isAble = load.ReadPercent is null || brokers[i].HasKeys;
-                results[i].Add(isAble ? await load.RunAsync(brokers[i], time / 2, time, cancellationToken) : default);
+                var isAble = (load.ReadPercent is null || brokers[i].HasKeys) && (!load.IsConsumed || brokers[i].HasLeases);
+                results[i].Add(isAble ? await load.RunAsync(brokers[i], time / 4, time, cancellationToken) : default);
             }
         }
 

@@ -12,6 +12,7 @@ internal sealed class EtcdBroker : IBroker
     private const int Nodes = 3;
     private readonly Servers _servers = new();
     private readonly int[] _ports = Servers.FreePorts(2 * Nodes);
+    private int _leader;
 
     private EtcdBroker(TemporaryFolder folder)
     {
@@ -43,19 +44,18 @@ internal sealed class EtcdBroker : IBroker
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
     {
         var broker = new EtcdBroker(folder);
-        await using var publisher = await broker.ConnectAsync(0, cancellationToken);
         return await Servers.UntilAsync(
             async () =>
             {
-                await publisher.PublishAsync(new byte[1]);
-                return broker;
+                await using var publisher = new Publisher(broker.Url(++broker._leader % Nodes), 0);
+                return await publisher.IsLeaderAsync() ? broker : throw new InvalidDataException("etcd has no leader");
             },
             cancellationToken
         );
     }
 
     public Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        Task.FromResult<IPublisher>(new Publisher(Url(number % Nodes), number));
+        Task.FromResult<IPublisher>(new Publisher(Url((_leader + number) % Nodes), number));
 
     public ValueTask DisposeAsync()
     {
@@ -75,6 +75,9 @@ internal sealed class EtcdBroker : IBroker
 
         public Task PublishAsync(ReadOnlyMemory<byte> payload) =>
             PutAsync($"m/{s_run}/{number}/{GetHashCode()}/{Interlocked.Increment(ref _count)}", payload);
+
+        public async Task<bool> IsLeaderAsync() =>
+            await _client.StatusAsync(new StatusRequest()) is var status && status.Leader == status.Header.MemberId;
 
         public Task PutAsync(string key, ReadOnlyMemory<byte> value) =>
             _client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = UnsafeByteOperations.UnsafeWrap(value) });

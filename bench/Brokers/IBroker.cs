@@ -12,7 +12,10 @@ internal interface IBroker : IAsyncDisposable
     /// <summary>Whether its clients implement <see cref="IKeyClient"/>.</summary>
     bool HasKeys => false;
 
-    /// <summary>Connects a client. Clients are spread over the servers.</summary>
+    /// <summary>Whether its clients implement <see cref="IConsumer"/>.</summary>
+    bool HasLeases => false;
+
+    /// <summary>Connects a client. Clients are spread over the servers, the leader first.</summary>
     /// <param name="number">The number of the client, from 0.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>
     Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken);

@@ -9,9 +9,15 @@ namespace Wetware.Bench.Brokers;
 /// <param name="ReadPercent">For keys instead of messages: how many of a hundred calls read. Each caller has its own key.</param>
 internal sealed record Load(int Clients, int InFlight, int Bytes, int? ReadPercent = null)
 {
+    /// <summary>Whether as many other clients lease and ack the messages. The time ends with the last ack.</summary>
+    public bool IsConsumed { get; init; }
+
     public string Name =>
-        (ReadPercent is null ? "" : $"keys, {ReadPercent} % reads, ")
-        + $"{(Clients == 1 ? "" : $"{Clients} x ")}{InFlight} in flight, {(Bytes < 1024 ? $"{Bytes} B" : $"{Bytes >> 10} KB")}";
+        (
+            ReadPercent is not null ? $"keys at followers, {ReadPercent} % reads, "
+            : IsConsumed ? "end to end, "
+            : "publish, "
+        ) + $"{(Clients == 1 ? "" : $"{Clients} x ")}{InFlight} in flight, {(Bytes < 1024 ? $"{Bytes} B" : $"{Bytes >> 10} KB")}";
 
     /// <summary>Publishes for a while.</summary>
     /// <exception cref="InvalidDataException">The system has not stored what it acknowledged.</exception>
@@ -22,14 +28,20 @@ internal sealed record Load(int Clients, int InFlight, int Bytes, int? ReadPerce
         {
             while (publishers.Count < Clients)
             {
-                publishers.Add(await broker.ConnectAsync(publishers.Count, cancellationToken));
+                publishers.Add(
+                    await broker.ConnectAsync(ReadPercent is null ? publishers.Count : 1 + (publishers.Count % 2), cancellationToken)
+                );
             }
 
+            await using var consumers = new Consumers();
+            await consumers.StartAsync(broker, IsConsumed ? Clients : 0, cancellationToken);
             var before = await publishers[0].CountAsync();
             var (warm, _) = await PublishAsync(publishers, warmUp);
+            await consumers.AwaitAsync(warm);
             var used = broker.Processor;
             var began = Stopwatch.GetTimestamp();
             var (count, times) = await PublishAsync(publishers, time);
+            await consumers.AwaitAsync(warm + count);
             var took = Stopwatch.GetElapsedTime(began);
             used = broker.Processor - used;
             var stored = await publishers[0].CountAsync() - before;

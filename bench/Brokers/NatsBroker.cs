@@ -5,16 +5,20 @@ using Wetware.Bench.Start;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>Three servers of NATS with a replicated JetStream on disk, without TLS. It acknowledges before it syncs.</summary>
+/// <summary>Three servers of NATS with a replicated JetStream on disk, without TLS. Only 2.10 and later can sync each write.</summary>
 internal sealed class NatsBroker : IBroker
 {
     private const int Nodes = 3;
     private const string Stream = "bench";
     private readonly Servers _servers = new();
     private readonly int[] _ports = Servers.FreePorts(2 * Nodes);
+    private int _leader;
 
-    private NatsBroker(TemporaryFolder folder)
+    private NatsBroker(TemporaryFolder folder, bool syncs)
     {
+        Name = syncs ? "NATS, synced" : "NATS, not synced";
+        var config = Path.Combine(Directory.CreateDirectory(folder.Take()).FullName, "nats.conf");
+        File.WriteAllText(config, syncs ? "jetstream { sync_interval: always }" : "jetstream {}");
         var routes = string.Join(',', Enumerable.Range(0, Nodes).Select(i => Url(Nodes + i)));
         for (var i = 0; i < Nodes; i++)
         {
@@ -27,31 +31,36 @@ internal sealed class NatsBroker : IBroker
                     "--cluster_name=bench",
                     $"--cluster={Url(Nodes + i)}",
                     $"--routes={routes}",
-                    "--jetstream",
+                    $"--config={config}",
                     $"--store_dir={folder.Take()}",
                 ]
             );
         }
     }
 
-    public string Name => "NATS, not synced";
+    public string Name { get; }
 
     public TimeSpan Processor => _servers.Processor;
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
     {
-        var broker = new NatsBroker(folder);
+        using var version = new Child("nats-server", ["--version"]);
+        var broker = new NatsBroker(
+            folder,
+            Version.Parse((await version.LineAsync(cancellationToken)).Split(" v")[^1].Split('-')[0]) >= new Version(2, 10)
+        );
         await using var connection = new NatsConnection(new NatsOpts { Url = broker.Url(0) });
         var stream = new StreamConfig(Stream, [Stream]) { NumReplicas = Nodes, Storage = StreamConfigStorage.File };
-        _ = await Servers.UntilAsync(
+        var created = await Servers.UntilAsync(
             async () => await new NatsJSContext(connection).CreateOrUpdateStreamAsync(stream, cancellationToken),
             cancellationToken
         );
+        broker._leader = created.Info.Cluster!.Leader![^1] - '0';
         return broker;
     }
 
     public Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        Task.FromResult<IPublisher>(new Publisher(new NatsConnection(new NatsOpts { Url = Url(number % Nodes) })));
+        Task.FromResult<IPublisher>(new Publisher(new NatsConnection(new NatsOpts { Url = Url((_leader + number) % Nodes) })));
 
     public ValueTask DisposeAsync()
     {

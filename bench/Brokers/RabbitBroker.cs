@@ -1,5 +1,6 @@
 using System.Globalization;
 using RabbitMQ.Client;
+using RabbitMQ.Client.Events;
 using Wetware.Bench.Start;
 
 namespace Wetware.Bench.Brokers;
@@ -10,6 +11,7 @@ internal sealed class RabbitBroker : IBroker
     private const int Nodes = 3;
     private const string Queue = "bench";
     private readonly Servers _servers = new();
+    private readonly List<string> _folders = [];
     private readonly int[] _ports = Servers.FreePorts(2 * Nodes);
 
     private RabbitBroker(TemporaryFolder folder)
@@ -29,6 +31,7 @@ internal sealed class RabbitBroker : IBroker
         for (var i = 0; i < Nodes; i++)
         {
             var data = folder.Take();
+            _folders.Add(data);
             var environment = new Dictionary<string, string>(StringComparer.Ordinal)
             {
                 ["HOME"] = home,
@@ -51,15 +54,25 @@ internal sealed class RabbitBroker : IBroker
 
     public string Name => "RabbitMQ, quorum queue";
 
+    public bool HasLeases => true;
+
     public TimeSpan Processor => _servers.Processor;
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
     {
         var broker = new RabbitBroker(folder);
+        // A queue gets its replicas on the servers that have joined by then. So all must know an exchange of the first one before.
         for (var i = 0; i < Nodes; i++)
         {
-            var publisher = await Servers.UntilAsync(() => broker.ConnectAsync(i, cancellationToken), cancellationToken);
-            await publisher.DisposeAsync();
+            await Servers.UntilAsync(() => broker.MeetAsync(i, cancellationToken), cancellationToken);
+        }
+
+        await using var publisher = await broker.ConnectAsync(0, cancellationToken);
+        await publisher.PublishAsync(new byte[1]);
+        if (!broker._folders.TrueForAll(static data => Directory.EnumerateDirectories(data, "2F_*", SearchOption.AllDirectories).Any()))
+        {
+            await broker.DisposeAsync();
+            throw new InvalidDataException("the queue of RabbitMQ is not on all servers");
         }
 
         return broker;
@@ -96,12 +109,44 @@ internal sealed class RabbitBroker : IBroker
         return ValueTask.CompletedTask;
     }
 
-    private sealed class Publisher(IConnection connection, IChannel channel) : IPublisher
+    private async Task<bool> MeetAsync(int server, CancellationToken stop)
+    {
+        await using var connection = await new ConnectionFactory { HostName = "127.0.0.1", Port = _ports[server] }.CreateConnectionAsync(
+            stop
+        );
+        await using var channel = await connection.CreateChannelAsync(cancellationToken: stop);
+        await channel.ExchangeDeclareAsync(
+            "met",
+            ExchangeType.Direct,
+            durable: true,
+            autoDelete: false,
+            passive: server > 0,
+            cancellationToken: stop
+        );
+        return true;
+    }
+
+    private sealed class Publisher(IConnection connection, IChannel channel) : IPublisher, IConsumer
     {
         private static readonly BasicProperties s_persistent = new() { Persistent = true };
 
         public async Task PublishAsync(ReadOnlyMemory<byte> payload) =>
             await channel.BasicPublishAsync("", Queue, mandatory: false, s_persistent, payload);
+
+        public Task PurgeAsync() => channel.QueuePurgeAsync(Queue);
+
+        // Its acks have no answer.
+        public async Task ConsumeAsync(Action acked, CancellationToken stop)
+        {
+            var consumer = new AsyncEventingBasicConsumer(channel);
+            consumer.ReceivedAsync += async (_, message) =>
+            {
+                await channel.BasicAckAsync(message.DeliveryTag, multiple: false, stop);
+                acked();
+            };
+            await channel.BasicQosAsync(0, IConsumer.Prefetch, global: false, stop);
+            await channel.BasicConsumeAsync(Queue, autoAck: false, consumer, stop);
+        }
 
         // Its counts are some seconds old.
         public Task<long?> CountAsync() => Task.FromResult<long?>(null);

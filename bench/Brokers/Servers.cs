@@ -11,6 +11,12 @@ internal sealed class Servers : IDisposable
 
     public TimeSpan Processor => _all.Aggregate(TimeSpan.Zero, (sum, server) => sum + server.Usage.Processor);
 
+    /// <summary>Whether a program is on the PATH, or at its full path.</summary>
+    public static bool IsInstalled(string program) =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(Path.PathSeparator)
+            .Any(folder => File.Exists(Path.Combine(folder, program)));
+
     /// <summary>Returns ports that were free a moment ago.</summary>
     public static int[] FreePorts(int count)
     {

@@ -13,6 +13,10 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
 
     public string Name => "Wetware";
 
+    public IReadOnlyList<string> Addresses => _addresses;
+
+    public bool HasLeases => true;
+
     public bool HasKeys => true;
 
     /// <summary>The partitions of the queue for new clients, which publish to them in turn.</summary>
@@ -44,7 +48,7 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
     }
 
     /// <summary>Empties the queues, adds groups, and waits until their leaders are spread.</summary>
-    public async Task SplitAsync(int groups, CancellationToken stop)
+    public async Task GrowAsync(int groups, CancellationToken stop)
     {
         await using var client = await WetwareClient.ConnectAsync(_addresses, WetwareClientOptions.Default, stop);
         foreach (var queue in await client.Session.Queues.ListAsync(stop))
@@ -52,7 +56,7 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
             await (await client.Session.Queues.FindAsync(queue.Name, stop)).PurgeAsync(stop);
         }
 
-        await client.Session.Groups.SplitAsync(groups, Nodes, TimeSpan.FromMinutes(1), stop);
+        await client.Session.Groups.GrowAsync(groups, Nodes, TimeSpan.FromMinutes(1), stop);
         while ((await client.Session.Groups.ListAsync(stop)).Skip(1).Any(static group => group.Leader != group.Wanted[0]))
         {
             await Task.Delay(200, stop);
@@ -61,7 +65,7 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
 
     public async Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken)
     {
-        string[] addresses = [_addresses[number % Nodes], .. _addresses];
+        string[] addresses = [_addresses[number % Nodes]];
         var client = await WetwareClient.ConnectAsync(addresses, WetwareClientOptions.Default, cancellationToken);
         return new Publisher(
             client,
@@ -85,10 +89,23 @@ internal sealed class WwBroker(TemporaryFolder folder) : IBroker
         _addresses.Add(WwNode.AddressIn(await node.LineAsync(cancellationToken)));
     }
 
-    private sealed class Publisher(WetwareClient client, bool isKeyed, PartitionedQueue queue) : IPublisher, IKeyClient
+    private sealed class Publisher(WetwareClient client, bool isKeyed, PartitionedQueue queue) : IPublisher, IKeyClient, IConsumer
     {
         public async Task PublishAsync(ReadOnlyMemory<byte> payload) =>
             _ = await (isKeyed ? queue.Partitions[Random.Shared.Next(queue.Partitions.Count)] : queue.Choose()).PublishAsync(payload);
+
+        public Task PurgeAsync() => queue.Partitions[0].PurgeAsync();
+
+        public Task ConsumeAsync(Action acked, CancellationToken stop) =>
+            Parallel.ForEachAsync(
+                queue.ConsumeAsync(new() { Prefetch = IConsumer.Prefetch / 2 }, stop),
+                new ParallelOptions { MaxDegreeOfParallelism = IConsumer.Prefetch / 2 },
+                async (lease, _) =>
+                {
+                    await lease.AckAsync(CancellationToken.None);
+                    acked();
+                }
+            );
 
         public Task PutAsync(string key, ReadOnlyMemory<byte> value) => client.Session.Keys.PutAsync(key, value);
 

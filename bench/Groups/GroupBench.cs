@@ -29,7 +29,7 @@ internal static class GroupBench
         {
             foreach (var count in counts)
             {
-                await broker.SplitAsync(counts[^1].Groups, default);
+                await broker.GrowAsync(counts[^1].Groups, default);
                 (broker.Partitions, broker.IsKeyed) = count;
                 results.Add(
                     (
@@ -60,7 +60,7 @@ internal static class GroupBench
         foreach (var count in new[] { 1, isSmoke ? 10 : 1_000 })
         {
             var clock = Stopwatch.StartNew();
-            await broker.SplitAsync(count, default);
+            await broker.GrowAsync(count, default);
             var ready = clock.Elapsed;
             await Task.Delay(
                 TimeSpan.FromSeconds(

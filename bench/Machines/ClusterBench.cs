@@ -67,7 +67,7 @@ internal static class ClusterBench
             Console.WriteLine("| --- | --- | --- |");
             if (part == Groups)
             {
-                await cluster.SplitAsync(2, Written.Queue, "other", cancellationToken);
+                await cluster.GrowAsync(2, Written.Queue, "other", cancellationToken);
             }
 
             if (part is null or Gaps or Groups)

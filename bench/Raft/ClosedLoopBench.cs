@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using DotNext.Net.Cluster.Consensus.Raft;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Raft.Log;
@@ -20,45 +21,39 @@ internal static class ClosedLoopBench
     private const int RawFileBytes = 16 << 20;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
-    private static readonly (int Clients, string Rival, string Goal)[] s_memory =
-    [
-        (1, "75k", "150k"),
-        (64, "139k", "700k"),
-        (1024, "296k", "1.5M"),
-        (4096, "296k", "2M"),
-    ];
+    private static readonly (int Clients, string Goal)[] s_memory = [(1, "150k"), (64, "700k"), (1024, "1.5M"), (4096, "2M")];
 
-    private static readonly (int Clients, string Rival, string Goal)[] s_synced =
+    private static readonly (int Clients, string Goal)[] s_synced =
     [
-        (1, "4.0k", "5.5k"),
-        (64, "43.7k", "120k"),
-        (256, "87k", "250k"),
-        (1024, "181k", "450k"),
-        (4096, "212k", "500k"),
+        (1, "5.5k"),
+        (64, "120k"),
+        (256, "250k"),
+        (1024, "450k"),
+        (4096, "500k"),
     ];
 
     public static async Task<bool> RunAsync(bool isSmoke)
     {
-        var budget = TimeSpan.FromSeconds(isSmoke ? 0.2 : 3);
+        var budget = TimeSpan.FromSeconds(isSmoke ? 0.2 : 2);
         Console.WriteLine($"\nthree nodes of the host's loop in one process, 16-byte commands, closed loop, {budget.TotalSeconds} s each");
         Console.WriteLine(MachineSpeed.Legend);
-        Console.WriteLine("| log | clients | op/s | p50 us | p99 us | etcd/raft 3.6.0 | goal | units/op |");
+        Console.WriteLine("| log | clients | op/s | p50 us | p99 us | times as fast as DotNext | goal | units/op |");
         Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
         var isRight = true;
-        foreach (var (clients, rival, goal) in s_memory.Take(isSmoke ? 1 : int.MaxValue))
+        foreach (var (clients, goal) in s_memory.Take(isSmoke ? 1 : int.MaxValue))
         {
-            isRight &= await MeasureAsync(folder: null, clients, rival, goal, budget).ConfigureAwait(false);
+            isRight &= await MeasureAsync(folder: null, clients, rival: null, goal, budget).ConfigureAwait(false);
         }
 
         var folder = Directory.CreateTempSubdirectory("ww-bench-raft-").FullName;
         try
         {
-            foreach (var (clients, rival, goal) in s_synced.Take(isSmoke ? 1 : int.MaxValue))
+            foreach (var (clients, goal) in s_synced.Take(isSmoke ? 1 : int.MaxValue))
             {
                 isRight &= await MeasureAsync(
                         Path.Combine(folder, clients.ToString(CultureInfo.InvariantCulture)),
                         clients,
-                        rival,
+                        isSmoke ? null : await RivalAsync(Path.Combine(folder, $"rival{clients}"), clients, budget).ConfigureAwait(false),
                         goal,
                         budget
                     )
@@ -75,7 +70,7 @@ internal static class ClosedLoopBench
         return isRight;
     }
 
-    private static async Task<bool> MeasureAsync(string? folder, int clients, string rival, string goal, TimeSpan budget)
+    private static async Task<bool> MeasureAsync(string? folder, int clients, double? rival, string goal, TimeSpan budget)
     {
         NodeId[] voters = [new(1), new(2), new(3)];
         var members = new LoopMember[voters.Length];
@@ -102,7 +97,7 @@ internal static class ClosedLoopBench
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"| {(folder is null ? "memory" : "synced")} | {clients} | {rate:0} | {Micros(0.5):0} | {Micros(0.99):0} | "
-                        + $"{rival}/s | {goal}/s | {1e9 / rate / MachineSpeed.MeasureUnit():0} |"
+                        + $"{rate / rival:0.0} | {goal}/s | {1e9 / rate / MachineSpeed.MeasureUnit():0} |"
                 )
             );
             return latencies.Count > 0;
@@ -110,6 +105,29 @@ internal static class ClosedLoopBench
         finally
         {
             Array.ForEach(members, member => member.Dispose());
+        }
+    }
+
+    /// <summary>Commands per second of DotNext under the same load.</summary>
+    private static async Task<double> RivalAsync(string folder, int clients, TimeSpan budget)
+    {
+        await using var cluster = new DotNextCluster();
+        var (leader, clock, count) = (await cluster.StartAsync(folder), new Stopwatch(), 0L);
+        foreach (var time in new[] { budget / 2, budget })
+        {
+            count = 0;
+            clock.Restart();
+            await Task.WhenAll(Enumerable.Range(0, clients).Select(_ => Task.Run(() => ProposeAsync(time))));
+        }
+
+        return count / clock.Elapsed.TotalSeconds;
+
+        async Task ProposeAsync(TimeSpan time)
+        {
+            for (ReadOnlyMemory<byte> payload = new byte[16]; clock.Elapsed < time; Interlocked.Increment(ref count))
+            {
+                await leader.ReplicateAsync(payload);
+            }
         }
     }
 

@@ -18,18 +18,20 @@ internal static class CoreBench
 
     public static bool Run(bool isSmoke)
     {
-        var budget = TimeSpan.FromSeconds(isSmoke ? 0.1 : 1);
+        var budget = TimeSpan.FromSeconds(isSmoke ? 0.1 : 0.5);
         Console.WriteLine($"raft core, one thread, {PayloadBytes}-byte commands, best of {Runs} runs of {budget.TotalSeconds} s");
+        using var folder = new Start.TemporaryFolder();
+        var rival = isSmoke ? null : EtcdRaft.Build(folder);
         Console.WriteLine(MachineSpeed.Legend);
-        Console.WriteLine("| members | batch | ns/op | op/s | bytes/op | etcd/raft 3.6.0 | goal | units/op |");
+        Console.WriteLine("| members | batch | ns/op | op/s | bytes/op | times as fast as etcd/raft 3.6.0 | goal | units/op |");
         Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
-        var isClean = Measure(2, 1, budget, "1,091 ns", "500 ns");
-        isClean &= Measure(3, 1, budget, "3.83 us", "1.5 us");
-        isClean &= Measure(3, 64, budget, "1.41 M/s", "3 M/s");
-        return isClean & Measure(3, 1024, budget, "1.67 M/s", "4 M/s");
+        var isClean = Measure(2, 1, budget, rival, "500 ns");
+        isClean &= Measure(3, 1, budget, rival, "1.5 us");
+        isClean &= Measure(3, 64, budget, rival, "3 M/s");
+        return isClean & Measure(3, 1024, budget, rival, "4 M/s");
     }
 
-    private static bool Measure(int members, int batch, TimeSpan budget, string rival, string goal)
+    private static bool Measure(int members, int batch, TimeSpan budget, EtcdRaft? rival, string goal)
     {
         var cluster = new LocalCluster(members);
         var entries = new Entry[batch];
@@ -62,7 +64,8 @@ internal static class CoreBench
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"| {members} | {batch} | {best:0.0} | {1e9 / best:#,0} | {perOperation:0.###}{(bytes == 0 ? "" : " FAIL")} | "
-                    + $"{rival} | {goal} | {best / MachineSpeed.MeasureUnit():0.0} |{(isRight ? "" : " WRONG RESULT")}"
+                    + $"{rival?.Measure(members, batch, budget, Runs) / best:0.0} | {goal} | "
+                    + $"{best / MachineSpeed.MeasureUnit():0.0} |{(isRight ? "" : " WRONG RESULT")}"
             )
         );
         return isRight && bytes == 0;

@@ -4,12 +4,15 @@ namespace Wetware.Fuzz.Mutants;
 internal static class GroupMutants
 {
     private const string Outbox = "Host/Services/Queues/Outbox.cs";
+    private const string Splitter = "Host/Services/Queues/Splitter.cs";
     private const string Replicas = "Host/Placement/Replicas.cs";
 
     public static readonly Mutant[] All =
     [
         Bug("outbox-delivered-twice", Outbox, "QueueOperation.Expect(Cursor, revision).In(Target.Group),", ""),
         Bug("outbox-purged-too-far", Outbox, "QueueCommand.Purge(Id, next)", "QueueCommand.Purge(Id, next + 1)"),
+        Bug("split-forgets-dedupe-keys", Splitter, " TransferStep.Fingerprints,", ""),
+        Bug("split-keeps-acked-messages", Splitter, "var from = 0UL;", "var from = step == TransferStep.Messages ? copied : 0;"),
         Bug("partition-moved-with-two-leaders", Replicas, "&& !place.IsFounded", "&& log.Group(place.Id).StoredLast == LogIndex.Zero"),
         Bug(
             "deleted-replica-votes",

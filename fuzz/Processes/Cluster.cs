@@ -109,15 +109,21 @@ internal sealed class Cluster : IDisposable
         );
 
     /// <summary>Adds groups, and creates the queues of the clients in the last two.</summary>
-    public async Task SplitAsync(int groups, string from, string to, CancellationToken stop)
+    public async Task GrowAsync(int groups, string from, string to, CancellationToken stop)
     {
         await using var client = await ConnectAsync(Machines[0]);
-        await client.Session.Groups.SplitAsync(Groups = groups, 3, s_recovery, stop);
+        await client.Session.Groups.GrowAsync(Groups = groups, 3, s_recovery, stop);
         await client.Session.Queues.Placed(QueuePlacement.In(new((ulong)groups))).OpenAsync(from, default, stop);
         await client.Session.Queues.Placed(QueuePlacement.In(new((ulong)groups - 1))).OpenAsync(to, default, stop);
     }
 
-    /// <summary>Waits until the outbox between the queues is empty: a last message goes through it, and then expires.</summary>
+    public async Task<GroupId> GroupOfAsync(string queue, CancellationToken stop)
+    {
+        await using var client = await ConnectAsync(Machines[0]);
+        return (await client.Session.Queues.FindAsync(queue, stop)).Group;
+    }
+
+    /// <summary>Waits until the outboxes for a queue are empty: a last message goes through each, and then expires.</summary>
     public async Task DeliveredAsync(string to, CancellationToken stop)
     {
         if (Groups == 1)
@@ -128,8 +134,13 @@ internal sealed class Cluster : IDisposable
         await using var client = await ConnectAsync(Machines[0]);
         var other = await client.Session.Queues.FindAsync(to, stop);
         var last = new PublishOptions { TimeToLive = TimeSpan.FromMilliseconds(1) };
-        await client.Session.Queues.Transaction(new((ulong)Groups)).Delete("end").Publish(other, default, last).CommitAsync(stop);
-        for (var clock = Stopwatch.StartNew(); await other.StatsAsync(stop) is var stats && stats.Open == stats.Accepted; )
+        var groups = await client.Session.Groups.ListAsync(stop);
+        foreach (var group in groups)
+        {
+            await client.Session.Queues.Transaction(group.Id).Delete("end").Publish(other, default, last).CommitAsync(stop);
+        }
+
+        for (var clock = Stopwatch.StartNew(); await other.StatsAsync(stop) is var stats && stats.Dropped < (ulong)groups.Count; )
         {
             await Task.Delay(clock.Elapsed < s_recovery ? s_interval : throw new ProcessFailure("the outbox is not delivered"), stop);
         }

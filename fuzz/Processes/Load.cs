@@ -32,7 +32,7 @@ internal sealed class Load(Cluster cluster, Prng random)
         await cluster.SettledAsync(stop).ConfigureAwait(false);
         if (Groups > 1)
         {
-            await cluster.SplitAsync(Groups, Clients.Queue, Clients.Other, stop).ConfigureAwait(false);
+            await cluster.GrowAsync(Groups, Clients.Queue, Clients.Other, stop).ConfigureAwait(false);
         }
 
         var (clock, ledger, gaps) = (Stopwatch.StartNew(), new Ledger(), new Gaps(Publishers));

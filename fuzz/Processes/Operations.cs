@@ -290,12 +290,14 @@ internal sealed class Operations
         await OrderAsync("transfer", to.ToString()).ConfigureAwait(false);
     }
 
-    /// <summary>Moves the group of one of the queues, and kills a machine meanwhile.</summary>
+    /// <summary>Moves or splits the group of one of the queues, and kills a machine meanwhile.</summary>
     private async Task MoveGroupAsync()
     {
         var names = Array.ConvertAll(await _cluster.SettledAsync(_end).ConfigureAwait(false), static view => view.Node.ToString());
         _random.Shuffle<string>(names);
-        string[] order = ["group", "move", $"{_cluster.Groups - _random.Between(0, 1)}", .. names[..3]];
+        var queue = _random.Chance(0.5) ? Clients.Queue : Clients.Other;
+        var group = $"{await _cluster.GroupOfAsync(queue, _end).ConfigureAwait(false)}";
+        string[] order = _random.Chance(0.5) ? ["group", "move", group, .. names[..3]] : ["group", "split", group, queue, "--yes"];
         var moving = WwCommand.RunAsync(_cluster.Addresses, order);
         await Task.Delay((int)_random.Below(2 * PauseMillisecondsMax), _end).ConfigureAwait(false);
         await KillAsync(1).ConfigureAwait(false);

@@ -38,7 +38,7 @@ internal sealed class DeliveryHold : IAsyncDisposable
         {
             if (TimeProvider.System.GetElapsedTime(since) > 5 * s_life)
             {
-                throw new WetwareException(FailureReason.Conflict, "another backup is being opened; try again later");
+                throw new WetwareException(FailureReason.Conflict, "another backup or a split is in progress; try again later");
             }
 
             await Task.Delay(s_pause, stop).ConfigureAwait(false);
@@ -97,7 +97,11 @@ internal sealed class DeliveryHold : IAsyncDisposable
     {
         try
         {
-            var command = QueueCommand.Transact(QueueOperation.Expect(Outbox.Hold, revision).In(group), change.In(group));
+            var command = QueueCommand.Transact(
+                QueueOperation.Expect(Outbox.Hold, revision).In(group),
+                QueueOperation.Expect(SplitPlan.Closed, 0).In(group),
+                change.In(group)
+            );
             var status = (await _queues.ExecuteAsync(command, stop).ConfigureAwait(false)).Status;
             QueueFailures.ThrowUnlessOk(status == QueueStatus.KeyChanged ? QueueStatus.Ok : status, "the key of a backup");
             if (status == QueueStatus.Ok)

@@ -3,11 +3,12 @@ using Wetware.Core;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Groups;
 
 /// <summary>Shows the groups to operators, and writes their orders into the directory. Safe for concurrent use.</summary>
-internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, GroupSites sites, QueueHomes homes)
+internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, GroupSites sites, QueueHomes homes, GroupRouter groups)
 {
     /// <summary>Attempts to change the directory while others change it. They take longer than a backup needs to open.</summary>
     private const int AttemptsMax = 300;
@@ -18,6 +19,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
     public async Task<List<GroupInfo>> ListAsync(CancellationToken stop)
     {
         var places = await directory.ReadAsync().ConfigureAwait(false);
+        var split = await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false);
         var queues = (await homes.ListAllAsync(stop).ConfigureAwait(false)).CountBy(static queue => queue.Id.Group).ToDictionary();
         var survey = await peers.SurveyAsync(places.SelectMany(static place => place.Holders), stop).ConfigureAwait(false);
         var (replicas, up) = (survey.ToLookup(static replica => replica.Group), survey.Select(static replica => replica.Node).ToHashSet());
@@ -42,6 +44,8 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
                 Voters = voters,
                 Wanted = wanted,
                 Down = [.. voters.Union(wanted).Where(node => !(voters.Contains(node) ? sound : up).Contains(node))],
+                SplitFrom = split?.Target == id ? split.Source : null,
+                SplitPercent = split?.Target == id ? split.Percent : 0,
                 Queues = queues.GetValueOrDefault(id),
             };
         }
@@ -49,7 +53,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
 
     /// <summary>Adds groups until there are some.</summary>
     /// <exception cref="WetwareException">The numbers are invalid, or the first group has no quorum.</exception>
-    public Task SplitAsync(uint count, int replicas, CancellationToken stop)
+    public Task GrowAsync(uint count, int replicas, CancellationToken stop)
     {
         Require(count is > 0 and <= GroupInfo.GroupsMax, $"a cluster has from 1 to {GroupInfo.GroupsMax} groups");
         Require(replicas is 3 or 5, "a group has 3 or 5 replicas");
@@ -66,11 +70,76 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
                 [
                     .. ids.Select(id =>
                         planner.Add(id, replicas)
-                        ?? throw new WetwareException(FailureReason.Unavailable, "no member is ready for a replica")
+                        ?? throw new WetwareException(FailureReason.Unavailable, "no running member has room for a replica")
                     ),
                 ];
             },
+            [],
             stop
+        );
+    }
+
+    /// <summary>Adds a group, and orders that queues of another one move there. Repeating the order has no effect.</summary>
+    /// <returns>The names of these queues.</returns>
+    /// <exception cref="WetwareException">The groups or the queues do not suit, or a group has no quorum.</exception>
+    public async Task<string[]> SplitAsync(GroupId source, GroupId target, string[] names, int replicas, bool isDry, CancellationToken stop)
+    {
+        Require(source.Value > 0 && source.Value < target.Value, $"there is no group {source}; 'ww group ls' lists them");
+        Require(target.Value <= GroupInfo.GroupsMax, $"a cluster has at most {GroupInfo.GroupsMax} groups");
+        Require(replicas is 3 or 5, "a group has 3 or 5 replicas");
+        var running = await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false);
+        var all = (await groups.AskAsync(QueueQuery.Queues.In(source), stop).ConfigureAwait(false)).Queues;
+        if (running is not null)
+        {
+            Require((running.Source, running.Target) == (source, target), $"group {running.Source} is being split; wait for that");
+            return [.. all.IntersectBy(running.Queues, static queue => queue.Id.Value).Select(static queue => queue.Name)];
+        }
+
+        // A queue that has lost the race for its name is not in the directory.
+        var placed = (await homes.ListAsync().ConfigureAwait(false)).Select(static queue => queue.Id).ToHashSet();
+        var moving = SplitPlan.Choose(
+            all.Where(queue => source == GroupInfo.First || placed.Contains(queue.Id with { Group = source })),
+            names
+        );
+        Require(
+            source != GroupInfo.First || placed.Count + moving.Count <= QueueHomes.PlacedQueuesMax,
+            $"at most {QueueHomes.PlacedQueuesMax} queues can be outside group 1"
+        );
+        if (!isDry)
+        {
+            await ChangeAsync(Add, new SplitPlan(source, target, [.. moving.Select(static queue => queue.Id.Value)]).Start(), stop)
+                .ConfigureAwait(false);
+        }
+
+        return [.. moving.Select(static queue => queue.Name)];
+
+        List<GroupPlace> Add(List<GroupPlace> places, List<Site> members)
+        {
+            Require(target.Value == (ulong)places.Count + 2, "the groups have changed meanwhile; see 'ww group ls'");
+            var place = new Planner(members, places).Add(target, replicas, moving.Sum(static queue => (long)queue.Stats.Bytes));
+            // The queues must not be less safe than they were.
+            var needed = Math.Min(replicas, places.Find(one => one.Id == source)?.Wanted.Length ?? groups.First.Group.Status.Voters.Length);
+            return place?.Wanted.Length >= needed
+                ? [place]
+                : throw new WetwareException(
+                    FailureReason.Exhausted,
+                    $"the new group needs {needed} running members with room for twice its size; see 'ww member ls'"
+                );
+        }
+    }
+
+    /// <summary>Cancels the split that is in progress, if there is one.</summary>
+    /// <exception cref="WetwareException">It is too late, or the first group has no quorum.</exception>
+    public async Task CancelSplitAsync(CancellationToken stop)
+    {
+        var cancel = QueueCommand.Transact(
+            QueueOperation.Expect(SplitPlan.Closed, 0),
+            QueueOperation.Expect(SplitPlan.Moved, 0),
+            QueueOperation.Delete(SplitPlan.Copying)
+        );
+        Require(
+            (await groups.ExecuteAsync(cancel, stop).ConfigureAwait(false)).Status == QueueStatus.Ok,
+            "the split has copied its queues, and cannot be cancelled any more"
         );
     }
 
@@ -108,6 +177,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
                         },
                 ];
             },
+            [],
             stop
         );
     }
@@ -126,12 +196,20 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
         }
     }
 
-    private async Task ChangeAsync(Func<List<GroupPlace>, List<Site>, List<GroupPlace>> change, CancellationToken stop)
+    private async Task ChangeAsync(
+        Func<List<GroupPlace>, List<Site>, List<GroupPlace>> change,
+        QueueOperation[] more,
+        CancellationToken stop
+    )
     {
         var members = await sites.DescribeAsync(await peers.SurveyAsync([], stop).ConfigureAwait(false)).ConfigureAwait(false);
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            if (await directory.WriteAsync(change(await directory.ReadAsync().ConfigureAwait(false), members), stop).ConfigureAwait(false))
+            if (
+                await directory
+                    .WriteAsync(change(await directory.ReadAsync().ConfigureAwait(false), members), more, stop)
+                    .ConfigureAwait(false)
+            )
             {
                 return;
             }

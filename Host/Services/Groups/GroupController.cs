@@ -53,7 +53,9 @@ internal sealed class GroupController(
             survey.ToLookup(static replica => replica.Group),
             await sites.DescribeAsync(survey).ConfigureAwait(false)
         );
-        places = places.ConvertAll(place => GroupPeers.LeaderAmong(replicas[place.Id]) is null ? place with { IsStuck = true } : place);
+        places = places.ConvertAll(place =>
+            GroupPeers.LeaderAmong(replicas[place.Id]) is { } leader ? place with { Bytes = leader.Bytes } : place with { IsStuck = true }
+        );
         var changes = new Planner(members, places).Plan();
         var planned = changes.Select(static place => place.Id).ToHashSet();
         var up = survey.Select(static replica => replica.Node).ToHashSet();
@@ -64,7 +66,7 @@ internal sealed class GroupController(
             .Where(static step => step.First.IsMoving && step.Second.Index > LogIndex.Zero)
             .Select(static step => step.First.SettleAt(step.Second.Index))
             .ToList();
-        if (await directory.WriteAsync(changes.Concat(settled), stop).ConfigureAwait(false))
+        if (await directory.WriteAsync(changes.Concat(settled), [], stop).ConfigureAwait(false))
         {
             changes
                 .FindAll(static place => place.IsMoving)

@@ -44,13 +44,13 @@ internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys)
         return [.. Places.Values];
     }
 
-    /// <summary>Stores entries.</summary>
+    /// <summary>Stores entries, together with further operations.</summary>
     /// <returns>False if one has changed since it was read, or if one is new while a backup is being opened.</returns>
-    public async Task<bool> WriteAsync(IEnumerable<GroupPlace> places, CancellationToken stop)
+    public async Task<bool> WriteAsync(IEnumerable<GroupPlace> places, QueueOperation[] more, CancellationToken stop)
     {
         foreach (var part in places.Chunk(ChangesMax))
         {
-            List<QueueOperation> operations = [QueueOperation.Put(Version.ToArray(), default)];
+            List<QueueOperation> operations = [QueueOperation.Put(Version.ToArray(), default), .. more];
             foreach (var place in part)
             {
                 var key = keys.Key(Prefix + place.Id);

@@ -77,7 +77,7 @@ internal sealed class GroupPeers(
         await Task.WhenAll(awaited).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         stop.ThrowIfCancellationRequested();
         var answers = await Task.WhenAll(asked.Where(static answer => answer.IsCompleted)).ConfigureAwait(false);
-        return [.. answers.SelectMany(static answer => answer), .. loop.Status];
+        return [.. answers.SelectMany(static answer => answer), .. loop.Survey()];
     }
 
     /// <summary>The state of the leader with the latest term; null if no replica leads.</summary>

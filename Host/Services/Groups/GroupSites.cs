@@ -39,6 +39,7 @@ internal sealed class GroupSites(MemberDirectory members, Func<Task<IReadOnlyLis
                 {
                     IsDead = isDead,
                     IsOpen = isUp && !isDead && members.Find(member.Node) is { Votes: true },
+                    FreeBytes = replicas[member.Node].FirstOrDefault()?.FreeBytes ?? 0,
                     Traffic = traffic,
                 }
             );

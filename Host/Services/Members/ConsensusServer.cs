@@ -269,6 +269,9 @@ internal sealed class ConsensusServer(
     public ValueTask SteerAsync(CallContext<Wire.Consensus.SteerParams.Reader, Wire.Consensus.SteerResults.Builder> call) =>
         groups.SteerAsync(peer, call);
 
+    public ValueTask PlacesAsync(CallContext<Wire.Consensus.PlacesParams.Reader, Wire.Consensus.PlacesResults.Builder> call) =>
+        groups.PlacesAsync(call);
+
     public ValueTask CopyAsync(CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call) =>
         groups.CopyAsync(peer, call);
 

@@ -11,7 +11,7 @@ using Wire = Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Members;
 
 /// <summary>Answers the calls of other members about this node's replicas of placement groups. Safe for concurrent use.</summary>
-internal sealed class GroupDesk(RaftLoop loop, GroupRouter router, ClusterBackups backups)
+internal sealed class GroupDesk(RaftLoop loop, GroupRouter router, GroupDirectory directory, ClusterBackups backups)
 {
     public async ValueTask RelayAsync(PeerId peer, CallContext<Wire.Consensus.RelayParams.Reader, Wire.Consensus.RelayResults.Builder> call)
     {
@@ -51,6 +51,19 @@ internal sealed class GroupDesk(RaftLoop loop, GroupRouter router, ClusterBackup
         using var copy = await backups.OpenOwnAsync(Require(peer, call.Params.Group)).ConfigureAwait(false);
         call.Results.SetBackup(copy.Client);
         call.Results.Size = copy.Size;
+    }
+
+    /// <summary>After a recovery, the history is another one, and the replicas of former members may be all that is left.</summary>
+    public async ValueTask PlacesAsync(CallContext<Wire.Consensus.PlacesParams.Reader, Wire.Consensus.PlacesResults.Builder> call)
+    {
+        var members = router.First.Group.Directory;
+        var isRemoved = members.History == call.Params.History && members.IsRetired(new(call.Params.Node));
+        var places = isRemoved ? await directory.ReadAsync().ConfigureAwait(false) : [];
+        var wire = call.Results.InitPlaces(places.Count);
+        for (var i = 0; i < places.Count; i++)
+        {
+            wire.SetData(i, places[i].Encode());
+        }
     }
 
     /// <exception cref="WetwareException">The caller is not a member, or the number is not that of a placement group.</exception>

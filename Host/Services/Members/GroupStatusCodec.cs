@@ -13,7 +13,7 @@ internal static class GroupStatusCodec
     /// <param name="all">Whether to write more than the first group.</param>
     public static void Write(Func<int, StructListBuilder<GroupStatus.Builder>> list, RaftLoop loop, string note, bool all)
     {
-        var groups = loop.Status.Take(all ? int.MaxValue : 1).ToArray();
+        var groups = (all ? loop.Survey() : loop.Status.Take(1)).ToArray();
         var wire = list(groups.Length);
         for (var i = 0; i < groups.Length; i++)
         {
@@ -25,6 +25,7 @@ internal static class GroupStatusCodec
             entry.Commit = status.Commit.Value;
             entry.Applied = status.Applied.Value;
             entry.Digest = status.Digest;
+            (entry.Bytes, entry.FreeBytes) = (status.Bytes, status.FreeBytes);
             entry.Ready = status.IsReady;
             entry.History = loop.Find(status.Group)?.Directory.History ?? 0;
             entry.RepairsUpTo = status.RepairsUpTo.Value;

@@ -67,6 +67,7 @@ internal sealed class MemberAdminServer(
         {
             var (wire, group) = (list[i], all[i]);
             (wire.Id, wire.Leader, wire.Queues) = (group.Id.Value, group.Leader.Value, (uint)group.Queues);
+            (wire.SplitFrom, wire.SplitPercent) = (group.SplitFrom?.Value ?? 0, (byte)group.SplitPercent);
             (wire.IsMoving, wire.IsPinned) = (group.IsMoving, group.IsPinned);
             MessageCodec.Write(wire.InitVoters(group.Voters.Length), group.Voters);
             MessageCodec.Write(wire.InitWanted(group.Wanted.Length), group.Wanted);
@@ -74,8 +75,23 @@ internal sealed class MemberAdminServer(
         }
     }
 
-    public ValueTask SplitAsync(CallContext<MemberAdmin.SplitParams.Reader, MemberAdmin.SplitResults.Builder> call) =>
-        new(groups.SplitAsync(call.Params.Count, call.Params.Replicas, call.Cancellation));
+    public ValueTask GrowAsync(CallContext<MemberAdmin.GrowParams.Reader, MemberAdmin.GrowResults.Builder> call) =>
+        new(groups.GrowAsync(call.Params.Count, call.Params.Replicas, call.Cancellation));
+
+    public async ValueTask SplitAsync(CallContext<MemberAdmin.SplitParams.Reader, MemberAdmin.SplitResults.Builder> call)
+    {
+        var order = call.Params;
+        PeerText.Require("the list of queues", order.Queues.Count, ExceededLimit.Of(Protocol.Queues.QueueLimits.QueuesMax));
+        var names = TextList.Read(order.Queues);
+        Array.ForEach(names, Client.QueueFailures.RequireName);
+        var moving = await groups
+            .SplitAsync(new(order.Group), new(order.Into), names, order.Replicas, order.IsDry, call.Cancellation)
+            .ConfigureAwait(false);
+        TextList.Write(call.Results.InitQueues(moving.Length), moving);
+    }
+
+    public ValueTask CancelSplitAsync(CallContext<MemberAdmin.CancelSplitParams.Reader, MemberAdmin.CancelSplitResults.Builder> call) =>
+        new(groups.CancelSplitAsync(call.Cancellation));
 
     public ValueTask MoveAsync(CallContext<MemberAdmin.MoveParams.Reader, MemberAdmin.MoveResults.Builder> call)
     {

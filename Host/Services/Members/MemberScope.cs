@@ -44,10 +44,23 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
         await members.GroupsAsync(call).ConfigureAwait(false);
     }
 
-    public ValueTask SplitAsync(CallContext<MemberAdmin.SplitParams.Reader, MemberAdmin.SplitResults.Builder> call)
+    public ValueTask GrowAsync(CallContext<MemberAdmin.GrowParams.Reader, MemberAdmin.GrowResults.Builder> call)
     {
         Require(GrantText.Change);
-        return members.SplitAsync(call);
+        return members.GrowAsync(call);
+    }
+
+    public async ValueTask SplitAsync(CallContext<MemberAdmin.SplitParams.Reader, MemberAdmin.SplitResults.Builder> call)
+    {
+        Require(GrantText.Change);
+        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        await members.SplitAsync(call).ConfigureAwait(false);
+    }
+
+    public ValueTask CancelSplitAsync(CallContext<MemberAdmin.CancelSplitParams.Reader, MemberAdmin.CancelSplitResults.Builder> call)
+    {
+        Require(GrantText.Change);
+        return members.CancelSplitAsync(call);
     }
 
     public ValueTask MoveAsync(CallContext<MemberAdmin.MoveParams.Reader, MemberAdmin.MoveResults.Builder> call)

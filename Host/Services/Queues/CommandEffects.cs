@@ -1,5 +1,6 @@
 using Wetware.Capnp;
 using Wetware.Host.Consensus;
+using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues;
@@ -21,6 +22,8 @@ internal static class CommandEffects
                 // A consumer opens its queue with the command that would create it.
                 Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
                 Wire.Command.Which.Transact when !Adds(wire) => SpaceEffect.Drains,
+                Wire.Command.Which.Transfer when (TransferStep)wire.Transfer.Step is TransferStep.Release or TransferStep.Discard =>
+                    SpaceEffect.Clears,
                 _ => SpaceEffect.Fills,
             };
         }

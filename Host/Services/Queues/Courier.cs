@@ -95,6 +95,7 @@ internal sealed class Courier(RaftGroup group, IGroupQueues queues, ILogger logg
             {
                 QueueStatus.Ok => null,
                 QueueStatus.KeyChanged => "a backup is being opened",
+                QueueStatus.QueueMoving => "a split is moving their queue",
                 var status => $"their queue has no room ({status})",
             };
         }

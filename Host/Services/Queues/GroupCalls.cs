@@ -28,8 +28,30 @@ internal static class GroupCalls
     {
         var bytes = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, bytes);
-        var outcome = await queues.SendAsync(new(query.Queue.Group, RequestKind.Query, bytes.WrittenMemory), stop).ConfigureAwait(false);
+        var kind = query.IsStale ? RequestKind.StaleQuery : RequestKind.Query;
+        var outcome = await queues.SendAsync(new(query.Queue.Group, kind, bytes.WrittenMemory), stop).ConfigureAwait(false);
         return QueueCodec.DecodeAnswer(ReplyOf(query.Queue.Group, outcome));
+    }
+
+    /// <summary>All keys with a prefix.</summary>
+    public static async Task<List<KeyValue>> ListAsync(
+        this IGroupQueues queues,
+        GroupId group,
+        ReadOnlyMemory<byte> prefix,
+        CancellationToken stop
+    )
+    {
+        var (all, isReserved) = (new List<KeyValue>(), prefix.Span.StartsWith(QueueLimits.ReservedNames));
+        QueueAnswer page;
+        do
+        {
+            page = await queues
+                .AskAsync(QueueQuery.List(prefix, all.LastOrDefault().Key, 0, isReserved).In(group), stop)
+                .ConfigureAwait(false);
+            all.AddRange(page.Keys);
+        } while (!page.IsLast && page.Keys.Count > 0);
+
+        return all;
     }
 
     public static ReadOnlyMemory<byte> Encode(QueueCommand command)

@@ -28,4 +28,10 @@ internal static partial class Log
 
     [LoggerMessage(533, LogLevel.Warning, "group {Group}: the messages of {Outbox} wait: {Reason}")]
     public static partial void OutboxWaits(ILogger logger, ulong group, string outbox, string reason);
+
+    [LoggerMessage(536, LogLevel.Information, "group {Group} is split: {Count} of its queues are in group {Target} now")]
+    public static partial void GroupSplit(ILogger logger, ulong group, int count, ulong target);
+
+    [LoggerMessage(537, LogLevel.Warning, "the split of group {Group} is cancelled, and its queues stay: {Reason}")]
+    public static partial void SplitCancelled(ILogger logger, ulong group, string reason);
 }

@@ -15,7 +15,7 @@ namespace Wetware.Host.Services.Queues;
 /// many nodes deliver at a time (decision 0531).
 /// </summary>
 /// <param name="Id">The outbox.</param>
-/// <param name="Target">The queue for its messages.</param>
+/// <param name="Target">The queue for its messages. The name of the outbox has the group in which that was created.</param>
 internal sealed record Outbox(QueueId Id, QueueId Target)
 {
     /// <summary>The start of the keys of cursors.</summary>
@@ -63,6 +63,31 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
     /// <exception cref="WetwareException">A group has not answered.</exception>
     public async Task<QueueStatus> DeliverAsync(IGroupQueues queues, ILogger logger, CancellationToken stop)
     {
+        var target = await QueueMove.FollowAsync(queues, Target, isStale: true, stop).ConfigureAwait(false);
+        return await (this with { Target = target }).SendAsync(queues, logger, stop).ConfigureAwait(false);
+    }
+
+    /// <summary>Deletes the outbox of a deleted queue. Its messages end like those in the queue.</summary>
+    public async Task<QueueStatus> DeleteAsync(IGroupQueues queues, ILogger logger, CancellationToken stop)
+    {
+        // A split records a move before it deletes the queue in its former group.
+        if (await QueueMove.FollowAsync(queues, Target, isStale: false, stop).ConfigureAwait(false) != Target)
+        {
+            return QueueStatus.QueueMoving;
+        }
+
+        await queues.ExecuteAsync(QueueCommand.Transact(QueueOperation.Delete(Cursor).In(Target.Group)), stop).ConfigureAwait(false);
+        while ((await queues.ExecuteAsync(QueueCommand.DeleteQueue(Id), stop).ConfigureAwait(false)).Status == QueueStatus.QueueNotEmpty)
+        {
+            await queues.ExecuteAsync(QueueCommand.Purge(Id, ulong.MaxValue), stop).ConfigureAwait(false);
+        }
+
+        Log.OutboxDeleted(logger, Id.Group.Value, NameFor(Target));
+        return QueueStatus.Ok;
+    }
+
+    private async Task<QueueStatus> SendAsync(IGroupQueues queues, ILogger logger, CancellationToken stop)
+    {
         var cursor = (await queues.AskAsync(QueueQuery.Get(Cursor).In(Target.Group), stop).ConfigureAwait(false)).Keys.SingleOrDefault();
         var (next, revision, count) = (OffsetIn(cursor), cursor.Revision, QueueLimits.ScanCountMax);
         while (
@@ -74,7 +99,10 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
             {
                 var end = found[^1].Offset + 1;
                 var reply = await queues.ExecuteAsync(Delivery(revision, found, end), stop).ConfigureAwait(false);
-                if (reply.Status is not (QueueStatus.Ok or QueueStatus.KeyChanged or QueueStatus.QueueUnknown) && found.Count > 1)
+                if (
+                    reply.Status is not (QueueStatus.Ok or QueueStatus.KeyChanged or QueueStatus.QueueUnknown or QueueStatus.QueueMoving)
+                    && found.Count > 1
+                )
                 {
                     // The first messages may be acceptable by themselves.
                     count = (found.Count + 7) / 8;
@@ -101,19 +129,6 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
             await queues.ExecuteAsync(QueueCommand.Purge(Id, next), stop).ConfigureAwait(false);
         }
 
-        return QueueStatus.Ok;
-    }
-
-    /// <summary>Deletes the outbox of a deleted queue. Its messages end like those in the queue.</summary>
-    public async Task<QueueStatus> DeleteAsync(IGroupQueues queues, ILogger logger, CancellationToken stop)
-    {
-        await queues.ExecuteAsync(QueueCommand.Transact(QueueOperation.Delete(Cursor).In(Target.Group)), stop).ConfigureAwait(false);
-        while ((await queues.ExecuteAsync(QueueCommand.DeleteQueue(Id), stop).ConfigureAwait(false)).Status == QueueStatus.QueueNotEmpty)
-        {
-            await queues.ExecuteAsync(QueueCommand.Purge(Id, ulong.MaxValue), stop).ConfigureAwait(false);
-        }
-
-        Log.OutboxDeleted(logger, Id.Group.Value, NameFor(Target));
         return QueueStatus.Ok;
     }
 

@@ -77,17 +77,22 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
     {
         Invariant.Check(operation.Which == Wire.Operation.Which.Enqueue);
         // Reading them checks their types. A malformed message would block the outbox.
-        _ = operation.Enqueue.Payload.Span.Length + operation.Enqueue.Key.Span.Length;
+        var (payload, headers) = (operation.Enqueue.Payload.Span.Length, operation.Enqueue.Headers.Span.Length);
+        PeerText.Require("a message", payload + (headers == 0 ? 0 : sizeof(int) + headers), ExceededLimit.Of(QueueLimits.PayloadBytesMax));
+        PeerText.Require("a message's key", operation.Enqueue.Key.Span.Length, ExceededLimit.Of(QueueLimits.KeyBytesMax));
         using var builder = new MessageBuilder();
         builder.InitRoot<Wire.Operation.Builder>().Raw.CopyFrom(operation.Raw);
         var wrapped = builder.ToArray();
-        PeerText.Require("a message for another group, with its options", wrapped.Length, ExceededLimit.Of(QueueLimits.PayloadBytesMax));
+        PeerText.Require("a message for another group, with its options", wrapped.Length, ExceededLimit.Of(QueueLimits.StoredBytesMax));
         return wrapped;
     }
 
     private async Task<QueueId> OpenAsync(GroupId group, QueueId target, uint account, CancellationToken stop)
     {
-        var create = QueueCodec.ForAccount(GroupCalls.Encode(QueueCommand.CreateQueue(Outbox.NameFor(target), Outbox.Options)), account);
+        // A queue keeps its outbox when it moves, so that the messages stay in order.
+        var moves = (await QueueMove.ListAsync(queues, stop).ConfigureAwait(false)).OrderByDescending(static move => move.To.Group);
+        var origin = moves.Aggregate(target, static (queue, move) => move.To == queue ? move.From : queue);
+        var create = QueueCodec.ForAccount(GroupCalls.Encode(QueueCommand.CreateQueue(Outbox.NameFor(origin), Outbox.Options)), account);
         var reply = await queues.ExecuteAsync(group, create, stop).ConfigureAwait(false);
         if (reply.Status != QueueStatus.Ok)
         {
@@ -109,9 +114,10 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
     {
         foreach (var outbox in Outbox.Among(group, (await queues.AskAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false)).Queues))
         {
-            if ((await queues.AskAsync(QueueQuery.Stats(outbox.Target), stop).ConfigureAwait(false)).Status == QueueStatus.QueueUnknown)
+            var target = await QueueMove.FollowAsync(queues, outbox.Target, isStale: true, stop).ConfigureAwait(false);
+            if ((await queues.AskAsync(QueueQuery.Stats(target), stop).ConfigureAwait(false)).Status == QueueStatus.QueueUnknown)
             {
-                await outbox.DeleteAsync(queues, logger, stop).ConfigureAwait(false);
+                await (outbox with { Target = target }).DeleteAsync(queues, logger, stop).ConfigureAwait(false);
             }
         }
     }

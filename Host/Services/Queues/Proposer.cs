@@ -2,7 +2,6 @@ using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Protocol;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
@@ -20,6 +19,7 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     /// <summary>Then the sender learns the reason, and decides by its own deadline whether to try again.</summary>
     private static readonly TimeSpan s_retriesMax = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
+    private readonly SharedReads _reads = new((time, answer) => loop.ReadAsync(group.Id, time, answer), timeout);
     private readonly Action _abandon = group.AbandonProposals;
     private static readonly TimeSpan s_readingMax = TimeSpan.FromSeconds(1);
 
@@ -52,7 +52,7 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     public async Task<byte[]> QueryAsync(ReadOnlyMemory<byte> query, IStateMachine machine)
     {
         var answer = new ArrayBufferWriter<byte>();
-        await loop.ReadAsync(group.Id, timeout, () => machine.Query(query.Span, answer)).ConfigureAwait(false);
+        await _reads.RunAsync(() => machine.Query(query.Span, answer)).ConfigureAwait(false);
         return answer.WrittenSpan.ToArray();
     }
 
@@ -68,7 +68,7 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     /// Returns the queues of some replicas. Blocks for at most a second until the Raft loop has answered. Must not be called on a loop.
     /// </summary>
     /// <returns>An empty list if the loop does not answer in time or has ended.</returns>
-    public IReadOnlyList<QueueInfo> ReadQueues(QueueReplicas replicas)
+    public IReadOnlyList<QueueSum> ReadQueues(QueueReplicas replicas)
     {
         var answer = loop.CallAsync(group.Id, replicas.ListQueues);
         return Task.WaitAny([answer], s_readingMax) == 0 && answer.IsCompletedSuccessfully ? answer.Result : [];

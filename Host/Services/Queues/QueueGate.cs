@@ -290,6 +290,8 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             case Wire.Query.Which.List:
                 CheckPrefix(wire.List.Prefix.Span);
                 break;
+            case Wire.Query.Which.Transfer:
+                throw new WetwareException(FailureReason.Denied, "only the cluster itself can copy a queue");
             case Wire.Query.Which.Changes:
                 CheckPrefix(wire.Changes.Prefix.Span);
                 break;

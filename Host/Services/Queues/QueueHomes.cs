@@ -16,12 +16,14 @@ namespace Wetware.Host.Services.Queues;
 internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Task<List<GroupId>>> led)
 {
     /// <summary>Queues outside the first group. One answer lists all of them. Creating another one fails.</summary>
-    private const int PlacedQueuesMax = 16_384;
+    public const int PlacedQueuesMax = 16_384;
 
     private const string Prefix = "queues/";
 
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    public static byte[] KeyOf(string queue) => [.. QueueLimits.HomeKeys, .. System.Text.Encoding.UTF8.GetBytes(queue)];
 
     /// <summary>The value of a key.</summary>
     public static byte[] Encode(QueueId queue)
@@ -78,7 +80,11 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
                 );
                 var status = QueueCodec.DecodeReply(reply).Status;
                 var needsKey = group != GroupInfo.First && status is QueueStatus.Ok or QueueStatus.QueueDiffers;
-                if (needsKey ? await EnterAsync(create.Opened, group, stop).ConfigureAwait(false) : status != QueueStatus.QueueElsewhere)
+                if (
+                    needsKey
+                        ? await EnterAsync(create.Opened, group, stop).ConfigureAwait(false)
+                        : status is not (QueueStatus.QueueElsewhere or QueueStatus.QueueMoving)
+                )
                 {
                     return (group, reply);
                 }
@@ -101,18 +107,24 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
     /// <summary>The group of a queue; null if there is no such queue. Removes the key of a deleted one.</summary>
     public async Task<GroupId?> FindAsync(string name, CancellationToken stop)
     {
-        var isFirst = (await queues.AskAsync(QueueQuery.Find(name), stop).ConfigureAwait(false)).Queue is not null;
+        var isFirst = await ExistsAsync(QueueQuery.Find(name), stop).ConfigureAwait(false);
         if (await keys.GetAsync(Prefix + name).ConfigureAwait(false) is { } entry)
         {
             var (id, key) = (Decode(entry.Value.Span), keys.Key(entry.Key));
             // Asked again, because the queue in the first group may have been deleted before the key was written.
-            isFirst = isFirst && (await queues.AskAsync(QueueQuery.Find(name), stop).ConfigureAwait(false)).Queue is not null;
-            if (!isFirst && (await queues.AskAsync(QueueQuery.Stats(id), stop).ConfigureAwait(false)).Status == QueueStatus.Ok)
+            isFirst = isFirst && await ExistsAsync(QueueQuery.Find(name), stop).ConfigureAwait(false);
+            if (!isFirst && await ExistsAsync(QueueQuery.Stats(id), stop).ConfigureAwait(false))
             {
                 return id.Group;
             }
 
-            await keys.CommitAsync([QueueOperation.Expect(key, entry.Revision), QueueOperation.Delete(key)], stop).ConfigureAwait(false);
+            if (
+                !await keys.CommitAsync([QueueOperation.Expect(key, entry.Revision), QueueOperation.Delete(key)], stop)
+                    .ConfigureAwait(false)
+            )
+            {
+                throw new WetwareException(FailureReason.Unavailable, $"queue '{name}' has just changed its group");
+            }
         }
 
         return isFirst ? GroupInfo.First : null;
@@ -131,6 +143,11 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
         }
     }
 
+    private async Task<bool> ExistsAsync(QueueQuery query, CancellationToken stop) =>
+        (await queues.AskAsync(query, stop).ConfigureAwait(false)).Status is not QueueStatus.QueueMoving and var status
+            ? status == QueueStatus.Ok
+            : throw new WetwareException(FailureReason.Unavailable, "a split is moving it; see 'ww group ls'");
+
     private async Task<GroupId> ChooseAsync(CheckedCommand create, GroupId? wanted, HashSet<GroupId> failed, CancellationToken stop)
     {
         if (create.DeadLetters.Length > 0)
@@ -145,11 +162,19 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
                     );
         }
 
+        // The queues of a split keep their numbers, so the new group must not give them to others.
+        var filling = (await SplitPlan.ReadAsync(queues, stop).ConfigureAwait(false))?.Target;
+        if (wanted is not null && wanted == filling)
+        {
+            throw new WetwareException(FailureReason.Unavailable, $"a split is filling group {wanted}; see 'ww group ls'");
+        }
+
         var all = await ListAllAsync(stop).ConfigureAwait(false);
         var (homes, stem) = (all.ToLookup(static queue => queue.Id.Group), create.Opened![..(create.Opened!.LastIndexOf('#') + 1)]);
         // Partitions of one queue keep away from each other.
         var group = wanted
             ?? (await led().ConfigureAwait(false))
+                .Where(one => one != filling)
                 .Append(GroupInfo.First)
                 .MinBy(one =>
                     (

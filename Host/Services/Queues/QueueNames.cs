@@ -6,7 +6,8 @@ namespace Wetware.Host.Services.Queues;
 /// The names of the replicated queues by their numbers. Invariant: a number never gets another name. Safe for concurrent use.
 /// </summary>
 /// <param name="read">Returns all queues, after a linearizable read.</param>
-internal sealed class QueueNames(Func<Task<IReadOnlyList<QueueInfo>>> read)
+/// <param name="moves">Returns the moves of queues, because clients can still use their former numbers.</param>
+internal sealed class QueueNames(Func<Task<IReadOnlyList<QueueInfo>>> read, Func<Task<List<QueueMove>>> moves)
 {
     private volatile Dictionary<QueueId, string> _names = [];
 
@@ -32,9 +33,13 @@ internal sealed class QueueNames(Func<Task<IReadOnlyList<QueueInfo>>> read)
     }
 
     /// <summary>Whether there is a queue with a name.</summary>
-    public async ValueTask<bool> ExistsAsync(string name) => (await LearnAsync().ConfigureAwait(false)).ContainsValue(name);
+    public async ValueTask<bool> ExistsAsync(string name) => (await read().ConfigureAwait(false)).Any(queue => queue.Name == name);
 
     /// <summary>Reads the names of all queues. Those of deleted queues are forgotten.</summary>
-    private async Task<Dictionary<QueueId, string>> LearnAsync() =>
-        _names = (await read().ConfigureAwait(false)).ToDictionary(static known => known.Id, static known => known.Name);
+    private async Task<Dictionary<QueueId, string>> LearnAsync()
+    {
+        var names = (await read().ConfigureAwait(false)).ToDictionary(static known => known.Id, static known => known.Name);
+        (await moves().ConfigureAwait(false)).ForEach(move => names[move.From] = move.Name);
+        return _names = names;
+    }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
+using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wetware.Raft;
@@ -46,17 +47,15 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
         }
     }
 
-    /// <summary>The queues of all machines. Must be called on the loop.</summary>
-    public QueueInfo[] ListQueues() =>
+    /// <summary>The queues of all machines, the oldest of each first. Must be called on the loop.</summary>
+    public QueueSum[] ListQueues() =>
         [
-            .. First.Ask(QueueQuery.Queues).Queues,
-            .. from replica in _placed
-            orderby replica.Key
-            from queue in replica.Value.Machine.Ask(QueueQuery.Queues).Queues
-            select queue with
-            {
-                Id = queue.Id with { Group = replica.Key },
-            },
+            .. from replica in _placed.Select(static one => (Id: one.Key, one.Value.Machine)).Prepend((Id: GroupInfo.First, Machine: First))
+            from queue in replica.Machine.Ask(QueueQuery.Queues).Queues
+            let usage = replica.Machine.Current.UsageOf(queue.Id)
+            where usage is not null
+            orderby queue.Id.Value, replica.Id
+            select new QueueSum(queue.Name, replica.Id, queue.Stats, usage.Value),
         ];
 
     public RaftConfig Configure(RaftConfig config) => _configure(config);

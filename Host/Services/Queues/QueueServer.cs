@@ -78,6 +78,21 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
         }
     }
 
+    public async ValueTask MovesAsync(CallContext<QueueService.MovesParams.Reader, QueueService.MovesResults.Builder> call)
+    {
+        var group = GroupOf(call.Params.Group);
+        using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        var moves = (await QueueMove.ListAsync(queues, CancellationToken.None).ConfigureAwait(false)).FindAll(move =>
+            move.From.Group == group && gate.IsKnown(move.Name)
+        );
+        var list = call.Results.InitHomes(moves.Count);
+        for (var i = 0; i < moves.Count; i++)
+        {
+            var wire = list[i];
+            (wire.Queue, wire.Group) = (moves[i].To.Value, moves[i].To.Group.Value);
+        }
+    }
+
     public async ValueTask QueryAsync(CallContext<QueueService.QueryParams.Reader, QueueService.QueryResults.Builder> call)
     {
         var request = new GroupRequest(

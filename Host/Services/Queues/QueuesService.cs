@@ -10,10 +10,11 @@ namespace Wetware.Host.Services.Queues;
 /// <summary>The replicated queues.</summary>
 internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, ILogger logger) : IService
 {
-    private readonly QueueNames _names = new(async () =>
-        (await queues.AskAsync(QueueQuery.Queues, CancellationToken.None).ConfigureAwait(false)).Queues
+    private readonly QueueNames _names = new(
+        async () => (await queues.AskAsync(QueueQuery.Queues, CancellationToken.None).ConfigureAwait(false)).Queues,
+        () => QueueMove.ListAsync(queues, CancellationToken.None)
     );
-    private readonly QueueNames _placed = new(() => homes.ListAsync());
+    private readonly QueueNames _placed = new(() => homes.ListAsync(), () => QueueMove.ListAsync(queues, CancellationToken.None));
     private readonly Outboxes _outboxes = new(queues, logger);
 
     /// <summary>Returns what any member has no more memory for.</summary>

@@ -63,10 +63,10 @@ internal sealed class ReadyWatch(RaftLoop loop, GroupId group, QueueStateMachine
     }
 
     /// <summary>Takes a place in the line of a queue. Runs on the machine's thread, so that no message is missed.</summary>
-    /// <returns>Whether there is a message already.</returns>
+    /// <returns>Whether there is a message already, or the queue has left.</returns>
     private bool Enter(QueueId queue, LinkedListNode<TaskCompletionSource> place)
     {
-        if (state.Current.Stats(queue)?.Ready > 0)
+        if (state.Current.Stats(queue)?.Ready > 0 || state.Current.HasLeft(queue))
         {
             return true;
         }

@@ -44,6 +44,9 @@ internal static class Command
         /// `transact` that publishes to outboxes.
         /// </summary>
         Across = 8,
+
+        /// <summary>The member transfer.</summary>
+        Transfer = 9,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -92,6 +95,12 @@ internal static class Command
         /// `transact` that publishes to outboxes.
         /// </summary>
         public global::Wetware.Protocol.Queues.Generated.Command.Across.Reader Across => new(_raw);
+
+        /// <summary>Whether transfer is set.</summary>
+        public bool HasTransfer => _raw.GetUInt16(8) == 9 && _raw.HasPointer(0);
+
+        /// <summary>The field transfer.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Transfer.Reader Transfer => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Transfer.Reader>();
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -245,6 +254,36 @@ internal static class Command
             _raw.ClearPointer(1);
             return new(_raw);
         }
+
+        /// <summary>Whether transfer is set.</summary>
+        public bool HasTransfer => _raw.GetUInt16(8) == 9 && _raw.HasPointer(0);
+
+        /// <summary>The field transfer.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Transfer.Builder Transfer => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Transfer.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetTransfer(global::Wetware.Protocol.Queues.Generated.Transfer.Reader value)
+        {
+            _raw.SetUInt16(8, 9);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Transfer.Builder InitTransfer()
+        {
+            _raw.SetUInt16(8, 9);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Transfer.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptTransfer(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(8, 9);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownTransfer() => _raw.GetPointer(0).Disown();
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -649,6 +688,138 @@ internal static class Command
 
             static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
         }
+    }
+}
+
+/// <summary>A step that takes a queue to a new placement group (decision 0532). Only the cluster itself can give it.</summary>
+internal static class Transfer
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xce264cea6e5555bcUL;
+
+    /// <summary>Reads Transfer. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The field step.</summary>
+        public byte Step => _raw.GetUInt8(0);
+
+        /// <summary>The field queue.</summary>
+        public uint Queue => _raw.GetUInt32(1);
+
+        /// <summary>The field from.</summary>
+        public ulong From => _raw.GetUInt64(1);
+
+        /// <summary>The field copied.</summary>
+        public ulong Copied => _raw.GetUInt64(2);
+
+        /// <summary>Whether fields is set.</summary>
+        public bool HasFields => _raw.HasPointer(0);
+
+        /// <summary>The field fields.</summary>
+        public global::Wetware.Capnp.DataReader Fields => _raw.GetPointer(0).GetData();
+
+        /// <summary>Whether payloads is set.</summary>
+        public bool HasPayloads => _raw.HasPointer(1);
+
+        /// <summary>The field payloads.</summary>
+        public global::Wetware.Capnp.DataReader Payloads => _raw.GetPointer(1).GetData();
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Transfer. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>The field step.</summary>
+        public byte Step
+        {
+            get => _raw.GetUInt8(0);
+            set => _raw.SetUInt8(0, value);
+        }
+
+        /// <summary>The field queue.</summary>
+        public uint Queue
+        {
+            get => _raw.GetUInt32(1);
+            set => _raw.SetUInt32(1, value);
+        }
+
+        /// <summary>The field from.</summary>
+        public ulong From
+        {
+            get => _raw.GetUInt64(1);
+            set => _raw.SetUInt64(1, value);
+        }
+
+        /// <summary>The field copied.</summary>
+        public ulong Copied
+        {
+            get => _raw.GetUInt64(2);
+            set => _raw.SetUInt64(2, value);
+        }
+
+        /// <summary>Whether fields is set.</summary>
+        public bool HasFields => _raw.HasPointer(0);
+
+        /// <summary>The field fields.</summary>
+        public global::Wetware.Capnp.DataBuilder Fields => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+        /// <summary>Copies bytes into the field.</summary>
+        public void SetFields(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+        /// <summary>Creates new data of zeros.</summary>
+        public global::Wetware.Capnp.DataBuilder InitFields(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptFields(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownFields() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether payloads is set.</summary>
+        public bool HasPayloads => _raw.HasPointer(1);
+
+        /// <summary>The field payloads.</summary>
+        public global::Wetware.Capnp.DataBuilder Payloads => _raw.GetPointer(1).Get<global::Wetware.Capnp.DataBuilder>();
+
+        /// <summary>Copies bytes into the field.</summary>
+        public void SetPayloads(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetData(value);
+
+        /// <summary>Creates new data of zeros.</summary>
+        public global::Wetware.Capnp.DataBuilder InitPayloads(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptPayloads(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownPayloads() => _raw.GetPointer(1).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Transfer.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 2);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 2)));
     }
 }
 
@@ -1330,7 +1501,7 @@ internal static class Operation
         /// <summary>The active member of the union.</summary>
         public global::Wetware.Protocol.Queues.Generated.Operation.Which Which => (global::Wetware.Protocol.Queues.Generated.Operation.Which)_raw.GetUInt16(4);
 
-        /// <summary>The field queue.</summary>
+        /// <summary>For a key: 0, or a queue that must be in this group, because the key moves with it.</summary>
         public uint Queue => _raw.GetUInt32(0);
 
         /// <summary>The group enqueue.</summary>
@@ -1388,7 +1559,7 @@ internal static class Operation
         /// <summary>The active member of the union.</summary>
         public global::Wetware.Protocol.Queues.Generated.Operation.Which Which => (global::Wetware.Protocol.Queues.Generated.Operation.Which)_raw.GetUInt16(4);
 
-        /// <summary>The field queue.</summary>
+        /// <summary>For a key: 0, or a queue that must be in this group, because the key moves with it.</summary>
         public uint Queue
         {
             get => _raw.GetUInt32(0);
@@ -2209,6 +2380,9 @@ internal enum Status : ushort
 
     /// <summary>The value queueElsewhere.</summary>
     QueueElsewhere = 20,
+
+    /// <summary>The value queueMoving.</summary>
+    QueueMoving = 21,
 }
 
 /// <summary>The struct Reply.</summary>
@@ -2854,6 +3028,9 @@ internal static class Query
 
         /// <summary>The sums of a queue's lanes, and the lanes with the most messages.</summary>
         Lanes = 7,
+
+        /// <summary>Reads a part of a queue. The answer has one entry, with the fields as its headers.</summary>
+        Transfer = 8,
     }
 
     /// <summary>Reads Query. Valid while its message is open.</summary>
@@ -2896,6 +3073,12 @@ internal static class Query
 
         /// <summary>The sums of a queue's lanes, and the lanes with the most messages.</summary>
         public global::Wetware.Protocol.Queues.Generated.Query.Lanes.Reader Lanes => new(_raw);
+
+        /// <summary>Whether transfer is set.</summary>
+        public bool HasTransfer => _raw.GetUInt16(0) == 8 && _raw.HasPointer(0);
+
+        /// <summary>Reads a part of a queue. The answer has one entry, with the fields as its headers.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Transfer.Reader Transfer => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Transfer.Reader>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3045,6 +3228,36 @@ internal static class Query
             _raw.SetUInt32(2, 0);
             return new(_raw);
         }
+
+        /// <summary>Whether transfer is set.</summary>
+        public bool HasTransfer => _raw.GetUInt16(0) == 8 && _raw.HasPointer(0);
+
+        /// <summary>Reads a part of a queue. The answer has one entry, with the fields as its headers.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Transfer.Builder Transfer => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Transfer.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetTransfer(global::Wetware.Protocol.Queues.Generated.Transfer.Reader value)
+        {
+            _raw.SetUInt16(0, 8);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Transfer.Builder InitTransfer()
+        {
+            _raw.SetUInt16(0, 8);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Transfer.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptTransfer(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(0, 8);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownTransfer() => _raw.GetPointer(0).Disown();
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Query.Reader AsReader() => new(_raw.AsReader());
@@ -4031,6 +4244,9 @@ internal static class Answer
             /// <summary>The field retention.</summary>
             public global::Wetware.Protocol.Queues.Generated.Retention.Reader Retention => _raw.GetPointer(2).Get<global::Wetware.Protocol.Queues.Generated.Retention.Reader>();
 
+            /// <summary>The field isUsedWithKeys.</summary>
+            public bool IsUsedWithKeys => _raw.GetBool(33);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -4135,6 +4351,13 @@ internal static class Answer
 
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownRetention() => _raw.GetPointer(2).Disown();
+
+            /// <summary>The field isUsedWithKeys.</summary>
+            public bool IsUsedWithKeys
+            {
+                get => _raw.GetBool(33);
+                set => _raw.SetBool(33, value);
+            }
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.QueueInfo.Reader AsReader() => new(_raw.AsReader());

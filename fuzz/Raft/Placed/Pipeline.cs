@@ -32,21 +32,26 @@ internal sealed class Pipeline
 
     private async Task RunAsync(GroupId to)
     {
-        var created = await InsistAsync(() => _world.ExecuteAsync(QueueCommand.CreateQueue("out", default).In(to), default));
+        var created = await _world.InsistAsync(() => _world.ExecuteAsync(QueueCommand.CreateQueue("out", default).In(to), default));
         _target = created.Queue with { Group = to };
-        foreach (var work in new[] { RepeatAsync(PublishAsync), RepeatAsync(DeliverAsync), RepeatAsync(DeliverAsync) })
+        foreach (var work in new[] { _world.RepeatAsync(PublishAsync), _world.RepeatAsync(DeliverAsync), _world.RepeatAsync(DeliverAsync) })
         {
             await work;
         }
 
         // After one more change of the counter, no late command can take effect.
-        while (await InsistAsync(PublishAsync) != QueueStatus.Ok || await InsistAsync(DeliverAsync) != QueueStatus.Ok)
+        while (await _world.InsistAsync(PublishAsync) != QueueStatus.Ok || await _world.InsistAsync(DeliverAsync) != QueueStatus.Ok)
         {
-            await PauseAsync(1_000);
+            await _world.PauseAsync(1_000);
         }
 
+        await _world.Splits.Work;
+        _target = await _world.InsistAsync(() => QueueMove.FollowAsync(_world, _target, isStale: false, default));
         var count = 0L;
-        while ((await InsistAsync(() => _world.AskAsync(QueueQuery.Scan(_target, (ulong)count, 1_000), default))).Entries is [_, ..] page)
+        while (
+            (await _world.InsistAsync(() => _world.AskAsync(QueueQuery.Scan(_target, (ulong)count, 1_000), default))).Entries
+                is [_, ..] page
+        )
         {
             foreach (var value in page.Select(static message => BitConverter.ToInt64(message.Payload.Span)))
             {
@@ -62,6 +67,8 @@ internal sealed class Pipeline
 
     private async Task<QueueStatus> PublishAsync()
     {
+        // A publisher learns of a split at some time.
+        _target = _world.Agenda.Random.Chance(0.05) ? await QueueMove.FollowAsync(_world, _target, isStale: true, default) : _target;
         var counter = (await _world.AskAsync(QueueQuery.Get(s_counter).In(_from), default)).Keys.SingleOrDefault();
         var (value, bytes) = (counter.Revision == 0 ? 0 : BitConverter.ToInt64(counter.Value.Span), new ArrayBufferWriter<byte>());
         PlacedWorld.Require(value >= Acknowledged, "an acknowledged transaction is lost");
@@ -84,36 +91,4 @@ internal sealed class Pipeline
         Outbox.Among(_from, (await _world.AskAsync(QueueQuery.Queues.In(_from), default)).Queues).SingleOrDefault() is { } outbox
             ? await outbox.DeliverAsync(_world, NullLogger.Instance, default)
             : QueueStatus.Ok;
-
-    private async Task RepeatAsync(Func<Task<QueueStatus>> step)
-    {
-        while (!_world.IsHealing)
-        {
-            await InsistAsync(step);
-            // All clients rest at the same times, so that groups fall asleep.
-            await PauseAsync(_world.Agenda.Now / 10_000_000 % 4 == 3 ? 10_000_000 : 300_000);
-        }
-    }
-
-    private async Task<T> InsistAsync<T>(Func<Task<T>> attempt)
-    {
-        while (true)
-        {
-            try
-            {
-                return await attempt();
-            }
-            catch (WetwareException)
-            {
-                await PauseAsync(100_000);
-            }
-        }
-    }
-
-    private Task PauseAsync(long meanMicros)
-    {
-        var over = new TaskCompletionSource();
-        _world.Agenda.After(meanMicros, over.SetResult);
-        return over.Task;
-    }
 }

@@ -1,16 +1,19 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Fuzz.Disk;
+using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Queue;
 
 namespace Wetware.Fuzz.Raft.Placed;
 
 /// <summary>
-/// Placement groups that move all the time while clients publish across them, power fails and the network splits, in virtual time. The
-/// directory is a table here, which nodes read late. Throws <see cref="SimulationFailure"/> at the first forbidden event.
+/// Placement groups that move and split while clients publish across them, power fails and the network is cut, in virtual time. The
+/// places are a table here, which nodes read late. Throws <see cref="SimulationFailure"/> at the first forbidden event.
 /// </summary>
 internal sealed class PlacedWorld : IGroupQueues
 {
@@ -26,6 +29,7 @@ internal sealed class PlacedWorld : IGroupQueues
     private readonly Dictionary<(GroupId, Term), NodeId> _leaders = [];
     private readonly Dictionary<(GroupId, LogIndex), (ulong Digest, ulong Voters)> _states = [];
     private readonly Pipeline[] _clients;
+    private readonly Task[] _work;
 
     public PlacedWorld(ulong seed)
     {
@@ -38,14 +42,20 @@ internal sealed class PlacedWorld : IGroupQueues
             _nodes[i] = new(this, new((ulong)i + 1), _disks[i] = new(Agenda.Random.Next()) { IsPrompt = true });
         }
 
-        GroupId[] groups = [new(2), new(3)];
-        Array.ForEach(groups, group => _places[group] = new(group, 3, [.. DrawMembers()]));
+        GroupId[] groups = [AddGroup(), AddGroup()];
+        Splits = new(this, groups[0], Agenda.Random.Between(0, 3));
         _clients = [new(this, groups[0], groups[1]), new(this, groups[1], groups[0])];
+        _work = [.. _clients.Select(static client => client.Work), new Worker(this).RunAsync(groups[0]), Splits.Work];
         Repeat(Second / 5, Control);
         Repeat(Second, Strike);
     }
 
     public Agenda Agenda { get; }
+
+    /// <summary>The first group, as a single machine that answers late or not at all.</summary>
+    public OfflineGroup Directory { get; } = new(PayloadOptions.InMemory with { ChunkBytes = 4096 });
+
+    public Splits Splits { get; }
 
     /// <summary>The mean time of a message or a sync, in microseconds.</summary>
     public long Slowness { get; }
@@ -87,7 +97,7 @@ internal sealed class PlacedWorld : IGroupQueues
                 Require(Agenda.Now < deadline, $"no progress 300 s after all faults ended\n{(Agenda.Now < deadline ? "" : Describe())}");
             }
 
-            return _clients.Select(static client => client.Work.Exception?.InnerException).FirstOrDefault(static one => one is not null);
+            return _work.Select(static work => work.Exception?.InnerException).FirstOrDefault(static one => one is not null);
         }
 #pragma warning disable CA1031 // Whatever a bug breaks, it is reported with its seed.
         catch (Exception failure)
@@ -103,6 +113,13 @@ internal sealed class PlacedWorld : IGroupQueues
         {
             throw new SimulationFailure(otherwise);
         }
+    }
+
+    public GroupId AddGroup()
+    {
+        var group = new GroupId((ulong)_places.Count + 2);
+        _places[group] = new(group, 3, [.. DrawMembers()]);
+        return group;
     }
 
     /// <summary>A term has one leader, and an index one state.</summary>
@@ -134,7 +151,16 @@ internal sealed class PlacedWorld : IGroupQueues
     {
         var done = new TaskCompletionSource<Outcome>();
         Agenda.At(Agenda.Now + Second, () => done.TrySetResult(Outcome.Unknown("no answer")));
-        if (_places[request.Group].IsFounded && DrawLeader(request.Group) is { } leader)
+        if (request.Group == GroupInfo.First)
+        {
+            Agenda.After(
+                !IsHealing && Agenda.Random.Chance(0.02) ? 2 * Second : Slowness,
+                request.Kind == RequestKind.Command
+                    ? () => Answer(Outcome.Committed(default, Directory.Apply(request.Bytes.Span)))
+                    : () => Query(Directory.Machine)
+            );
+        }
+        else if (_places[request.Group].IsFounded && DrawLeader(request.Group) is { } leader)
         {
             Transmit(
                 leader.Id,
@@ -159,7 +185,7 @@ internal sealed class PlacedWorld : IGroupQueues
     }
 
     private bool IsInOrder() =>
-        _clients.All(static client => client.Work.IsCompleted)
+        _work.All(static work => work.IsCompleted)
         && _places.Values.All(place => !place.IsMoving && _nodes.All(node => node.IsUp && node.Stores(place.Id) == place.IsAt(node.Id)));
 
     private string Describe() =>
@@ -229,7 +255,7 @@ internal sealed class PlacedWorld : IGroupQueues
 
     private void Strike()
     {
-        var (i, place) = (Agenda.Random.Between(0, NodeCount - 1), _places[new(2 + Agenda.Random.Below(2))]);
+        var (i, place) = (Agenda.Random.Between(0, NodeCount - 1), _places[new(2 + Agenda.Random.Below((ulong)_places.Count))]);
         switch (IsHealing ? -1 : Agenda.Random.Between(0, 9))
         {
             case 0 when _nodes[i].IsUp:

@@ -67,7 +67,7 @@ public sealed class BackupTests : IDisposable
         await FillAsync(node, bytesEach: 50_000);
         if (groups > 1)
         {
-            (await Ww.RunAsync("group", "split", $"{groups}", "--join", node.Address)).Succeeded();
+            (await Ww.RunAsync("group", "grow", $"{groups}", "--join", node.Address)).Succeeded();
         }
 
         var cut = await PipeAsync("| head -c 700001 >");

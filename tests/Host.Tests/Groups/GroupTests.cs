@@ -130,7 +130,7 @@ public sealed class GroupTests
     }
 
     [Fact]
-    public async Task A_sleeping_group_refills_a_disk_from_before_the_split()
+    public async Task A_sleeping_group_refills_a_disk_from_before_it_and_leaves_a_removed_member()
     {
         await using var cluster = new RestartedCluster(s_options);
         await cluster.FoundAsync();
@@ -140,7 +140,7 @@ public sealed class GroupTests
         await cluster.StartAsync(2);
         await cluster.WholeAsync();
         var session = cluster[0].Session;
-        await session.Groups.SplitAsync(2, 3, s_patience, Limit);
+        await session.Groups.GrowAsync(2, 3, s_patience, Limit);
         await session.Keys.In(new(2)).PutAsync("k", default, default, Limit);
         await cluster.UntilAsync(2, _ => cluster[2].Consensus.Loop.Find(new(2)) is { IsAsleep: true });
         await cluster.StopAsync(2);
@@ -149,13 +149,73 @@ public sealed class GroupTests
         await cluster.StartAsync(2);
         await cluster.UntilAsync(2, _ => cluster[2].Groups is [_, { IsReady: true }]);
         Assert.NotNull(await cluster[2].Session.Keys.In(new(2)).GetAsync("k", Limit));
+
+        // A replica that refuses requests, like a diverged one, does not count although its node runs.
+        var third = cluster[2].Groups[0].Node;
+        await session.Groups.MoveAsync(new(2), [cluster[0].Groups[0].Node, cluster[1].Groups[0].Node, third], s_patience, Limit);
+        cluster[2].Consensus.Loop.Find(new(2))!.Supersede("it has diverged");
+        await session.Keys.In(new(2)).PutAsync("k", default, default, Limit);
+        await Processes.Dialogue.UntilAsync(async () => (await session.Groups.ListAsync(Limit))[1].Down.Contains(third));
+
+        await cluster.StopAsync(2);
+        await session.Members.RemoveAsync(third, s_patience, Limit);
+        await cluster.StartAsync(2);
+        await cluster.UntilAsync(2, _ => cluster[2].Consensus.Loop.Find(new(2)) is null);
     }
+
+    [Fact]
+    public async Task A_split_takes_leases_readers_and_outboxes_along_and_leaves_queues_with_keys()
+    {
+        await using var cluster = await StartAsync(1);
+        var (session, queues) = (cluster.Nodes[0].Session, cluster.Nodes[0].Session.Queues);
+        var (parts, tied) = (await queues.OpenPartitionedAsync("parts", 4, default, Limit), await OpenAsync(session, "tied", 1));
+        Assert.All(parts.Partitions, static part => Assert.Equal(1UL, part.Group.Value));
+        Assert.Equal(2, (await SplitAsync(session, 1, new() { IsDryRun = true })).Count);
+        var (dead, jobs) = (
+            await OpenAsync(session, "dead", 1),
+            await OpenAsync(session, "jobs", 1, new(MessagesMax: 2) { DeadLetters = "dead" })
+        );
+        await queues.Transaction().Publish(tied, default).Put("k", default).CommitAsync(Limit);
+        await queues.Transaction().Publish(jobs, default).Publish(parts.Partitions[0], new byte[1_000]).CommitAsync(Limit);
+        Assert.DoesNotContain("tied", await SplitAsync(session, 1, new() { IsDryRun = true }));
+        await queues.Transaction(new(2)).Delete("k").Publish(jobs, "a"u8.ToArray()).Publish(jobs, "b"u8.ToArray()).CommitAsync(Limit);
+        var reader = await queues.OpenReaderAsync(jobs, "audit", default, Limit);
+        await using var lease = await jobs.ConsumeAsync(new() { Prefetch = 1 }, Limit).FirstAsync(Limit);
+        await FailsAsync(FailureReason.NotFound, () => SplitAsync(session, 1, new() { Queues = ["ww/policy"] }));
+
+        var splitting = SplitAsync(session, 1, new() { Queues = ["dead", "parts"] });
+        for (var offset = 0UL; !splitting.IsCompleted; offset++)
+        {
+            Assert.Equal(offset, (await parts.Partitions[1].PublishAsync(default, default, Limit)).Offset);
+        }
+
+        Assert.Equal(6, (await splitting).Count);
+        Assert.Equal(["dead", "jobs"], await SplitAsync(session, 4, new() { Queues = ["jobs"] }));
+        await reader.CommitAsync(0, queues.Transaction().Ack(lease).Publish(tied, "t"u8.ToArray()), Limit);
+        await queues.Transaction(new(2)).Delete("k").Publish(jobs, "c"u8.ToArray()).CommitAsync(Limit);
+        Assert.Equal("abct", await TakeAsync(session, "jobs", 3) + await TakeAsync(session, "tied", 2));
+        Assert.Equal((5UL, dead.Id), (dead.Group.Value, (await OpenAsync(session, "dead", 1)).Id));
+        Assert.Equal(1UL, (await queues.OpenReaderAsync(jobs, "audit", default, Limit)).Position);
+        Assert.Equal(7, (await queues.ListAsync(Limit)).Count);
+        var sums = await cluster.Nodes[0].Consensus.Loop.CallAsync(new(1), cluster.Nodes[0].Consensus.Queues.ListQueues);
+        Assert.Equal(3, sums.Single(static sum => sum.Queue == "jobs").Usage.ReaderLag);
+        Assert.True(
+            sums.Single(static sum => sum.Queue == "parts#1of4").Usage
+                is { MemoryBytes: > 1_000 and < 1_100, DiskBytes: > 1_000 and < 1_100 }
+        );
+
+        await queues.Transaction().Delete("k").Publish(dead, new byte[QueueLimits.PayloadBytesMax]).CommitAsync(Limit);
+        Assert.Equal(QueueLimits.PayloadBytesMax, (await TakeAsync(session, "dead", 1)).Length);
+    }
+
+    private static async Task<IReadOnlyList<string>> SplitAsync(WetwareSession session, ulong group, SplitOptions options) =>
+        (await session.Groups.SplitAsync(new(group), options, s_patience, Limit)).Queues;
 
     private static async Task<LocalCluster> StartAsync(int nodes)
     {
         var cluster = await LocalCluster.StartAsync(nodes, s_options);
         await Task.WhenAll(cluster.Nodes.Select(static node => node.WhenReadyAsync(Limit))).WaitAsync(s_patience, Limit);
-        await cluster.Nodes[0].Session.Groups.SplitAsync(3, 3, s_patience, Limit);
+        await cluster.Nodes[0].Session.Groups.GrowAsync(3, 3, s_patience, Limit);
         return cluster;
     }
 

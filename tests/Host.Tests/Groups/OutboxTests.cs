@@ -58,7 +58,7 @@ public sealed class OutboxTests
     private static void Run(Move[] moves)
     {
         using var world = new World();
-        var (first, second) = (new Courier(world), new Courier(world));
+        var (first, second) = (world.NewCourier(), world.NewCourier());
         Action[] actions =
         [
             world.Publish,
@@ -93,6 +93,8 @@ public sealed class OutboxTests
             Groups[0].Apply(command.AsTask().Result);
         }
 
+        public SteppedNode NewCourier() => new(this, static node => Outbox.DeliverAsync(node, NullLogger.Instance, default));
+
         public void Consume()
         {
             foreach (var message in Groups[1].Machine.Ask(QueueQuery.Scan(Outbox.Target, 0, 1)).Entries)
@@ -114,42 +116,16 @@ public sealed class OutboxTests
         public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
         {
             var (group, answer) = (Groups[(int)request.Group.Value - 1], new ArrayBufferWriter<byte>());
-            if (request.Kind == RequestKind.Query)
+            if (request.Kind != RequestKind.Command)
             {
                 group.Machine.Query(request.Bytes.Span, answer);
             }
 
             return Task.FromResult(
-                Outcome.Committed(default, request.Kind == RequestKind.Query ? answer.WrittenMemory : group.Apply(request.Bytes.Span))
+                Outcome.Committed(default, request.Kind != RequestKind.Command ? answer.WrittenMemory : group.Apply(request.Bytes.Span))
             );
         }
 
         public void Dispose() => Groups.ForEach(static group => group.Dispose());
-    }
-
-    /// <summary>Delivers again and again, one request at each step.</summary>
-    private sealed class Courier(World world) : IGroupQueues
-    {
-        private readonly Queue<(GroupRequest Request, TaskCompletionSource<Outcome> Done)> _asked = new();
-
-        public void Step(bool isLost)
-        {
-            // Without a context, the delivery continues on this thread.
-            SynchronizationContext.SetSynchronizationContext(null);
-            if (_asked.Count == 0)
-            {
-                _ = World.Outbox.DeliverAsync(this, NullLogger.Instance, default);
-            }
-
-            var (request, done) = _asked.Dequeue();
-            var outcome = world.SendAsync(request, default).Result;
-            done.SetResult(isLost ? Outcome.Unknown("lost") : outcome);
-        }
-
-        public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
-        {
-            _asked.Enqueue((request, new()));
-            return _asked.Peek().Done.Task;
-        }
     }
 }

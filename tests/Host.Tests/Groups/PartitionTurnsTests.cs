@@ -10,7 +10,7 @@ public sealed class PartitionTurnsTests
     public void A_fast_publisher_sends_runs_and_a_slow_one_single_messages()
     {
         var time = new FakeTimeProvider();
-        var (turns, counts) = (new PartitionTurns(4, isSpread: true, time), new int[4]);
+        var (turns, counts) = (new PartitionTurns(4, isSpread: static () => true, time), new int[4]);
         for (var i = 0; i < 10_000; i++)
         {
             counts[turns.Next()]++;

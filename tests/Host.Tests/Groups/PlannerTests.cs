@@ -11,6 +11,17 @@ public sealed class PlannerTests
     public void It_comes_to_rest_with_whole_groups_in_different_zones_and_even_nodes() =>
         Property.Check(FsCheck.Fluent.Gen.Choose(0, 99), Run, cases: 30, steps: 12);
 
+    [Fact]
+    public void A_node_gets_only_the_replicas_that_its_disk_can_take()
+    {
+        List<Site> sites = [new(new(1), ""), new(new(2), "") { FreeBytes = 5L << 30 }, new(new(3), "") { FreeBytes = 0 }];
+        var places = Enumerable
+            .Range(2, 6)
+            .Select(static id => new GroupPlace(new((ulong)id), 3, [new(1)]) { Bytes = 1 << 30 }.SettleAt(new(1)));
+        Assert.Equal([new(2), new(2)], new Planner(sites, [.. places]).Plan().SelectMany(static place => place.Coming));
+        Assert.Equal(2, new Planner(sites, []).Add(new(2), 3)!.Wanted.Length);
+    }
+
     private static void Run(int[] events)
     {
         List<Site> sites = [new(new NodeId(1), "0")];

@@ -24,7 +24,21 @@ public sealed class CommandJoinerTests
         Assert.Equal(Callers, _sent.Sum(static command => command.Operations.Count));
         Assert.All(_sent, static command => Assert.All(command.Operations, static operation => Assert.Null(operation.Key)));
         // The first ones were sent at once, and the others together.
-        Assert.Equal(5, _sent.Count);
+        Assert.Equal(3, _sent.Count);
+    }
+
+    [Fact]
+    public async Task Puts_are_joined_unless_they_have_the_same_key()
+    {
+        var joiner = new CommandJoiner(SendAsync);
+        var puts = Enumerable
+            .Range(0, Callers)
+            .Select(static i => QueueCommand.Transact(QueueOperation.Put(new[] { (byte)(i % 10) }, new byte[1])));
+        var replies = Task.WhenAll(puts.Select(put => joiner.ExecuteAsync(put, Stop).AsTask()));
+        _open.SetResult();
+        await replies;
+        Assert.Equal(6, _sent.Count);
+        Assert.All(_sent, static command => Assert.Distinct(command.Operations.Select(static put => put.Key!.Value.Span[0])));
     }
 
     [Theory]
@@ -83,7 +97,7 @@ public sealed class CommandJoinerTests
         payload[0] = 5;
         _open.SetResult();
         await Task.WhenAll(first);
-        Assert.Equal(4, _sent.Count);
+        Assert.Equal(4, _sent.Sum(static command => command.Operations.Count));
     }
 
     private static QueueCommand Publish(int number) => QueueCommand.Transact(QueueOperation.Enqueue(s_queue, new[] { (byte)number }));

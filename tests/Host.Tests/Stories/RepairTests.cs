@@ -33,7 +33,7 @@ public sealed class RepairTests
     {
         await using var cluster = new RestartedCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
-        await cluster[0].Session.Groups.SplitAsync(3, 3, s_patience, Limit);
+        await cluster[0].Session.Groups.GrowAsync(3, 3, s_patience, Limit);
         for (var node = 0; node < 3; node++)
         {
             await cluster[node].Session.Keys.In(new((ulong)node + 1)).PutAsync("key", new byte[1], default, Limit);
@@ -71,7 +71,7 @@ public sealed class RepairTests
         await using (var node = await WetwareNode.StartAsync(fourth, null, Limit))
         {
             await node.WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
-            await cluster[0].Session.Groups.SplitAsync(2, 3, s_patience, Limit);
+            await cluster[0].Session.Groups.GrowAsync(2, 3, s_patience, Limit);
             await cluster[0]
                 .Session.Groups.MoveAsync(
                     new(2),

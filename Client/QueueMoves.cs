@@ -1,0 +1,124 @@
+using System.Collections.Concurrent;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Rpc;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Follows the queues that splits take to other placement groups. A command goes to the next group only after the former one has refused
+/// it, so it still counts once. Safe for concurrent use.
+/// </summary>
+internal sealed class QueueMoves(ISessionSource source)
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
+
+    private readonly Lock _gate = new();
+    private readonly ConcurrentDictionary<GroupId, Task> _asking = new();
+
+    /// <summary>Replaced as a whole, so that the queues of a transaction move together.</summary>
+    private volatile Dictionary<QueueId, GroupId> _next = [];
+
+    /// <summary>Where a queue is, as far as this client knows.</summary>
+    public QueueId Follow(QueueId queue) => Follow(_next, queue);
+
+    /// <summary>Returns the same command if none of its queues has moved.</summary>
+    public QueueCommand Follow(QueueCommand command) => _next is { Count: > 0 } next ? Follow(next, command) : command;
+
+    /// <summary>Looks for queues that were not in their groups.</summary>
+    /// <param name="status">The answer to a request.</param>
+    /// <param name="queues">The queues of the request.</param>
+    /// <param name="since">The time of its first attempt.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>Whether to send it again.</returns>
+    /// <exception cref="WetwareException">The split takes too long.</exception>
+    public async Task<bool> LearnAsync(QueueStatus status, QueueId[] queues, long since, CancellationToken cancellationToken)
+    {
+        Invariant.Check(status is QueueStatus.QueueMoving or QueueStatus.QueueUnknown);
+        var groups = queues.Where(static queue => queue.Value > 0).Select(static queue => queue.Group).Distinct().ToArray();
+        // Callers share a question. The first one may have started before the move.
+        for (var (round, isLast) = (0, false); !isLast && !queues.Any(_next.ContainsKey); round++)
+        {
+            if (status == QueueStatus.QueueMoving)
+            {
+                await Task.Delay(
+                        TimeProvider.System.GetElapsedTime(since) < source.OutageMax ? s_pause : throw QueueFailures.Explain(status, ""),
+                        cancellationToken
+                    )
+                    .ConfigureAwait(false);
+            }
+
+            await Task.WhenAll(groups.Select(Share)).WaitAsync(cancellationToken).ConfigureAwait(false);
+            isLast = status == QueueStatus.QueueMoving ? groups.Length == 0 : round > 0;
+        }
+
+        return status == QueueStatus.QueueMoving || queues.Any(_next.ContainsKey);
+    }
+
+    /// <summary>Whether a queue is in a group, or has come from there.</summary>
+    public async Task<bool> WasInAsync(GroupId group, QueueId queue, CancellationToken cancellationToken)
+    {
+        var former = Follow(queue with { Group = group });
+        while (
+            former.Group < queue.Group && await LearnAsync(QueueStatus.QueueUnknown, [former], 0, cancellationToken).ConfigureAwait(false)
+        )
+        {
+            former = Follow(former);
+        }
+
+        return Follow(former) == Follow(queue);
+    }
+
+    private static QueueId Follow(Dictionary<QueueId, GroupId> next, QueueId queue)
+    {
+        while (next.TryGetValue(queue, out var group))
+        {
+            Invariant.Check(group.Value > queue.Group.Value);
+            queue = queue with { Group = group };
+        }
+
+        return queue;
+    }
+
+    private static QueueCommand Follow(Dictionary<QueueId, GroupId> next, QueueCommand command) =>
+        command.Operations.Any(one => next.ContainsKey(one.Queue))
+            ? QueueCommand.Transact([.. command.Operations.Select(one => one.In(Follow(next, one.Queue).Group))])
+        : next.ContainsKey(command.Queue) ? command.In(Follow(next, command.Queue).Group)
+        : command;
+
+    private Task Share(GroupId group) => _asking.AddOrUpdate(group, AskAsync, (_, last) => last.IsCompleted ? AskAsync(group) : last);
+
+    private Task AskAsync(GroupId group) =>
+        RpcFailures.TranslateAsync(
+            () => source.AskAsync(services => ReadAsync(services, group), CancellationToken.None),
+            CancellationToken.None
+        );
+
+    private async Task<bool> ReadAsync(HeldServices services, GroupId group)
+    {
+        try
+        {
+            using var answer = services.Queue.Moves(group.Value, CancellationToken.None);
+            var homes = (await answer.ConfigureAwait(false)).Homes;
+            lock (_gate)
+            {
+                var next = new Dictionary<QueueId, GroupId>(_next);
+                foreach (var home in homes)
+                {
+                    if (home.Group > group.Value && home.Group <= Protocol.Members.GroupInfo.GroupsMax)
+                    {
+                        next[new(home.Queue) { Group = group }] = new(home.Group);
+                    }
+                }
+
+                _next = next;
+            }
+        }
+        catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
+        {
+            // Nodes of earlier versions move no queues.
+        }
+
+        return true;
+    }
+}

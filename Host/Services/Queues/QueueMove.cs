@@ -1,0 +1,53 @@
+using System.Text;
+using Wetware.Core;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues;
+
+/// <summary>
+/// A key of the first group, which says where a split has taken a queue. Clients and outboxes that know its former group follow it.
+/// Invariant: the new group has a higher number, so moves form no circle.
+/// </summary>
+/// <param name="From">The queue before.</param>
+/// <param name="To">The queue afterwards.</param>
+/// <param name="Name">Its name.</param>
+internal sealed record QueueMove(QueueId From, QueueId To, string Name)
+{
+    public static ReadOnlyMemory<byte> Prefix { get; } = "ww/groups/moves/"u8.ToArray();
+
+    public static byte[] KeyOf(QueueId from) => [.. Prefix.Span, .. Encoding.UTF8.GetBytes($"{from.Group}/{from}")];
+
+    public static QueueMove Decode(KeyValue key)
+    {
+        var value = key.Value.Span;
+        return new(
+            QueueHomes.Decode(value),
+            QueueHomes.Decode(value[sizeof(ulong)..]),
+            Encoding.UTF8.GetString(value[(2 * sizeof(ulong))..])
+        );
+    }
+
+    public static async Task<List<QueueMove>> ListAsync(IGroupQueues queues, CancellationToken stop) =>
+        (await queues.ListAsync(GroupInfo.First, Prefix, stop).ConfigureAwait(false)).ConvertAll(Decode);
+
+    /// <summary>Where a queue is now. A stale read needs no quorum, and may miss the last moves.</summary>
+    public static async Task<QueueId> FollowAsync(IGroupQueues queues, QueueId queue, bool isStale, CancellationToken stop)
+    {
+        while (
+            (await queues.AskAsync(QueueQuery.Get(KeyOf(queue)) with { IsStale = isStale }, stop).ConfigureAwait(false)).Keys is [var key]
+        )
+        {
+            queue = Decode(key).To;
+        }
+
+        return queue;
+    }
+
+    public QueueOperation Put()
+    {
+        Invariant.Check(To.Group.Value > From.Group.Value && To.Value == From.Value);
+        byte[] value = [.. QueueHomes.Encode(From), .. QueueHomes.Encode(To), .. Encoding.UTF8.GetBytes(Name)];
+        return QueueOperation.Put(KeyOf(From), value);
+    }
+}

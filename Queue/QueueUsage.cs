@@ -1,0 +1,61 @@
+using System.Text;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue;
+
+/// <summary>What a queue costs one replica, and how far its readers are behind.</summary>
+/// <param name="MemoryBytes">Its index, its dedupe keys, and its payloads in the cache. These are estimated from a sample.</param>
+/// <param name="DiskBytes">Its part of the stored state, without the log.</param>
+/// <param name="ReaderLag">The offsets that its slowest group of readers has not committed; 0 without readers.</param>
+public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long ReaderLag)
+{
+    /// <summary>Messages whose places are looked up, so that a queue of any size takes microseconds.</summary>
+    private const ulong SamplesMax = 128;
+
+    /// <summary>Groups of readers that are compared, for the same reason. Those with later names are left out.</summary>
+    private const int ReadersMax = 256;
+
+    internal static QueueUsage Of(QueueState state, LiveQueue queue)
+    {
+        const int MessageBytes = 32;
+        const int FingerprintBytes = 16;
+        var (bytes, live, keys) = ((long)queue.Stats.Bytes, (long)queue.Live, (long)(queue.Keys?.Count ?? 0) * FingerprintBytes);
+        var cached = queue.Backlog?.Blocks is { } blocks
+            ? CachedShare(state, blocks.Index, blocks.Next)
+            : CachedShare(state, queue.Index, queue.NextOffset);
+        return new(
+            (live * MessageBytes) + (keys * 3 / 2) + (long)(bytes * cached),
+            bytes + (live * (PayloadRecord.HeaderBytes + SavedMessageFormat.BytesMin)) + keys,
+            LagOf(state, queue)
+        );
+    }
+
+    private static double CachedShare(QueueState state, OffsetIndex index, ulong next)
+    {
+        var (step, cached, all) = (1 + ((next - index.Oldest(next)) / SamplesMax), 0.0, 0.0);
+        for (var slot = index.FindFrom(0); slot != 0; slot = index.FindFrom(state.Messages.OffsetOf(slot) + step))
+        {
+            var place = state.Messages.Read(slot).Payload;
+            all += place.Length;
+            cached += place.Length > 0 && state.Payloads.Chunks[place.Chunk].Bytes is not null ? place.Length : 0;
+        }
+
+        return all == 0 ? 1 : cached / all;
+    }
+
+    private static long LagOf(QueueState state, LiveQueue queue)
+    {
+        var (prefix, least) = (Encoding.UTF8.GetBytes(ReaderKeys.Prefix(Encoding.UTF8.GetString(queue.Name))), queue.Accepted);
+        foreach (
+            var slot in state
+                .Keys.From(prefix, isAfter: false)
+                .TakeWhile(slot => state.KeyBytes.Read(state.Keys[slot].Key).StartsWith(prefix))
+                .Take(ReadersMax)
+        )
+        {
+            least = Math.Min(least, ReaderKeys.Decode(new((uint)queue.Number), state.KeyBytes.Read(state.Keys[slot].Value)) ?? least);
+        }
+
+        return (long)(queue.Accepted - least);
+    }
+}

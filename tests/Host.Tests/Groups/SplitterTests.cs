@@ -1,0 +1,209 @@
+using System.Buffers;
+using Microsoft.Extensions.Logging.Abstractions;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Fuzz.Raft;
+using Wetware.Host.Backup;
+using Wetware.Host.Consensus;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+using Wetware.Testing;
+
+namespace Wetware.Host.Tests.Groups;
+
+/// <summary>A queue that is split off answers like a twin that stays, with any order of the steps of clients and two nodes.</summary>
+public sealed class SplitterTests
+{
+    private static readonly PayloadOptions s_small = PayloadOptions.InMemory with { ChunkBytes = 4096 };
+
+    [Fact]
+    public void Clients_see_no_difference() => Property.Check(FsCheck.Fluent.Gen.Choose(0, 9_999), Run, cases: 30, steps: 200);
+
+    [Fact]
+    public void A_large_queue_moves_in_parts()
+    {
+        using var world = new World();
+        foreach (var numbers in Enumerable.Range(0, 70_000).Chunk(7_000))
+        {
+            world.Both(
+                QueueCommand.Transact([
+                    .. numbers.Select(static n =>
+                        QueueOperation.Enqueue(World.Queue, BitConverter.GetBytes(n), new byte[n == 9 ? 8 << 20 : 1])
+                    ),
+                ])
+            );
+        }
+
+        var node = world.NewNode();
+        while (world.Plan?.IsAt(SplitPlan.Copying) == true)
+        {
+            node.Step(isLost: false);
+        }
+
+        world.Both(QueueCommand.Purge(World.Queue, 30_000));
+        world.Finish();
+        world.Both(
+            QueueCommand.Transact([
+                .. Enumerable
+                    .Range(69_000, 2_000)
+                    .Select(static n => QueueOperation.Enqueue(World.Queue, BitConverter.GetBytes(n), new byte[1])),
+            ])
+        );
+        world.Compare();
+    }
+
+    [Theory]
+    [InlineData(6)]
+    [InlineData(16)]
+    [InlineData(25)]
+    [InlineData(28)]
+    public void A_recovery_completes_or_undoes_it(int steps)
+    {
+        var folder = Directory.CreateTempSubdirectory("ww-test-");
+        using (var key = PeerKey.Create())
+        using (var log = ConsensusStore.Open(folder.FullName, key.Peer, "ww", NullLogger.Instance))
+        using (var world = new World())
+        using (var cluster = new OfflineCluster())
+        {
+            Array.ForEach([0, 20, 40, 60, 4], world.Use);
+            for (var (node, i) = (world.NewNode(), 0); i < steps; i++)
+            {
+                node.Step(isLost: false);
+            }
+
+            cluster.Add(new(1), world.Groups[0]);
+            cluster.Add(new(2), world.Groups[1]);
+            cluster.Continue(log, new MemberInfo(new(1), key.Peer, [], Votes: true), new MemberDirectory(), progress: null);
+            Assert.Null(world.Plan);
+            Assert.Equal(steps > 20, world.Home == world.Groups[1]);
+            world.Compare();
+            world.Groups.RemoveRange(0, 2);
+        }
+
+        folder.Delete(recursive: true);
+    }
+
+    private static void Run(int[] moves)
+    {
+        using var world = new World();
+        SteppedNode[] nodes = [world.NewNode(), world.NewNode()];
+        foreach (var move in moves)
+        {
+            if (move % 20 < 9)
+            {
+                world.Use(move);
+            }
+            else if (move % 20 < 19)
+            {
+                nodes[move % 20 < 12 ? 0 : 1].Step(isLost: move > 9_700);
+            }
+            else
+            {
+                world.Restart(move / 20 % 2);
+            }
+        }
+
+        world.Finish();
+        Array.ForEach(nodes, static node => node.Step(isLost: false));
+        Assert.Same(world.Groups[1], world.Home);
+        world.Compare();
+    }
+
+    /// <summary>The source with the directory, the new group, and the twin. Every request is answered at once.</summary>
+    private sealed class World : IGroupQueues, IDisposable
+    {
+        public static readonly QueueId Queue = new(1);
+        private readonly List<LeaseToken> _leases = [new(0, 1)];
+
+        public World()
+        {
+            Both(QueueCommand.CreateQueue("q", new(Dedupe: true, AttemptsMax: 2)));
+            Groups[0].Execute(QueueCommand.Transact(new SplitPlan(new(1), new(2), [Queue.Value]).Start()));
+        }
+
+        public List<OfflineGroup> Groups { get; } = [new(s_small), new(s_small), new(s_small)];
+
+        public OfflineGroup Home => Groups[Groups[0].Machine.Current.RevisionOf(QueueMove.KeyOf(Queue)) == 0 ? 0 : 1];
+
+        public SplitPlan? Plan => SplitPlan.Decode(Groups[0].List(SplitPlan.Key));
+
+        public void Use(int move)
+        {
+            var (n, lease) = ((uint)move / 20, _leases[^(1 + (move / 20 % Math.Min(3, _leases.Count)))]);
+            var message = QueueOperation.Enqueue(Queue, new[] { (byte)(n % 64) }, BitConverter.GetBytes(n), n % 6 == 0 ? 9_000 + n : 0) with
+            {
+                Group = n % 3,
+                Priority = (byte)(n % 2),
+                Headers = new byte[n % 5],
+                TimeToLiveMilliseconds = n % 7 * 9_000,
+            };
+            Both(
+                (move % 20) switch
+                {
+                    < 4 => QueueCommand.Transact(message),
+                    < 6 => QueueCommand.Lease(Queue, 1, 9_000),
+                    6 => QueueCommand.Transact(QueueOperation.Ack(Queue, lease)),
+                    _ => QueueCommand.Transact(QueueOperation.Nack(Queue, lease, n % 2 * 9_000)),
+                }
+            );
+        }
+
+        public void Both(QueueCommand command)
+        {
+            var bytes = GroupCalls.Encode(command);
+            var reply = Home.Apply(bytes.Span);
+            if (QueueCodec.DecodeReply(reply) is { Status: not QueueStatus.QueueMoving } decoded)
+            {
+                Assert.True(Groups[2].Apply(bytes.Span).Span.SequenceEqual(reply.Span));
+                _leases.AddRange(decoded.Messages.Select(static message => message.Token));
+            }
+        }
+
+        public void Restart(int group)
+        {
+            var snapshot = new ArrayBufferWriter<byte>();
+            Groups[group].Machine.Current.Snapshot(snapshot);
+            Groups[group].Machine.Current.Restore(new BytesInMemory(snapshot.WrittenMemory));
+        }
+
+        public SteppedNode NewNode() =>
+            new(this, static node => Splitter.RunAsync(node, static () => Task.CompletedTask, NullLogger.Instance, default));
+
+        public void Finish() =>
+            Assert.Null(Splitter.RunAsync(this, static () => Task.CompletedTask, NullLogger.Instance, default).Exception);
+
+        /// <summary>Lets time pass, and leases what becomes ready.</summary>
+        public void Compare()
+        {
+            Assert.Single(Groups[..2], static group => group.Machine.Current.Find("q") == Queue);
+            var lease = GroupCalls.Encode(QueueCommand.Lease(Queue, 100, 9_000));
+            for (var time = 0UL; time < 60_000; time += 6_000)
+            {
+                Assert.Equal(Next(Groups[2].Machine.Current, time), Next(Home.Machine.Current, time));
+            }
+
+            (string, QueueStats?) Next(QueueMachine machine, ulong time)
+            {
+                var reply = new ArrayBufferWriter<byte>();
+                machine.Apply(machine.Applied.Next, time, lease.Span, reply);
+                return (Convert.ToHexString(reply.WrittenSpan), machine.Stats(Queue));
+            }
+        }
+
+        public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
+        {
+            var (group, answer) = (Groups[(int)request.Group.Value - 1], new ArrayBufferWriter<byte>());
+            if (request.Kind == RequestKind.Command)
+            {
+                return Task.FromResult(Outcome.Committed(default, group.Apply(request.Bytes.Span)));
+            }
+
+            group.Machine.Query(request.Bytes.Span, answer);
+            return Task.FromResult(Outcome.Committed(default, answer.WrittenMemory));
+        }
+
+        public void Dispose() => Groups.ForEach(static group => group.Dispose());
+    }
+}
