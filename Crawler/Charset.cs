@@ -8,10 +8,12 @@ namespace Wetware.Crawler;
 
 /// <summary>
 /// Determines a page's encoding (WHATWG HTML, section 13.2.3): by its byte order mark, the HTTP header, a meta element, or an XML
-/// declaration, in this order. Otherwise the page is UTF-8 if its bytes show that, and windows-1252 if not.
+/// declaration, in this order. Otherwise the page is UTF-8 if its bytes show that, or what they suggest, or windows-1252.
 /// </summary>
 public static class Charset
 {
+    private static readonly SearchValues<string> s_charset = SearchValues.Create(["charset"], StringComparison.OrdinalIgnoreCase);
+
     /// <summary>The encoding of a page.</summary>
     /// <param name="body">The page's bytes.</param>
     /// <param name="headerCharset">The charset parameter of its Content-Type, or null.</param>
@@ -28,7 +30,7 @@ public static class Charset
             [0, 0x3C, 0, 0x3F, 0, 0x78, ..] => "utf-16be",
             _ => Declared(body, isHtml)?.Name switch
             {
-                null => !isHtml || LooksLikeUtf8(body) ? "utf-8" : "windows-1252",
+                null => !isHtml || LooksLikeUtf8(body) ? "utf-8" : EncodingGuess.Of(body)?.Name ?? "windows-1252",
                 // The page cannot be UTF-16: the declaration was readable as ASCII.
                 "utf-16le" or "utf-16be" => "utf-8",
                 "x-user-defined" => "windows-1252",
@@ -42,13 +44,19 @@ public static class Charset
     {
         var head = Encoding.Latin1.GetString(body[..Math.Min(body.Length, Limits.CharsetPrescanBytes)]).AsSpan();
         // A browser starts again when its parser meets a meta element that the prescan did not reach (section 13.2.3.4).
-        var meta = isHtml ? FromMeta(head, Markup.Prescan) ?? FromMeta(Encoding.Latin1.GetString(body), Markup.Html) : null;
+        var meta = isHtml ? FromMeta(head, Markup.Prescan) ?? FromLateMeta(body) : null;
         return meta ?? (head.StartsWith("<?xml") ? Assigned(head[..(head.IndexOf('>') + 1)], "encoding") : null);
+    }
+
+    private static WebEncoding? FromLateMeta(ReadOnlySpan<byte> body)
+    {
+        using var text = new PooledText(body.Length);
+        return FromMeta(text.Room[..Encoding.Latin1.GetChars(body, text.Room)], Markup.Html);
     }
 
     private static WebEncoding? FromMeta(ReadOnlySpan<char> html, Markup markup)
     {
-        var scanner = new HtmlScanner(html.Contains("charset", StringComparison.OrdinalIgnoreCase) ? html : [], markup);
+        var scanner = new HtmlScanner(html.ContainsAny(s_charset) ? html : [], markup);
         while (scanner.MoveNext())
         {
             var tag = scanner.Tag;

@@ -35,7 +35,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         var (batches, links) = Choose(turn, follows ? found : [], DepthOfLinks(turn.Task, page), pace);
         var item = PageReport.Describe(turn.Task, visit, page, turn.Lease.Attempts, links);
         item = refusal is null ? item : item with { Outcome = PageOutcome.Refused, Error = refusal, Extracted = "" };
-        Count(pace, item, isTrap: twin is not null || (!plan.Request.AllowTraps && Traps.WithoutSession(item.Url) != item.Url));
+        Count(pace, item, isTrap: twin is not null);
         var (archive, early) = page.NoArchive || refusal is not null ? ([], []) : VisitArchive.Of(turn.Task, visit);
         QueueOperation[] end = [Pace(pace), Ack(turn), .. batches[^1], .. archive.Select(Archive), Append(item), .. Rest(visit)];
         return new CrawlDecision(QueueCommand.Transact(end))

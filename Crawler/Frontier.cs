@@ -33,7 +33,7 @@ internal static class Frontier
     {
         var key = url.Key(request.Fetch.Normalize);
         Invariant.Check(key.Length <= QueueLimits.KeyBytesMax);
-        return request.AllowTraps ? key : Traps.WithoutSession(key);
+        return key;
     }
 
     /// <summary>Adds a URL, unless the frontier has seen its key.</summary>

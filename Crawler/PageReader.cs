@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Crawler.Encodings;
 using Wetware.Crawler.Pages;
 using Wetware.Crawler.Urls;
 using Wetware.Protocol.Crawls;
@@ -63,7 +64,8 @@ public static class PageReader
         }
 
         page.Encoding = Charset.Detect(visit.Body.Span, ContentType.CharsetOf(visit.ContentType), type == "text/html");
-        var text = page.Encoding.Decode(visit.Body.Span).AsSpan();
+        using var memory = new PooledText(visit.Body.Length);
+        var text = page.Encoding.Decode(visit.Body.Span, memory.Room);
 
         // Half a URL at the end of a cut body is not a link.
         text = visit.IsCut ? text[..(text.LastIndexOfAny('>', '\n') + 1)] : text;
@@ -80,7 +82,7 @@ public static class PageReader
         }
         else if (type == "text/css")
         {
-            StyleLinks.Read(text.ToString(), page);
+            StyleLinks.Read(text, page);
         }
         else if (ContentType.IsHtml(type) || type == "image/svg+xml" || text.IndexOf("http://www.w3.org/1999/xhtml") >= 0)
         {

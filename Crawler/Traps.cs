@@ -23,10 +23,6 @@ internal static partial class Traps
         : IsCalendar(task.Url.Text, task.Referrer, year) ? "trap: an endless calendar"
         : null;
 
-    /// <summary>Removes the values of session ids, so that a page is fetched once although each link to it has another one.</summary>
-    public static string WithoutSession(string key) =>
-        key.Contains('=', StringComparison.Ordinal) ? Session().Replace(key, "${name}") : key;
-
     /// <summary>Whether a run of segments or parameters follows itself too often. Runs of digits do so in versions and hashes.</summary>
     private static bool Repeats(ReadOnlySpan<char> path, int most)
     {
@@ -66,15 +62,7 @@ internal static partial class Traps
 
     private static int YearOf(Match date) => date.Success ? int.Parse(date.Groups["year"].ValueSpan, CultureInfo.InvariantCulture) : 0;
 
-    // No expression here nests repetitions, so each takes linear time. Common names count only with a value that looks random.
-    [GeneratedRegex(
-        "(?<name>[;?&](jsessionid|phpsessid|aspsessionid[a-z]{8}|oscsid|zenid|cftoken)=)[^&;?/]{8,}"
-            + "|(?<name>[;?&](sid|sessid|session(_?id)?)=)(?=[0-9]*[a-z]+[0-9]+[a-z])[0-9a-z]{24,}",
-        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
-        TimeoutMilliseconds
-    )]
-    private static partial Regex Session();
-
+    // No expression here nests repetitions, so each takes linear time.
     [GeneratedRegex(
         @"((year|yr)=|calendar/|(?<vague>[?&]y=|(events?|agenda)/))(?<year>[12][0-9]{3})\b"
             + @"|(date|day|week|month)=(?<year>(18|19|20)[0-9]{2})[0-9]{2,4}\b"

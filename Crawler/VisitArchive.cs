@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Wetware.Core;
 using Wetware.Protocol.Crawls;
@@ -26,7 +27,7 @@ internal static class VisitArchive
     {
         var url = exchange.Url;
         var earlier = exchange.Status == 304 ? PageVersion.Parse(task.Validators, url.Text) : null;
-        var digest = earlier is null ? Warc.Digest(exchange.Body.Span) : "";
+        var digest = earlier is null ? Warc.Digest(SHA256.HashData(exchange.Body.Span)) : "";
         (string, string?)[] common = [("WARC-Target-URI", url.Text), ("WARC-Date", Warc.Date(visit.FetchedAt))];
         (string, string?)[] own = earlier is null
             ? [("WARC-Payload-Digest", digest), ("WARC-Truncated", exchange.IsCut ? "length" : null)]
@@ -36,12 +37,13 @@ internal static class VisitArchive
                 ("WARC-Refers-To-Target-URI", url.Text),
                 ("WARC-Refers-To-Date", Warc.Date(earlier.FetchedAt)),
             ];
-        var (response, id) = Warc.Record(
+        using var records = new MemoryStream();
+        var id = Warc.Write(records,
             earlier is null ? "response" : "revisit",
             "application/http; msgtype=response",
             [.. common, .. own, ("WARC-Protocol", exchange.Version.Major == 2 ? "h2" : $"http/{exchange.Version}")],
-            [.. Encoding.Latin1.GetBytes(HeadOf(exchange)), .. exchange.Body.Span]
-        );
+            Encoding.Latin1.GetBytes(HeadOf(exchange)), exchange.Body.Span);
+        var responseLength = (int)records.Length;
         common = [.. common, ("WARC-Concurrent-To", id)];
         var asked = $"GET {url.PathAndQuery} HTTP/1.1\r\n{Warc.Lines([("Host", url.Authority), .. exchange.Request])}\r\n";
         var via =
@@ -49,14 +51,10 @@ internal static class VisitArchive
             : task.Referrer.Length > 0 ? task.Referrer
             : null;
         var facts = Warc.Lines([("via", via), ("depth", Warc.Number(task.Depth)), ("fetchTimeMs", Warc.Number(visit.ElapsedMilliseconds))]);
-        byte[] records =
-        [
-            .. response,
-            .. Warc.Record("request", "application/http; msgtype=request", common, Encoding.Latin1.GetBytes(asked)).Bytes,
-            .. Warc.Record("metadata", "application/warc-fields", common, Encoding.UTF8.GetBytes(facts)).Bytes,
-        ];
+        Warc.Write(records, "request", "application/http; msgtype=request", common, Encoding.Latin1.GetBytes(asked));
+        Warc.Write(records, "metadata", "application/warc-fields", common, Encoding.UTF8.GetBytes(facts));
         var type = earlier is null ? ContentType.MediaTypeOf(exchange.Headers.Joined("Content-Type")) : "warc/revisit";
-        return new ArchivedResponse(url.Text, visit.FetchedAt, exchange.Status, type, digest, records, response.Length);
+        return new ArchivedResponse(url.Text, visit.FetchedAt, exchange.Status, type, digest, records.GetBuffer().AsMemory(0, (int)records.Length), responseLength);
     }
 
     /// <summary>The head in the syntax of HTTP/1. Headers that do not describe the stored body are renamed, as Common Crawl does.</summary>

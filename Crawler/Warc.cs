@@ -18,12 +18,15 @@ public static class Warc
     public static byte[] Info(string collection, string? fileName, DateTimeOffset date)
     {
         var fields = Lines([("software", FetchSettings.Default.UserAgent), ("format", "WARC File Format 1.1"), ("isPartOf", collection)]);
-        return Record(
+        using var record = new MemoryStream();
+        Write(
+            record,
             "warcinfo",
             "application/warc-fields",
             [("WARC-Date", Date((ulong)date.ToUnixTimeMilliseconds())), ("WARC-Filename", fileName)],
             Encoding.UTF8.GetBytes(fields)
-        ).Bytes;
+        );
+        return record.ToArray();
     }
 
     /// <summary>The line in a CDXJ index for a response that starts at an offset of a file. An index is sorted by its bytes.</summary>
@@ -42,30 +45,33 @@ public static class Warc
         return $"{Surt(response.Url)} {Date(response.FetchedAt, "yyyyMMddHHmmss")} {fields.ToJsonString()}";
     }
 
-    /// <summary>Makes a record. Its id is a hash of all that it says, so that it needs no random numbers.</summary>
-    internal static (byte[] Bytes, string Id) Record(string type, string contentType, (string, string?)[] fields, ReadOnlySpan<byte> block)
+    /// <summary>Writes a record, and returns its id. That is a hash of all that it says, so that it needs no random numbers.</summary>
+    internal static string Write(MemoryStream output, string type, string contentType, (string, string?)[] fields, ReadOnlySpan<byte> block, ReadOnlySpan<byte> payload = default)
     {
+        using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        digest.AppendData(block);
+        digest.AppendData(payload);
         var head = Lines([
             ("WARC-Type", type),
             .. fields,
-            ("WARC-Block-Digest", Digest(block)),
+            ("WARC-Block-Digest", Digest(digest.GetHashAndReset())),
             ("Content-Type", contentType),
-            ("Content-Length", Number(block.Length)),
+            ("Content-Length", Number(block.Length + payload.Length)),
         ]);
 
         // A UUID of version 8 (RFC 9562, appendix B.2).
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(head));
         (hash[6], hash[8]) = ((byte)((hash[6] & 0x0F) | 0x80), (byte)((hash[8] & 0x3F) | 0x80));
         var id = $"<urn:uuid:{new Guid(hash.AsSpan(0, 16), bigEndian: true)}>";
-        using var member = new MemoryStream();
-        using (var gzip = new GZipStream(member, CompressionLevel.Optimal))
+        using (var gzip = new GZipStream(output, CompressionLevel.Optimal, leaveOpen: true))
         {
             gzip.Write(Encoding.UTF8.GetBytes($"WARC/1.1\r\nWARC-Record-ID: {id}\r\n{head}\r\n"));
             gzip.Write(block);
+            gzip.Write(payload);
             gzip.Write("\r\n\r\n"u8);
         }
 
-        return (member.ToArray(), id);
+        return id;
     }
 
     /// <summary>A line for each field that has a value. A value cannot start another line.</summary>
@@ -74,7 +80,7 @@ public static class Warc
             fields.Where(one => one.Value is not null).Select(one => $"{one.Name}: {one.Value!.Replace('\r', ' ').Replace('\n', ' ')}\r\n")
         );
 
-    internal static string Digest(ReadOnlySpan<byte> bytes) => "sha256:" + Convert.ToHexStringLower(SHA256.HashData(bytes));
+    internal static string Digest(ReadOnlySpan<byte> hash) => "sha256:" + Convert.ToHexStringLower(hash);
 
     internal static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 

@@ -16,7 +16,7 @@ struct FetchSpec {
   # Bits from the lowest: pages, alternates, assets, forms.
 
   normalize @8 :UInt8;
-  # Bits from the lowest: escapes, query, tracking, slash.
+  # Bits from the lowest: escapes, query, tracking, slash, sessions.
 
   sitemaps @9 :Bool;
   cookies @10 :Bool;

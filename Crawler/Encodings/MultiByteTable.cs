@@ -1,4 +1,3 @@
-using System.Text;
 using Wetware.Core;
 using Wetware.Crawler.Tables;
 
@@ -21,9 +20,10 @@ internal sealed class MultiByteTable
         }
     }
 
-    public string Decode(ReadOnlySpan<byte> bytes)
+    /// <summary>Returns the number of characters.</summary>
+    public int Decode(ReadOnlySpan<byte> bytes, Span<char> text)
     {
-        var (text, lead) = (new StringBuilder(bytes.Length), 0);
+        var (length, lead) = (0, 0);
         foreach (var next in bytes)
         {
             if (next >= 0x80 && _rows.ContainsKey((lead << 8) | next))
@@ -34,10 +34,18 @@ internal sealed class MultiByteTable
 
             // An ASCII byte at the end of an invalid sequence is kept.
             var found = lead != 0 && next >= TrailMin ? _rows[lead][next - TrailMin] : null;
-            text.Append(found ?? (lead != 0 || next >= 0x80 ? "\uFFFD" : "")).Append((char)next, found is null && next < 0x80 ? 1 : 0);
+            Append(text, found ?? (lead != 0 || next >= 0x80 ? "\uFFFD" : ""));
+            Append(text, found is null && next < 0x80 ? [(char)next] : []);
             lead = 0;
         }
 
-        return text.Append(lead == 0 ? "" : "\uFFFD").ToString();
+        Append(text, lead == 0 ? "" : "\uFFFD");
+        return length;
+
+        void Append(Span<char> room, ReadOnlySpan<char> part)
+        {
+            part.CopyTo(room[length..]);
+            length += part.Length;
+        }
     }
 }

@@ -52,19 +52,20 @@ public sealed class WebEncoding
     /// <summary>Decodes a text, without its byte order mark. Invalid bytes become U+FFFD.</summary>
     public string Decode(ReadOnlySpan<byte> bytes)
     {
-        if (_upperHalf is null)
-        {
-            return Name switch
-            {
-                "replacement" => bytes.IsEmpty ? "" : "\uFFFD",
-                "big5" or "euc-jp" => Index.Decode(bytes),
-                "gbk" => Labels["gb18030"].Decode(bytes),
-                _ => Codec.GetString(bytes.StartsWith(Codec.Preamble) ? bytes[Codec.Preamble.Length..] : bytes),
-            };
-        }
-
-        return Ascii.IsValid(bytes) ? Encoding.ASCII.GetString(bytes) : string.Create(bytes.Length, bytes, Widen);
+        using var text = new PooledText(bytes.Length);
+        return Decode(bytes, text.Room).ToString();
     }
+
+    /// <summary>Decodes into room for as many characters as there are bytes. No encoding needs more.</summary>
+    internal ReadOnlySpan<char> Decode(ReadOnlySpan<byte> bytes, Span<char> room) =>
+        Name switch
+        {
+            _ when _upperHalf is not null => Widen(room[..bytes.Length], bytes),
+            "replacement" => bytes.IsEmpty ? "" : "\uFFFD",
+            "big5" or "euc-jp" => room[..Index.Decode(bytes, room)],
+            "gbk" => Labels["gb18030"].Decode(bytes, room),
+            _ => room[..Codec.GetChars(bytes.StartsWith(Codec.Preamble) ? bytes[Codec.Preamble.Length..] : bytes, room)],
+        };
 
     /// <summary>
     /// Encodes a text and escapes its bytes. A character that the encoding lacks becomes an escaped character reference (WHATWG URL,
@@ -112,12 +113,15 @@ public sealed class WebEncoding
         return labels.ToDictionary(StringComparer.OrdinalIgnoreCase);
     }
 
-    private void Widen(Span<char> text, ReadOnlySpan<byte> bytes)
+    private ReadOnlySpan<char> Widen(Span<char> text, ReadOnlySpan<byte> bytes)
     {
-        for (var at = 0; at < bytes.Length; at++)
+        Ascii.ToUtf16(bytes, text, out var plain);
+        for (var at = plain; at < bytes.Length; at++)
         {
             text[at] = bytes[at] < 0x80 ? (char)bytes[at] : _upperHalf![bytes[at] - 0x80];
         }
+
+        return text;
     }
 
     private byte[] Encode(string text) =>

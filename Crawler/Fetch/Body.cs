@@ -25,27 +25,28 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
         CancellationToken cancellationToken
     )
     {
-        var buffer = GC.AllocateUninitializedArray<byte>((int)Math.Min(expected ?? (16 << 10), Math.Min(bytesMax, 64 << 10)) + 1);
+        ArraySegment<byte> buffer = GC.AllocateUninitializedArray<byte>((int)Math.Min(expected ?? (16 << 10), Math.Min(bytesMax, 64 << 10)) + 1);
         var count = 0;
         while (
             count <= bytesMax && await stream.ReadAsync(buffer.AsMemory(count), cancellationToken).ConfigureAwait(false) is > 0 and var read
         )
         {
             count += read;
-            if (count == buffer.Length)
+            if (count == buffer.Count && count <= bytesMax)
             {
-                var length = count * 2 < bytesMax ? count * 2 : bytesMax + 1;
-                await (permit?.GrowAsync(length - count, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
-                Array.Resize(ref buffer, length);
+                // Few sizes leave few buffers in the pool.
+                var wanted = (count - 1L) * (count > Limits.SmallBodyBytesMax ? 4 : 2);
+                var length = (int)Math.Min(Math.Max(wanted, count), expected >= count ? Math.Min(expected.Value, bytesMax) : bytesMax) + 1;
+                buffer = permit is null ? Resize(buffer.Array!, length) : await permit.ResizeAsync(buffer, length, cancellationToken).ConfigureAwait(false);
             }
         }
 
         Invariant.Check(count <= bytesMax + 1);
-        return new Body(new ArraySegment<byte>(buffer, 0, Math.Min(count, bytesMax)), count > bytesMax);
+        return new Body(buffer[..Math.Min(count, bytesMax)], count > bytesMax);
     }
 
     /// <summary>Undoes content codings, the last one first (RFC 9110, section 8.4). Returns null if the bytes do not match them.</summary>
-    public async ValueTask<Body?> DecodeAsync(string codings, int bytesMax)
+    public async ValueTask<Body?> DecodeAsync(string codings, int bytesMax, BodyPermit? permit)
     {
         var names = codings.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var most = (int)Math.Min(bytesMax, Math.Max((long)Bytes.Count * Limits.DecompressionRatioMax, Limits.DecompressedBytesMin));
@@ -65,7 +66,7 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
 
                 var decoded = decoder is null
                     ? body
-                    : await ReadAsync(decoder, body.Bytes.Count * 5L, most, permit: null, CancellationToken.None).ConfigureAwait(false);
+                    : await ReadAsync(decoder, body.Bytes.Count * 5L, most, permit, CancellationToken.None).ConfigureAwait(false);
                 var isTruncated = source.IsDrained && decoder is not DecompressionStream && !body.EndsGzipOf(decoded);
                 if (isTruncated && decoded.Bytes.Count == 0)
                 {
@@ -81,6 +82,12 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
         }
 
         return body;
+    }
+
+    private static byte[] Resize(byte[] buffer, int length)
+    {
+        Array.Resize(ref buffer, length);
+        return buffer;
     }
 
     /// <summary>The decoder of gzip always looks for another member. A whole member ends with its length (RFC 1952).</summary>

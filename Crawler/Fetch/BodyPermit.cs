@@ -14,6 +14,7 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
     private static readonly SemaphoreSlim s_decoder = new(1);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
     private static long s_bytes;
+    private readonly List<byte[]> _buffers = [];
     private long _bytes;
     private bool _hasOverdraft;
     private bool _isDecoding;
@@ -28,6 +29,20 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
         }
     }
 
+    /// <summary>Moves bytes to a larger buffer, which is valid as long as the permit. Later visits use it again.</summary>
+    public async Task<ArraySegment<byte>> ResizeAsync(ArraySegment<byte> full, int length, CancellationToken cancellationToken)
+    {
+        await (_isDecoding ? Task.CompletedTask : GrowAsync(length - full.Count, cancellationToken)).ConfigureAwait(false);
+        _buffers.Add(ByteArrays.Rent(length));
+        full.CopyTo(_buffers[^1]);
+        if (_buffers.Remove(full.Array!))
+        {
+            ByteArrays.Return(full.Array!);
+        }
+
+        return new(_buffers[^1], 0, length);
+    }
+
     /// <summary>Waits until a large body may be decoded.</summary>
     public async Task DecodeAsync()
     {
@@ -38,6 +53,8 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
 
     public void Dispose()
     {
+        _buffers.ForEach(ByteArrays.Return);
+        _buffers.Clear();
         Invariant.Check(Interlocked.Add(ref s_bytes, -_bytes) >= 0);
         Invariant.Check((!_hasOverdraft || s_overdraft.Release() == 0) && (!_isDecoding || s_decoder.Release() == 0));
         (_bytes, _hasOverdraft, _isDecoding) = (0, false, false);

@@ -45,10 +45,10 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
     /// <summary>The parser of robots.txt needs one more byte to see that the last line is incomplete.</summary>
     private int BytesMaxOf(FetchRequest request) => request.IsRobots ? Limits.RobotsBytesMax + 1 : settings.BodyBytesMax;
 
-    private static async ValueTask<Body?> UnpackAsync(FetchResponse head, Body sent, bool isSitemap, int most)
+    private static async ValueTask<Body?> UnpackAsync(FetchResponse head, Body sent, bool isSitemap, int most, BodyPermit? permit = null)
     {
-        var decoded = await sent.DecodeAsync(head.Headers.Joined("Content-Encoding"), most).ConfigureAwait(false);
-        return isSitemap && decoded is { IsGzip: true } file ? await file.DecodeAsync("gzip", most).ConfigureAwait(false) : decoded;
+        var decoded = await sent.DecodeAsync(head.Headers.Joined("Content-Encoding"), most, permit).ConfigureAwait(false);
+        return isSitemap && decoded is { IsGzip: true } file ? await file.DecodeAsync("gzip", most, permit).ConfigureAwait(false) : decoded;
     }
 
     private async ValueTask<FetchResponse> DecodeAsync(FetchRequest request, FetchResponse head, string type, Body sent)
@@ -58,7 +58,7 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
         if (most > Limits.SmallBodyBytesMax && (decoded?.IsCut == true || sent.Bytes.Count > Limits.SmallBodyBytesMax))
         {
             await (request.Permit?.DecodeAsync() ?? Task.CompletedTask).ConfigureAwait(false);
-            decoded = await UnpackAsync(head, sent, isSitemap, most).ConfigureAwait(false);
+            decoded = await UnpackAsync(head, sent, isSitemap, most, request.Permit).ConfigureAwait(false);
         }
 
         // A robots.txt that breaks off may have lost the rule that matters.

@@ -16,6 +16,7 @@ internal sealed class Visitor
     private readonly IItemProcessor? _processor;
     private readonly TimeProvider _time = TimeProvider.System;
     private readonly SharedRobots _robots;
+    private readonly SessionPages _sessions = new();
 
     /// <summary>Pages that this node has reached by redirects. The frontier does not know them.</summary>
     private readonly KnownUrls _targets = new();
@@ -58,7 +59,7 @@ internal sealed class Visitor
         var (task, today, started) = (turn.Task, _time.GetUtcNow(), _time.GetTimestamp());
         var at = (ulong)today.ToUnixTimeMilliseconds();
         var problem = site.Rules.Allows(task.Target.PathAndQuery) ? site.Problem : FetchProblem.RobotsDisallow;
-        var trap = _plan.Request.AllowTraps ? null : Traps.Find(task, today.Year);
+        var trap = _plan.Request.AllowTraps ? null : Traps.Find(task, today.Year) ?? _sessions.FindOrAdd(task);
         if (problem != FetchProblem.None || trap is not null)
         {
             var none = new Visit

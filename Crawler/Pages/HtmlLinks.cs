@@ -1,3 +1,4 @@
+using System.Buffers;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Pages;
@@ -5,6 +6,8 @@ namespace Wetware.Crawler.Pages;
 /// <summary>Reads the links, title, language and robots directives of HTML and XHTML.</summary>
 internal static class HtmlLinks
 {
+    private static readonly SearchValues<string> s_base = SearchValues.Create(["<base"], StringComparison.OrdinalIgnoreCase);
+
     public static void Read(ReadOnlySpan<char> html, Markup markup, PageDraft page)
     {
         ReadBase(html, markup, page);
@@ -28,7 +31,7 @@ internal static class HtmlLinks
     /// <summary>The first base element also applies to the links before it.</summary>
     private static void ReadBase(ReadOnlySpan<char> html, Markup markup, PageDraft page)
     {
-        var scanner = new HtmlScanner(html.Contains("<base", StringComparison.OrdinalIgnoreCase) ? html : [], markup);
+        var scanner = new HtmlScanner(html.ContainsAny(s_base) ? html : [], markup);
         while (scanner.MoveNext())
         {
             if (scanner.Tag.Is("base") && !scanner.IsForeign && scanner.Tag["href"] is { } reference)

@@ -12,11 +12,20 @@ internal static partial class StyleLinks
     )]
     private static partial Regex Reference { get; }
 
-    public static void Read(string? css, PageDraft page)
+    public static void Read(ReadOnlySpan<char> css, PageDraft page)
     {
-        for (var match = Reference.Match(css ?? ""); match.Success; match = match.NextMatch())
+        if (css.IsEmpty)
         {
-            page.Add(LinkKinds.Assets, match.Groups["url"] is { Success: true } url ? url.Value : null);
+            return;
+        }
+
+        // Only a match becomes a string, because a style sheet can be large.
+        foreach (var match in Reference.EnumerateMatches(css))
+        {
+            if (css[match.Index] != '/' && match.Length <= Limits.ReferenceCharactersMax)
+            {
+                page.Add(LinkKinds.Assets, Reference.Match(css.Slice(match.Index, match.Length).ToString()).Groups["url"].Value);
+            }
         }
     }
 }

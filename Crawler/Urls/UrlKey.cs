@@ -9,7 +9,8 @@ internal static class UrlKey
     public static string Of(string origin, ReadOnlySpan<char> pathAndQuery, UrlNormalization rules)
     {
         Invariant.Check(pathAndQuery[0] == '/');
-        var parts = (rules.HasFlag(UrlNormalization.Escapes) ? Percent.Normalize(pathAndQuery) : pathAndQuery.ToString()).Split('?', 2);
+        var text = rules.HasFlag(UrlNormalization.Escapes) ? Percent.Normalize(pathAndQuery) : pathAndQuery.ToString();
+        var parts = (rules.HasFlag(UrlNormalization.Sessions) ? SessionIds.Remove(text) : text).Split('?', 2);
         var path = rules.HasFlag(UrlNormalization.Slash) ? "/" + parts[0][1..].TrimEnd('/') : parts[0];
         var parameters = parts.Length == 1 ? [] : parts[1].Split('&');
         if (rules.HasFlag(UrlNormalization.Tracking))

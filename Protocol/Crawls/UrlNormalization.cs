@@ -18,4 +18,7 @@ public enum UrlNormalization
 
     /// <summary>Slashes at the end of the path.</summary>
     Slash = 8,
+
+    /// <summary>The values of session ids, such as jsessionid and PHPSESSID.</summary>
+    Sessions = 16,
 }

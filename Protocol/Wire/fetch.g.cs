@@ -53,7 +53,7 @@ public static class FetchSpec
         /// <summary>Bits from the lowest: pages, alternates, assets, forms.</summary>
         public byte Follow => _raw.GetUInt8(1);
 
-        /// <summary>Bits from the lowest: escapes, query, tracking, slash.</summary>
+        /// <summary>Bits from the lowest: escapes, query, tracking, slash, sessions.</summary>
         public byte Normalize => _raw.GetUInt8(2);
 
         /// <summary>The field sitemaps.</summary>
@@ -191,7 +191,7 @@ public static class FetchSpec
             set => _raw.SetUInt8(1, value);
         }
 
-        /// <summary>Bits from the lowest: escapes, query, tracking, slash.</summary>
+        /// <summary>Bits from the lowest: escapes, query, tracking, slash, sessions.</summary>
         public byte Normalize
         {
             get => _raw.GetUInt8(2);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using Wetware.Bench.Start;
 using Wetware.Client;
 using Wetware.Protocol.Crawls;
@@ -73,7 +74,7 @@ internal static class CrawlBench
                 var (count, pause) = (parsed.GetValue(pages), TimeSpan.FromMilliseconds(parsed.GetValue(delay)));
                 for (var run = 0; run < parsed.GetValue(runs); run++)
                 {
-                    var sites = Enumerable.Range(0, parsed.GetValue(hosts)).Select(_ => new GeneratedHost(count, pause));
+                    var sites = Sites(parsed.GetValue(hosts), count, pause);
                     await CrawlAsync(node, [.. sites], parsed.GetValue(all), stop);
                     if (parsed.GetValue(python) is { } program)
                     {
@@ -88,6 +89,18 @@ internal static class CrawlBench
             }
         );
         return command;
+    }
+
+    /// <summary>Sites share a port on Linux. Its search for a free port takes milliseconds once thousands are taken.</summary>
+    private static IEnumerable<GeneratedHost> Sites(int count, int pages, TimeSpan delay)
+    {
+        var first = new GeneratedHost(pages, delay);
+        yield return first;
+        for (var i = 1; i < count; i++)
+        {
+            var own = new IPEndPoint(new IPAddress([127, (byte)(1 + (i >> 16)), (byte)(i >> 8), (byte)i]), new Uri(first.Root).Port);
+            yield return new GeneratedHost(pages, delay, OperatingSystem.IsLinux() ? own : null);
+        }
     }
 
     private static async Task RivalAsync(string name, string program, string[] arguments, int pages, CancellationToken stop)

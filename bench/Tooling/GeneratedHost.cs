@@ -23,10 +23,11 @@ internal sealed class GeneratedHost : IDisposable
 
     /// <param name="pages">The number of its pages.</param>
     /// <param name="delay">The Crawl-delay in its robots.txt.</param>
-    public GeneratedHost(int pages, TimeSpan delay)
+    /// <param name="endPoint">Where it listens; null for any port of 127.0.0.1.</param>
+    public GeneratedHost(int pages, TimeSpan delay, IPEndPoint? endPoint = null)
     {
         (Pages, Delay) = (pages, delay);
-        _listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        _listener.Bind(endPoint ?? new IPEndPoint(IPAddress.Loopback, 0));
         _listener.Listen();
         Root = $"http://{_listener.LocalEndPoint}/";
         _ = AcceptAsync();

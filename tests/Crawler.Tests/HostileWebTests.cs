@@ -81,6 +81,24 @@ public class HostileWebTests
         Assert.Equal(FetchProblem.ProtocolBroken, (await FetchAsync(bytes)).Problem);
 
     [Fact]
+    public async Task A_site_with_a_new_session_on_each_page_is_crawled_to_its_end()
+    {
+        using var server = new RawServer(request =>
+            Response(Html, request.Split(' ', '?')[1] switch
+            {
+                "/" => Link("a") + Link("a"),
+                "/a" => Link("b"),
+                _ => Link("a"),
+            })
+        );
+        var results = (await CrawlAsync(server.Url(), new())).Values;
+        Assert.Equal(4, results.Count(item => item.Outcome == PageOutcome.Page));
+        Assert.Equal(2, results.Count(item => item.Error.StartsWith("trap: a new session", StringComparison.Ordinal)));
+
+        static string Link(string page) => $"<a href=/{page}?PHPSESSID={Guid.NewGuid():N}>";
+    }
+
+    [Fact]
     public async Task Robots_and_the_server_see_a_link_as_it_was_written()
     {
         using var server = new RawServer(request =>

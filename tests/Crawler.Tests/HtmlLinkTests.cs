@@ -177,6 +177,22 @@ public class HtmlLinkTests
         Assert.Equal(head + text, Charset.Detect(body, header).Decode(body));
     }
 
+    [Theory]
+    [InlineData(1251, "Добро пожаловать на страницу нашей городской библиотеки")]
+    [InlineData(20866, "Добро пожаловать на страницу нашей городской библиотеки")]
+    [InlineData(932, "図書館のホームページへようこそ。新しい本を紹介しています。")]
+    [InlineData(50220, "図書館のホームページへようこそ")]
+    [InlineData(936, "欢迎来到我们的图书馆网站，这里有很多新书可以阅读。")]
+    [InlineData(1250, "Vítejte na stránkách naší městské knihovny, kde si můžete přečíst nové příběhy")]
+    [InlineData(1252, "La bibliothèque a été fermée cet été, à côté de l’école")]
+    [InlineData(1252, "© £1 – £2 – £3 – £4 – “all” »")]
+    public void Guesses_an_undeclared_encoding(int codePage, string text)
+    {
+        var html = $"<script>{new string('x', 9000)}</script><p>{text}</p>";
+        var body = CodePagesEncodingProvider.Instance.GetEncoding(codePage)!.GetBytes(html);
+        Assert.Equal(html, Charset.Detect(body, null).Decode(body));
+    }
+
     [Fact]
     public void Any_bytes_are_some_page() => Property.Check(Gen.ArrayOf(Gen.Choose(0, 255).Select(b => (byte)b)), bytes =>
         {

@@ -207,8 +207,12 @@ public class PolicyTests
     [InlineData("/story?sid=100000000000000000000000000#", false)]
     [InlineData("/talk?session_id=keynote-202#", false)]
     [InlineData("/talks?session_id=#", false)]
-    public void Session_ids_make_no_new_url(string url, bool isSame) =>
-        Assert.Equal(isSame, Frontier.KeyOf(Plain, Url(url.Replace('#', '1'))) == Frontier.KeyOf(Plain, Url(url.Replace('#', '2'))));
+    public void Session_ids_are_ignored_only_on_request(string url, bool isSame)
+    {
+        var (one, other) = (Url(url.Replace('#', '1')), Url(url.Replace('#', '2')));
+        Assert.NotEqual(Frontier.KeyOf(Plain, one), Frontier.KeyOf(Plain, other));
+        Assert.Equal(isSame, one.Key(UrlNormalization.Sessions) == other.Key(UrlNormalization.Sessions));
+    }
 
     [Fact]
     public void Only_a_page_with_nearly_the_same_text_is_similar()

@@ -1,0 +1,67 @@
+using UtfUnknown;
+
+namespace Wetware.Crawler.Encodings;
+
+/// <summary>Guesses a legacy encoding from the frequencies of characters (WHATWG HTML, section 13.2.3.2, step 8).</summary>
+internal static class EncodingGuess
+{
+    /// <summary>Bytes of text that decide. The rest of a page costs no time.</summary>
+    private const int SampleBytesMax = 2048;
+
+    /// <summary>Bytes of the ASCII text around other characters that count too. Latin alphabets differ in such pairs.</summary>
+    private const int ContextBytesMax = 40;
+
+    /// <summary>Bytes outside ASCII below which a guess is worse than the default.</summary>
+    private const int EvidenceBytesMin = 8;
+
+    /// <summary>The detector's confidence, from 0 to 1, below which a guess is ignored.</summary>
+    private const float ConfidenceMin = 0.3f;
+
+    /// <summary>The same for Latin alphabets, which resemble the default.</summary>
+    private const float LatinConfidenceMin = 0.7f;
+
+    /// <summary>Returns null if the bytes say too little.</summary>
+    public static WebEncoding? Of(ReadOnlySpan<byte> html)
+    {
+        var sample = Sample(html);
+        if (sample.Count(static one => one >= 0x80) < EvidenceBytesMin)
+        {
+            return sample.Length == 0 && html.IndexOf("\e$B"u8) >= 0 ? WebEncoding.Find("iso-2022-jp") : null;
+        }
+
+        var guesses =
+            from guess in CharsetDetector.DetectFromBytes(sample).Details ?? []
+            let encoding = WebEncoding.Find(Usual(guess.EncodingName))
+            where encoding is not null && guess.Confidence >= ConfidenceMin
+            select guess.Confidence < LatinConfidenceMin && encoding.Decode([0xE9]) == "\u00E9" ? null : encoding;
+        return guesses.FirstOrDefault();
+    }
+
+    /// <summary>The encoding that the web uses for nearly the same letters.</summary>
+    private static string Usual(string name) =>
+        name switch
+        {
+            "iso-8859-13" => "windows-1257",
+            "iso-8859-8" => "windows-1255",
+            "x-mac-cyrillic" => "windows-1251",
+            "cp949" => "euc-kr",
+            _ => name,
+        };
+
+    /// <summary>The passages that are not ASCII, without the markup between them.</summary>
+    private static byte[] Sample(ReadOnlySpan<byte> html)
+    {
+        var sample = new List<byte>();
+        while (sample.Count < SampleBytesMax && html.IndexOfAnyInRange<byte>(0x80, 0xFF) is >= 0 and var first)
+        {
+            html = html[Math.Max(first - ContextBytesMax, html[..first].LastIndexOfAny("<>\"\n"u8) + 1)..];
+            var length = (int)Math.Min((uint)html.IndexOfAny("<>\"\n"u8), Math.Min(html.Length, SampleBytesMax));
+            sample.AddRange(html[..length]);
+            sample.Add((byte)' ');
+            html = html[length..];
+        }
+
+        // The last passage can end inside a character, which a blank would make invalid.
+        return [.. sample.SkipLast(1)];
+    }
+}
