@@ -101,7 +101,7 @@ public static class Limits
     internal const int SmallBodyBytesMax = 1 << 20;
 
     /// <summary>Bytes of all downloads of a process, besides the first 64 KiB of each. Then all but one wait.</summary>
-    internal const int DownloadBytesMax = 32 << 20;
+    internal const int DownloadBytesMax = 48 << 20;
 
     /// <summary>Characters that the wildcards of a robots.txt search for one URL: some milliseconds. Then the URL is forbidden.</summary>
     internal const int RobotsSearchCharactersMax = 4 << 20;

@@ -38,11 +38,14 @@ internal static class VisitArchive
                 ("WARC-Refers-To-Date", Warc.Date(earlier.FetchedAt)),
             ];
         using var records = new MemoryStream();
-        var id = Warc.Write(records,
+        var id = Warc.Write(
+            records,
             earlier is null ? "response" : "revisit",
             "application/http; msgtype=response",
             [.. common, .. own, ("WARC-Protocol", exchange.Version.Major == 2 ? "h2" : $"http/{exchange.Version}")],
-            Encoding.Latin1.GetBytes(HeadOf(exchange)), exchange.Body.Span);
+            Encoding.Latin1.GetBytes(HeadOf(exchange)),
+            exchange.Body.Span
+        );
         var responseLength = (int)records.Length;
         common = [.. common, ("WARC-Concurrent-To", id)];
         var asked = $"GET {url.PathAndQuery} HTTP/1.1\r\n{Warc.Lines([("Host", url.Authority), .. exchange.Request])}\r\n";
@@ -54,7 +57,15 @@ internal static class VisitArchive
         Warc.Write(records, "request", "application/http; msgtype=request", common, Encoding.Latin1.GetBytes(asked));
         Warc.Write(records, "metadata", "application/warc-fields", common, Encoding.UTF8.GetBytes(facts));
         var type = earlier is null ? ContentType.MediaTypeOf(exchange.Headers.Joined("Content-Type")) : "warc/revisit";
-        return new ArchivedResponse(url.Text, visit.FetchedAt, exchange.Status, type, digest, records.GetBuffer().AsMemory(0, (int)records.Length), responseLength);
+        return new ArchivedResponse(
+            url.Text,
+            visit.FetchedAt,
+            exchange.Status,
+            type,
+            digest,
+            records.GetBuffer().AsMemory(0, (int)records.Length),
+            responseLength
+        );
     }
 
     /// <summary>The head in the syntax of HTTP/1. Headers that do not describe the stored body are renamed, as Common Crawl does.</summary>

@@ -46,7 +46,14 @@ public static class Warc
     }
 
     /// <summary>Writes a record, and returns its id. That is a hash of all that it says, so that it needs no random numbers.</summary>
-    internal static string Write(MemoryStream output, string type, string contentType, (string, string?)[] fields, ReadOnlySpan<byte> block, ReadOnlySpan<byte> payload = default)
+    internal static string Write(
+        MemoryStream output,
+        string type,
+        string contentType,
+        (string, string?)[] fields,
+        ReadOnlySpan<byte> block,
+        ReadOnlySpan<byte> payload = default
+    )
     {
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         digest.AppendData(block);
@@ -63,7 +70,7 @@ public static class Warc
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(head));
         (hash[6], hash[8]) = ((byte)((hash[6] & 0x0F) | 0x80), (byte)((hash[8] & 0x3F) | 0x80));
         var id = $"<urn:uuid:{new Guid(hash.AsSpan(0, 16), bigEndian: true)}>";
-        using (var gzip = new GZipStream(output, CompressionLevel.Optimal, leaveOpen: true))
+        using (var gzip = new GZipStream(output, payload.IsEmpty ? CompressionLevel.Fastest : CompressionLevel.Optimal, leaveOpen: true))
         {
             gzip.Write(Encoding.UTF8.GetBytes($"WARC/1.1\r\nWARC-Record-ID: {id}\r\n{head}\r\n"));
             gzip.Write(block);

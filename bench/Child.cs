@@ -45,15 +45,15 @@ internal sealed class Child : IDisposable
         return start;
     }
 
+    /// <summary>The command that starts this program, with or without the dotnet host.</summary>
+    public static string[] Self =>
+        string.Equals(Path.GetFileNameWithoutExtension(Environment.ProcessPath), "dotnet", StringComparison.OrdinalIgnoreCase)
+            ? [Environment.ProcessPath!, typeof(Child).Assembly.Location]
+            : [Environment.ProcessPath!];
+
     private static ProcessStartInfo Again(IEnumerable<string> arguments, bool isOneOfMany)
     {
-        var host = Environment.ProcessPath ?? throw new InvalidOperationException("the path of this process is unknown");
-        var start = new ProcessStartInfo(host);
-        if (Path.GetFileNameWithoutExtension(host).Equals("dotnet", StringComparison.OrdinalIgnoreCase))
-        {
-            start.ArgumentList.Add(typeof(Child).Assembly.Location);
-        }
-
+        var start = new ProcessStartInfo(Self[0], Self[1..]);
         foreach (var argument in arguments)
         {
             start.ArgumentList.Add(argument);

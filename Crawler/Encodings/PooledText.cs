@@ -1,14 +1,13 @@
 using System.Runtime.InteropServices;
-using Wetware.Core;
 
 namespace Wetware.Crawler.Encodings;
 
 /// <summary>A decoded page in borrowed memory. As a string, each page would leave twice its size as garbage.</summary>
 internal readonly ref struct PooledText(int charactersMax)
 {
-    private readonly byte[] _memory = ByteArrays.Rent(charactersMax * sizeof(char));
+    private readonly byte[] _memory = PageBuffers.Rent(charactersMax * sizeof(char));
 
     public Span<char> Room => MemoryMarshal.Cast<byte, char>(_memory.AsSpan());
 
-    public void Dispose() => ByteArrays.Return(_memory);
+    public void Dispose() => PageBuffers.Return(_memory);
 }

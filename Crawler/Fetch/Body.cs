@@ -16,7 +16,7 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
 
     public bool IsGzip => Bytes.AsSpan() is [0x1F, 0x8B, ..];
 
-    /// <summary>Reads a stream. The buffer grows with the bytes that arrive, not with those that a server announces.</summary>
+    /// <summary>Reads a stream. The length that a server announces counts only after the first 64 KiB have arrived.</summary>
     public static async ValueTask<Body> ReadAsync(
         Stream stream,
         long? expected,
@@ -25,7 +25,9 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
         CancellationToken cancellationToken
     )
     {
-        ArraySegment<byte> buffer = GC.AllocateUninitializedArray<byte>((int)Math.Min(expected ?? (16 << 10), Math.Min(bytesMax, 64 << 10)) + 1);
+        ArraySegment<byte> buffer = GC.AllocateUninitializedArray<byte>(
+            (int)Math.Min(expected ?? (16 << 10), Math.Min(bytesMax, 64 << 10)) + 1
+        );
         var count = 0;
         while (
             count <= bytesMax && await stream.ReadAsync(buffer.AsMemory(count), cancellationToken).ConfigureAwait(false) is > 0 and var read
@@ -34,10 +36,11 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
             count += read;
             if (count == buffer.Count && count <= bytesMax)
             {
-                // Few sizes leave few buffers in the pool.
-                var wanted = (count - 1L) * (count > Limits.SmallBodyBytesMax ? 4 : 2);
-                var length = (int)Math.Min(Math.Max(wanted, count), expected >= count ? Math.Min(expected.Value, bytesMax) : bytesMax) + 1;
-                buffer = permit is null ? Resize(buffer.Array!, length) : await permit.ResizeAsync(buffer, length, cancellationToken).ConfigureAwait(false);
+                var wanted = expected >= count ? expected.Value : 4L << int.Log2(count);
+                var length = (int)Math.Min(wanted, bytesMax) + 1;
+                buffer = permit is null
+                    ? Resize(buffer.Array!, length)
+                    : await permit.ResizeAsync(buffer, length, cancellationToken).ConfigureAwait(false);
             }
         }
 

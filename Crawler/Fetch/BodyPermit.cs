@@ -33,11 +33,11 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
     public async Task<ArraySegment<byte>> ResizeAsync(ArraySegment<byte> full, int length, CancellationToken cancellationToken)
     {
         await (_isDecoding ? Task.CompletedTask : GrowAsync(length - full.Count, cancellationToken)).ConfigureAwait(false);
-        _buffers.Add(ByteArrays.Rent(length));
+        _buffers.Add(PageBuffers.Rent(length));
         full.CopyTo(_buffers[^1]);
         if (_buffers.Remove(full.Array!))
         {
-            ByteArrays.Return(full.Array!);
+            PageBuffers.Return(full.Array!);
         }
 
         return new(_buffers[^1], 0, length);
@@ -53,7 +53,7 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
 
     public void Dispose()
     {
-        _buffers.ForEach(ByteArrays.Return);
+        _buffers.ForEach(PageBuffers.Return);
         _buffers.Clear();
         Invariant.Check(Interlocked.Add(ref s_bytes, -_bytes) >= 0);
         Invariant.Check((!_hasOverdraft || s_overdraft.Release() == 0) && (!_isDecoding || s_decoder.Release() == 0));
@@ -62,7 +62,8 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
 
     private bool TryCharge(int bytes)
     {
-        if (Interlocked.Add(ref s_bytes, bytes) > Limits.DownloadBytesMax)
+        // Large bodies leave half of the budget to ordinary pages.
+        if (Interlocked.Add(ref s_bytes, bytes) > Limits.DownloadBytesMax / (_bytes + bytes > Limits.SmallBodyBytesMax ? 2 : 1))
         {
             Interlocked.Add(ref s_bytes, -bytes);
             return false;

@@ -7,7 +7,9 @@ internal static partial class SessionIds
 {
     /// <summary>Their values; empty if there are none.</summary>
     public static string Of(string url) =>
-        url.Contains('=', StringComparison.Ordinal) ? string.Concat(Session().Matches(url).Select(id => id.Value[id.Groups["name"].Length..])) : "";
+        url.Contains('=', StringComparison.Ordinal)
+            ? string.Concat(Session().Matches(url).Select(id => id.Value[id.Groups["name"].Length..]))
+            : "";
 
     /// <summary>The URL without their values.</summary>
     public static string Remove(string url) => Session().Replace(url, "${name}");

@@ -11,7 +11,7 @@ internal sealed record Peer(string[] Command)
     private static readonly bool s_canPin = File.Exists("/usr/bin/taskset");
 
     /// <summary>This program.</summary>
-    public static Peer Ours => new([Environment.ProcessPath!, Environment.GetCommandLineArgs()[0], "rpc"]);
+    public static Peer Ours => new([.. Child.Self, "rpc"]);
 
     /// <summary>The C++ implementation, compiled if necessary. Null, with a note, if that is not possible.</summary>
     public static Peer? BuildCpp() =>

@@ -9,6 +9,7 @@ namespace Wetware.Bench.Rpc;
 internal static class TlsBench
 {
     private const int WarmUp = 2_000;
+    private const int Rounds = 15;
     private static TimeSpan s_warmUp;
 
     public static async Task<int> RunAsync(bool isSmoke)
@@ -32,8 +33,7 @@ internal static class TlsBench
             Row(string.Join(' ', load), await LoadAsync(plain, load), await LoadAsync(secured, load));
         }
 
-        Row("ping of bare sockets", BareSockets.Ping(50_000 / scale).ToString(CultureInfo.InvariantCulture), "");
-        Row("stream 65536 of a bare SslStream", "", BareSockets.StreamTls(65536, 15_000 / scale).ToString(CultureInfo.InvariantCulture));
+        await CompareAsync(plain, secured, scale);
         Row(
             "connect and first call, resumed: p50 / p99 us",
             await HandshakesAsync(plain, 500 / scale),
@@ -41,6 +41,35 @@ internal static class TlsBench
         );
         Row("managed bytes per ping, both ends", await BytesAsync(plain, 20_000 / scale), await BytesAsync(secured, 20_000 / scale));
         return 0;
+    }
+
+    private static async Task CompareAsync(SecurePair plain, SecurePair secured, int scale)
+    {
+        var (pings, pieces, calls) = (8_000 / scale, 2_000 / scale, $"{80_000 / scale}");
+        Row("ping, against bare sockets", await RatioAsync(plain, ["ping", $"{pings}"], _ => Task.FromResult(BareSockets.Ping(pings))), "");
+        Row(
+            "conc 64, against plain",
+            "",
+            await RatioAsync(secured, ["conc", "64", calls], load => Loads.RunAsync(plain.Bench, load, TimeSpan.Zero))
+        );
+        Row(
+            "stream 65536, against a bare SslStream",
+            "",
+            await RatioAsync(secured, ["stream", "65536", $"{65536 * pieces}"], _ => Task.FromResult(BareSockets.StreamTls(65536, pieces)))
+        );
+    }
+
+    /// <summary>The median of short rounds in turns, because the speed of a virtual machine changes within seconds.</summary>
+    private static async Task<string> RatioAsync(SecurePair pair, string[] load, Func<string[], Task<Report>> rival)
+    {
+        var ratios = new double[Rounds];
+        for (var i = 0; i < Rounds; i++)
+        {
+            ratios[i] = (await rival(load)).Elapsed / (await Loads.RunAsync(pair.Bench, load, TimeSpan.Zero)).Elapsed;
+        }
+
+        Array.Sort(ratios);
+        return ratios[Rounds / 2].ToString("0.00 x", CultureInfo.InvariantCulture);
     }
 
     private static void Row(string what, string plain, string secured) => Console.WriteLine($"| {what} | {plain} | {secured} |");

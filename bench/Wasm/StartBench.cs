@@ -99,11 +99,7 @@ internal static class StartBench
         try
         {
             File.WriteAllBytes(path, bytes);
-            var cold = smoke
-                ? []
-                : Best(() =>
-                    NativeRun.Output(Environment.ProcessPath!, [typeof(StartBench).Assembly.Location, "wasm", "--cold", path])?.Split('\n')
-                );
+            var cold = smoke ? [] : Best(() => NativeRun.Output(Child.Self[0], [.. Child.Self[1..], "wasm", "--cold", path])?.Split('\n'));
             var eager = smoke ? [] : Best(() => NodeRun.Lines(Script, [path], s_eager));
             var lazy = smoke ? [] : Best(() => NodeRun.Lines(Script, [path]));
             var cache = new ModuleCache(1L << 30);

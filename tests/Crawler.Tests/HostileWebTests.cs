@@ -84,12 +84,15 @@ public class HostileWebTests
     public async Task A_site_with_a_new_session_on_each_page_is_crawled_to_its_end()
     {
         using var server = new RawServer(request =>
-            Response(Html, request.Split(' ', '?')[1] switch
-            {
-                "/" => Link("a") + Link("a"),
-                "/a" => Link("b"),
-                _ => Link("a"),
-            })
+            Response(
+                Html,
+                request.Split(' ', '?')[1] switch
+                {
+                    "/" => Link("a") + Link("a"),
+                    "/a" => Link("b"),
+                    _ => Link("a"),
+                }
+            )
         );
         var results = (await CrawlAsync(server.Url(), new())).Values;
         Assert.Equal(4, results.Count(item => item.Outcome == PageOutcome.Page));
