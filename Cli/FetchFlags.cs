@@ -68,7 +68,7 @@ internal sealed class FetchFlags
         Add<string[]>(
             "--normalize",
             "rules",
-            "Differences between URLs to ignore: escapes, query (its order), tracking (utm_*), slash (at the end), sessions. [default: none]",
+            "Differences of URLs to ignore: escapes, query (its order), tracking (utm_*), slash (at the end), sessions. [default: none]",
             (all, value) => all with { Normalize = Names<UrlNormalization>(value) }
         );
         Add<bool>("--archive", null, "Keep requests and responses in the cluster, for 'ww results --format warc'.", (all, value) =>
