@@ -34,6 +34,17 @@ public sealed class RomTests : IDisposable
     }
 
     [Fact]
+    public async Task A_program_ends_when_its_reader_leaves_and_at_its_time_limit_if_the_reader_stalls()
+    {
+        using var unread = Ww.Start(Ww.StartInfo(["run", "--processes-wall-time-max", "300ms", Rom("worker"), "flood", "1000000"]));
+        using var left = Ww.Start(Ww.StartInfo(["run", Rom("worker"), "flood", "1000000"]));
+        left.StandardOutput.Close();
+        await Task.WhenAll(unread.WaitForExitAsync(CancellationToken.None), left.WaitForExitAsync(CancellationToken.None))
+            .WaitAsync(Patience.Limit, TestContext.Current.CancellationToken);
+        Assert.Equal((134, OperatingSystem.IsWindows() ? 0 : 141), (unread.ExitCode, left.ExitCode));
+    }
+
+    [Fact]
     public async Task A_program_runs_on_a_node_with_its_session_and_is_listed_and_killed()
     {
         await _node.StartAsync();

@@ -16,7 +16,8 @@ namespace Wetware.Host.Tests.Processes;
 [Collection(nameof(QuotaTests))]
 public abstract class GuestSessionTests : IAsyncDisposable
 {
-    private const int SessionMax = 12;
+    // So a fork bomb needs two batches of kills.
+    private const int SessionMax = Wetware.Host.Services.Processes.Limits.KillsMax + 6;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
     private readonly ProcessTable _table;
