@@ -38,7 +38,7 @@ internal static class BlobCommand
             {
                 await using var content = parsed.GetValue(file) is { Length: > 0 } path and not "-"
                     ? File.OpenRead(path)
-                    : Console.OpenStandardInput();
+                    : StandardInput.Open();
                 var cid = await client.Session.Blobs.PutAsync(
                     content,
                     parsed.GetValue(hash) == "blake3" ? ContentHash.Blake3 : ContentHash.Sha256,

@@ -131,7 +131,7 @@ internal static class ChannelCommand
             yield break;
         }
 
-        using var input = new StreamReader(Console.OpenStandardInput(), Encoding.UTF8);
+        using var input = new StreamReader(StandardInput.Open(), Encoding.UTF8);
         while (await input.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
         {
             yield return Encoding.UTF8.GetBytes(line);

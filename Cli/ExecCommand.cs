@@ -129,7 +129,7 @@ internal static class ExecCommand
             session,
             request with
             {
-                Input = Console.OpenStandardInput(),
+                Input = StandardInput.Open(),
                 Output = new ProgramOutput(),
                 Error = new ProgramOutput(isError: true),
             },

@@ -51,7 +51,7 @@ internal static class PublishCommand
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         if (lines)
         {
-            using var input = new StreamReader(Console.OpenStandardInput(), Encoding.UTF8);
+            using var input = new StreamReader(StandardInput.Open(), Encoding.UTF8);
             while (await input.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
             {
                 await PublishAsync(connector, client, topic, Encoding.UTF8.GetBytes(line), cancellationToken).ConfigureAwait(false);

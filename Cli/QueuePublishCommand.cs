@@ -84,7 +84,7 @@ internal static class QueuePublishCommand
         CancellationToken cancellationToken
     )
     {
-        using var input = new StreamReader(Console.OpenStandardInput(), Encoding.UTF8);
+        using var input = new StreamReader(StandardInput.Open(), Encoding.UTF8);
         var (duplicates, refused, number) = (0L, 0L, 0L);
         CommandException? wrong = null;
         var next = input.ReadLineAsync(cancellationToken).AsTask();

@@ -104,7 +104,7 @@ internal static class RunCommand
     private static ProcessRequest WithStreams(ProcessRequest request) =>
         request with
         {
-            Input = Console.OpenStandardInput(),
+            Input = StandardInput.Open(),
             Output = new ProgramOutput(),
             Error = new ProgramOutput(isError: true),
         };

@@ -14,7 +14,7 @@ internal static class UrlList
     {
         try
         {
-            return path == "-" ? new StreamReader(Console.OpenStandardInput()) : new StreamReader(path);
+            return path == "-" ? new StreamReader(StandardInput.Open()) : new StreamReader(path);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {

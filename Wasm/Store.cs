@@ -152,6 +152,13 @@ public sealed unsafe class Store : IDisposable
         _depth++;
     }
 
+    /// <summary>Bytes of stack that the running guests use. For a host function.</summary>
+    internal long StackUsed()
+    {
+        byte here;
+        return _depth == 0 ? 0 : (long)_limitTop - (long)&here;
+    }
+
     internal void Leave() => _depth--;
 
     /// <summary>The trap for a guest that was stopped while it waited for a host function.</summary>

@@ -12,7 +12,7 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
 
     public delegate nint Saver(nint compiled, out Vector code);
 
-    public static Compiler Modules { get; } = new(ModuleApi.Compile, ModuleApi.Deserialize, ModuleApi.Serialize, ModuleApi.Delete);
+    public static Compiler Modules { get; } = new(CompileWithChecks, ModuleApi.Deserialize, ModuleApi.Serialize, ModuleApi.Delete);
 
     public static Compiler Components { get; } =
         new(ComponentApi.Compile, ComponentApi.Deserialize, ComponentApi.Serialize, ComponentApi.Delete);
@@ -23,7 +23,10 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
         var (cache, platform) = (options.Cache, RuntimeInformation.RuntimeIdentifier);
         var key = cache is null
             ? ""
-            : CodeCache.Key(bytes, $"wasmtime {Library.Version} {platform} {settings.Fuel} {settings.Version3} {settings.UsesImages}");
+            : CodeCache.Key(
+                bytes,
+                $"wasmtime+stops {Library.Version} {platform} {settings.Fuel} {settings.Version3} {settings.UsesImages}"
+            );
 
         // The library refuses code for a processor with other features. That code is then replaced.
         if (
@@ -73,5 +76,17 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
         ModuleApi.DeleteBytes(ref code);
         Faults.ThrowIfUnlinked(error);
         return copy;
+    }
+
+    private static nint CompileWithChecks(nint engine, ReadOnlySpan<byte> bytes, nint count, out nint compiled)
+    {
+        compiled = 0;
+        if (ModuleApi.Validate(engine, bytes, count) is var error and not 0)
+        {
+            return error;
+        }
+
+        var module = new StopChecks(bytes).ToArray();
+        return ModuleApi.Compile(engine, module, module.Length, out compiled);
     }
 }

@@ -11,6 +11,8 @@ namespace Wetware.Wasmtime;
 /// </summary>
 internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstance
 {
+    private Task<int>? _reading;
+
     public Store Store => store;
 
     public long MemoryBytes => 0;
@@ -37,7 +39,10 @@ internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstan
             using var stop = store.Stopping.Register(child.Kill);
             job.Write(new BinaryWriter(child.StandardInput.BaseStream));
             _ = FeedAsync(child.StandardInput.BaseStream, over.Token);
-            return Follow(child) is var code and not 0 ? throw new WasiExitException(code) : [];
+            var code = Follow(child);
+            return _reading?.Exception?.InnerException is { } broken ? throw Trap($"broken input ({broken.Message})")
+                : code != 0 ? throw new WasiExitException(code)
+                : [];
         }
         catch (IOException)
         {
@@ -53,11 +58,20 @@ internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstan
 
     private static TrapException Trap(string reason) => new(TrapKind.Other, -1, "the component", 0, what: reason);
 
-    /// <summary>A pipe cannot carry an error, so a broken input ends like a complete one.</summary>
+    /// <summary>A pipe cannot carry an error, so a broken input ends like a complete one, and the exit becomes a trap.</summary>
     private async Task FeedAsync(Stream pipe, CancellationToken over)
     {
-        await Task.Run(() => job.Wasi.Input.CopyToAsync(pipe, over), over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Run(CopyAsync, over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await pipe.DisposeAsync().ConfigureAwait(false);
+
+        async Task CopyAsync()
+        {
+            var buffer = new byte[ushort.MaxValue];
+            while (await (_reading = job.Wasi.Input.ReadAsync(buffer, over).AsTask()).ConfigureAwait(false) is > 0 and var count)
+            {
+                await pipe.WriteAsync(buffer.AsMemory(0, count), over).ConfigureAwait(false);
+            }
+        }
     }
 
     /// <summary>Passes the output on, and returns the exit code.</summary>

@@ -89,7 +89,9 @@ internal static unsafe class ComponentMain
         }
 
         Faults.ThrowIfUnlinked(error);
-        return result.Kind == ResultKind && (byte)result.Item.Head != 0 ? 0u : 1u;
+        return result.Kind != ResultKind ? throw new LinkException("run does not return a result")
+            : (byte)result.Item.Head != 0 ? 0u
+            : 1u;
     }
 
     private static void Grant(nint context, WasiOptions options)

@@ -47,7 +47,7 @@ internal static unsafe class Faults
         }
     }
 
-    public static TrapException Trap(nint trap)
+    public static TrapException Trap(nint trap, Func<int, int> origin)
     {
         Invariant.Check(trap != 0);
         var kind = FaultApi.TrapCode(trap, out var code) && code < s_kinds.Length ? s_kinds[code] : TrapKind.Other;
@@ -66,7 +66,7 @@ internal static unsafe class Faults
             : (-1, "the module", 0);
         FaultApi.DeleteFrames(ref trace);
         FaultApi.DeleteTrap(trap);
-        return new TrapException(kind, function, name, Math.Max(offset, 0), what: what) { GuestFrames = names };
+        return new TrapException(kind, function, name, origin(Math.Max(offset, 0)), what: what) { GuestFrames = names };
     }
 
     private static string Name(nint frame)

@@ -5,7 +5,7 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasmtime;
 
 /// <summary>How many memories and tables a module defines. Wasmtime limits each alone, so a store's limit is divided among them.</summary>
-internal readonly record struct Outline(int Memories, int Tables, bool MayHaveHeap)
+internal readonly record struct Outline(int Memories, int Tables, bool HasObjects, bool HasExceptions)
 {
     private const byte ArrayType = 0x5e;
     private const byte StructType = 0x5f;
@@ -38,9 +38,14 @@ internal readonly record struct Outline(int Memories, int Tables, bool MayHaveHe
                 _ => 0,
             };
 
-            // Exceptions, arrays and structs live on a heap. Another byte that looks like their types only makes the estimate too high.
-            var allocates = id == 13 || (id == 1 && section.Take((uint)section.Remaining).ContainsAny(ArrayType, StructType));
-            outline = new Outline(id == 5 ? count : outline.Memories, id == 4 ? count : outline.Tables, outline.MayHaveHeap || allocates);
+            // Exceptions, arrays and structs live on a heap. A function type with 94 or 95 values is mistaken for one of the latter.
+            var allocates = id == 1 && section.Take((uint)section.Remaining).ContainsAny(ArrayType, StructType);
+            outline = new Outline(
+                id == 5 ? count : outline.Memories,
+                id == 4 ? count : outline.Tables,
+                outline.HasObjects || allocates,
+                outline.HasExceptions || id == 13
+            );
             for (var body = 0; id == 10 && body < count; body++)
             {
                 section.Sub((uint)Count(ref section, nameof(limits.BodyBytesMax), limits.BodyBytesMax));
@@ -53,7 +58,7 @@ internal readonly record struct Outline(int Memories, int Tables, bool MayHaveHe
     /// <summary>The memory mappings of an instance.</summary>
     public int Mappings(bool usesImages) =>
         (Math.Max(Memories, 1) * (MappingBudget.PerMemory + (usesImages ? MappingBudget.PerImage : 0)))
-        + (MayHaveHeap ? MappingBudget.PerMemory : 0);
+        + (HasObjects || HasExceptions ? MappingBudget.PerMemory : 0);
 
     private static int Count(ref ByteReader section, string name, int most) =>
         section.U32() is var count && count <= most ? (int)count : throw section.Limit(name, most);

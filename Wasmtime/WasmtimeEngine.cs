@@ -40,5 +40,5 @@ public sealed class WasmtimeEngine : IEngine
     public IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null) =>
         ComponentModule.Matches(bytes.Span)
             ? new ComponentModule(bytes.Span, options ?? CompileOptions.Default, CompilesInProcess)
-            : new WasmtimeModule(bytes.Span, options ?? CompileOptions.Default, CompilesInProcess, PooledInstances);
+            : new WasmtimeModule(bytes, options ?? CompileOptions.Default, CompilesInProcess, PooledInstances);
 }

@@ -39,7 +39,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
     public WasmtimeInstance(Store store, EngineSettings settings, Outline outline, Signatures signatures, List<HostFunction> imports)
     {
         (Store, _settings, _signatures, _imports) = (store, settings, signatures, imports);
-        var (engine, memories) = (settings.Engine, Math.Max(outline.Memories, 1));
+        var (engine, memories) = (settings.Engine, Math.Max(outline.Memories + (outline.HasObjects ? 1 : 0), 1));
         var mappings = outline.Mappings(settings.UsesImages);
         MappingBudget.Process.Take(mappings);
         _native = Own(StoreApi.New(engine, 0, 0), mappings);
@@ -53,6 +53,9 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
     }
 
     public Store Store { get; }
+
+    /// <summary>Finds an instruction in the module as it was given.</summary>
+    public required Lazy<Func<int, int>> Origins { get; init; }
 
     public long MemoryBytes => _length >= 0 ? _length : FindMemory();
 
@@ -69,6 +72,12 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
             }
 
             self.FromGuest();
+            self.ThrowIfSpent();
+            if (self.Store.StopReason is not null)
+            {
+                throw self.Store.StoppedTrap();
+            }
+
             self._imports[(int)import].Call(self, slots);
             self.ToGuest();
             return 0;
@@ -130,6 +139,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
             throw new TrapException(TrapKind.Other, -1, name, 0, what: failure);
         }
 
+        ThrowIfSpent();
         for (var i = 0; i < results.Length; i++)
         {
             results[i] = Read(export.Type.Results[i], slots[i]);
@@ -217,7 +227,10 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
         s_running = outer;
         _interrupter.Leave();
         Store.Leave();
-        var (message, trapped) = (Faults.Message(error), trap == 0 ? null : Faults.Trap(trap));
+        var (message, trapped) = (
+            Faults.Message(error),
+            trap == 0 ? null : Faults.Trap(trap, _thrown is null ? Origins.Value : static _ => 0)
+        );
         if ((_thrown ?? trapped) is { } thrown)
         {
             _thrown = null;
@@ -225,6 +238,15 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
         }
 
         return message is not null && Store.StopReason is not null ? throw Store.StoppedTrap() : message;
+    }
+
+    /// <summary>Wasmtime itself looks at the fuel only at entries and loops.</summary>
+    private void ThrowIfSpent()
+    {
+        if (_settings.Fuel && Store.Fuel.Left == 0)
+        {
+            throw new TrapException(TrapKind.FuelExhausted, -1, "the program", 0);
+        }
     }
 
     private void ToGuest() => Invariant.Check(!_settings.Fuel || StoreApi.SetFuel(_context, Store.Fuel.Left) == 0);

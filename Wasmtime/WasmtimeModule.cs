@@ -11,6 +11,7 @@ internal sealed unsafe class WasmtimeModule : IModule
     // Even the smallest module takes mappings and a descriptor. With this charge, a cache of modules bounds them too.
     private const int OverheadBytes = 512 << 10;
 
+    private readonly Lazy<Func<int, int>> _origins;
     private readonly Outline _outline;
     private readonly Signatures _signatures;
     private readonly EngineSettings _settings;
@@ -18,14 +19,15 @@ internal sealed unsafe class WasmtimeModule : IModule
     // By the size of the stack, which belongs to a native engine.
     private readonly Dictionary<int, Linked> _linked = [];
 
-    public WasmtimeModule(ReadOnlySpan<byte> bytes, CompileOptions options, bool isInProcess, int pooledInstances)
+    public WasmtimeModule(ReadOnlyMemory<byte> bytes, CompileOptions options, bool isInProcess, int pooledInstances)
     {
-        _outline = Outline.Of(bytes, options.Limits);
+        _origins = new(() => new StopChecks(bytes.Span).Origins());
+        _outline = Outline.Of(bytes.Span, options.Limits);
         _settings = EngineSettings.Of(options, pooledInstances);
-        var module = Compiler.Modules.Compile(bytes, _settings, options, isInProcess);
+        var module = Compiler.Modules.Compile(bytes.Span, _settings, options, isInProcess);
         ModuleApi.ImageRange(module, out var start, out var end);
         Invariant.Check(start <= end);
-        SizeBytes = end - start + OverheadBytes;
+        SizeBytes = end - start + bytes.Length + OverheadBytes;
         _signatures = new Signatures(module);
         _linked[_settings.StackBytes] = Link(module, _settings, SizeBytes);
     }
@@ -48,7 +50,7 @@ internal sealed unsafe class WasmtimeModule : IModule
         }
 
         store.Admit();
-        var instance = new WasmtimeInstance(store, linked.Settings, _outline, _signatures, functions);
+        var instance = new WasmtimeInstance(store, linked.Settings, _outline, _signatures, functions) { Origins = _origins };
         store.Own(instance);
         instance.Start(linked.Prepared.Pointer);
         GC.KeepAlive(linked);

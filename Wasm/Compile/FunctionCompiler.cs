@@ -15,6 +15,9 @@ internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions o
     // With more locals, code that zeroes them one by one would be a large part of the function.
     private const int ZeroedLocalsMax = 100;
 
+    // A longer function checks for a stop at its entry, even without calls and loops.
+    private const int UncheckedCodeBytesMax = 256;
+
     private readonly ModuleFacts _facts = new(module);
 
     /// <summary>Emits the body. Returns false if it is too large for the JIT to optimise.</summary>
@@ -33,11 +36,18 @@ internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions o
             frame.ZeroLocals();
         }
 
-        emitter.Begin(definition.Offset, isLarge);
+        emitter.Begin(definition.Offset, isLarge || definition.Code.Length > UncheckedCodeBytesMax);
         var reader = new InstructionReader(new ByteReader(definition.Code.Span, definition.Offset), options.Limits);
+        var stops = facts.Calls ? new StopPoints(definition.Code.Span, definition.Offset).Find() : [];
         while (!reader.AtEnd)
         {
             var next = reader.Next();
+            if (stops.TryPeek(out var stop) && stop <= next.Offset)
+            {
+                stops.Dequeue();
+                emitter.CheckStop();
+            }
+
             var isFused = next.Opcode is >= Op.I32LtS and <= Op.I32GeU && reader.Rest.Peek() == Op.Select;
             emitter.Step(isFused ? reader.Next() with { Second = (uint)next.Opcode } : next);
         }

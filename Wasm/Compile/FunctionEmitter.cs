@@ -44,9 +44,9 @@ internal sealed class FunctionEmitter
         _control = new ControlEmitter(module, frame, _stack, _memory, _calls, _stops, _exceptions);
     }
 
-    public void Begin(int offset, bool isLarge)
+    public void Begin(int offset, bool isLong)
     {
-        if (isLarge || _facts.Calls || _facts.Loops)
+        if (isLong || _facts.Calls || _facts.Loops)
         {
             _stops.CheckStack();
         }
@@ -76,6 +76,18 @@ internal sealed class FunctionEmitter
                 _stack.Slots.SpillAll();
                 PayForRun(instruction.Offset);
             }
+        }
+    }
+
+    /// <summary>Emits the check at one of the <see cref="StopPoints"/>.</summary>
+    public void CheckStop()
+    {
+        if (_control.IsReachable)
+        {
+            _stack.Slots.SpillAll();
+            var next = _frame.Il.DefineLabel();
+            _stops.Repeat(next);
+            _frame.Il.MarkLabel(next);
         }
     }
 

@@ -8,7 +8,16 @@ internal static unsafe class BulkMemory
 
     public static int Size(int memory, InstanceContext context) => (int)context.Memories[memory].Pages;
 
-    public static int Grow(uint delta, int memory, InstanceContext context) => context.Memories[memory].Grow(delta);
+    public static int Grow(uint delta, int memory, InstanceContext context)
+    {
+        var before = context.Memories[memory].Grow(delta);
+        if (before >= 0 && context.CountsFuel)
+        {
+            Arithmetic.Burn(context, delta, -1, 0);
+        }
+
+        return before;
+    }
 
     public static void Init(uint to, uint from, uint count, int segment, int memory, InstanceContext context, int function, int offset)
     {

@@ -52,6 +52,7 @@ internal sealed class TransferFunctions(DescriptorTable descriptors)
             return Errno.Inval;
         }
 
+        using var deep = new DeepWait(guest);
         var total = 0;
         for (var i = 0; i < count; i++)
         {

@@ -5,6 +5,9 @@ namespace Wetware.Wasmtime.Interop;
 /// <summary>Modules, and the types of their imports and exports.</summary>
 internal static unsafe partial class ModuleApi
 {
+    [LibraryImport(Library.Name, EntryPoint = "wasmtime_module_validate")]
+    public static partial nint Validate(nint engine, ReadOnlySpan<byte> bytes, nint count);
+
     [LibraryImport(Library.Name, EntryPoint = "wasmtime_module_new")]
     public static partial nint Compile(nint engine, ReadOnlySpan<byte> bytes, nint count, out nint module);
 

@@ -153,6 +153,30 @@ public abstract class EngineContract(IEngine engine)
         Assert.All(edges, left => Assert.All(edges, right => instance.Call("go", Value.From(left), Value.From(right))));
     }
 
+    [Theory]
+    [InlineData("{0}")]
+    [InlineData("(block (br_if 0 (i32.const 1)) {0}) {0}")]
+    [InlineData("(if (i32.const 0) (then {0}) (else {0}))")]
+    public void A_stop_is_noticed_between_a_call_and_the_return(string shape)
+    {
+        var work = shape.Replace("{0}", string.Concat(Enumerable.Repeat("(drop (f64.const 1))", 150)), StringComparison.Ordinal);
+        var instance = Start(
+            $"""(import "h" "stop" (func)) (func (export "go") (call 0) {work} unreachable)""",
+            new Imports().Function("h", "stop", (IInstance guest) => guest.Store.Interrupt())
+        );
+        Assert.Equal(TrapKind.Interrupted, Guests.TrapOf(() => instance.Call("go")));
+    }
+
+    [Fact]
+    public void Fuel_pays_for_pages_and_also_ends_straight_code()
+    {
+        const string Text = """(memory 1) (func (export "go") (param i32) (drop (memory.grow (local.get 0))))""";
+        var instance = Start(Text, limits: new StoreOptions { Fuel = 105 });
+        instance.Call("go", Value.From(100));
+        Assert.Equal(2, instance.Store.FuelLeft);
+        Assert.Equal(TrapKind.FuelExhausted, Guests.TrapOf(() => instance.Call("go", Value.From(0))));
+    }
+
     protected IInstance Start(string text, Imports? imports = null, StoreOptions? limits = null) =>
         engine
             .Compile(Wat.Bytes($"(module {text})"), new CompileOptions { Fuel = limits?.Fuel is not null })

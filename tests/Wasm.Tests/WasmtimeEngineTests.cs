@@ -27,6 +27,7 @@ public sealed class WasmtimeEngineTests() : EngineContract(new WasmtimeEngine())
     public void Version_3_is_no_way_around_the_limits_or_into_the_host()
     {
         var limits = new StoreOptions { MemoryPagesMax = 16 };
+        Assert.Throws<LinkException>(() => Start("(type (struct)) (memory 9)", limits: limits));
         Assert.Throws<LinkException>(() => Start("(memory 9) (memory 9)", limits: limits));
         Assert.Throws<LinkException>(() => Start("""(type $s (struct)) (import "h" "f" (func (param (ref $s))))"""));
         Assert.Throws<ModuleException>(() => Start("(memory 1 1 shared)"));

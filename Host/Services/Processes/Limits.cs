@@ -52,6 +52,9 @@ internal static class Limits
     /// <summary>Milliseconds that such a batch has to end. Then the next one follows, so that a slow reader delays it no further.</summary>
     public const int KillMilliseconds = 500;
 
+    /// <summary>Characters of the reason for a trap or a rejection. The rest is cut off, so that a module cannot fill the log.</summary>
+    public const int ReasonCharactersMax = 500;
+
     /// <summary>Milliseconds between two checks of the quotas, in which a processor fills about half a gigabyte.</summary>
     public const int QuotaMilliseconds = 250;
 }

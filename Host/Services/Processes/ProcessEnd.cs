@@ -17,7 +17,11 @@ internal readonly record struct ProcessEnd(Ending Ending, uint ExitCode, string 
 
     public static ProcessEnd Exited(uint code) => new(Ending.Exited, code, string.Empty);
 
-    public static ProcessEnd Trapped(string reason) => new(Ending.Trapped, TrapCode, reason);
+    public static ProcessEnd Trapped(string reason) => new(Ending.Trapped, TrapCode, Printable(reason));
+
+    /// <summary>A reason quotes names from the module, and goes to logs and terminals.</summary>
+    public static string Printable(string reason) =>
+        string.Concat(reason.Take(Limits.ReasonCharactersMax).Select(static one => char.IsControl(one) ? ' ' : one));
 
     public static ProcessEnd Killed() => new(Ending.Killed, KillCode, "killed");
 

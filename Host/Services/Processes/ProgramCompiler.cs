@@ -119,7 +119,7 @@ internal sealed class ProgramCompiler
             engine is ManagedEngine && refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) }
                 ? "; if it uses memory64, typed references, GC or relaxed SIMD, it needs --engine wasmtime"
                 : "";
-        return new WetwareException(FailureReason.Invalid, $"the module was rejected: {refused.Message}{advice}");
+        return new WetwareException(FailureReason.Invalid, $"the module was rejected: {ProcessEnd.Printable(refused.Message)}{advice}");
     }
 
     private IEngine Choose(string name)

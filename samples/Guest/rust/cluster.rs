@@ -58,6 +58,22 @@ impl Session {
 
     pub fn load(&self, path: &str) -> Result<Option<Cap>> { Ok(self.cell(path, 0)?.call(LOADER, 0, 0, 0).send()?.results().view(0).cap(0)) }
 
+    /// Like `load`, for a node that may be frozen. The answers of other calls are dropped meanwhile.
+    pub fn load_within(&self, path: &str, time: std::time::Duration) -> Result<Option<Cap>> {
+        let began = std::time::Instant::now();
+        let send = |call: Call| {
+            let own = call.post()?;
+            while let Some(left) = time.checked_sub(began.elapsed()) {
+                if let Some((_, answer)) = ww::turn_within(left)?.filter(|(call, _)| *call == own) { return answer; }
+            }
+            Err(Error(format!("the node of {} does not answer", path)))
+        };
+        let first = |call| send(call)?.results().cap(0).ok_or_else(|| Error(format!("{} cannot be read", path)));
+        let mut walk = self.service("anchors")?.call(ANCHOR, 1, 0, 1);
+        walk.params().set_text(0, path);
+        Ok(send(first(first(walk)?.call(ANCHOR, 2, 0, 0))?.call(LOADER, 0, 0, 0))?.results().view(0).cap(0))
+    }
+
     /// Replaces the value of an anchor.
     pub fn store(&self, path: &str, kind: Stored, cap: &Cap) -> Result<()> {
         let mut store = self.cell(path, 1)?.call(STORER, 0, 1, 1);

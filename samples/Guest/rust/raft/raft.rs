@@ -53,13 +53,21 @@ type Reply = Rc<Cell<Option<String>>>;
 struct Client {
     members: Vec<(String, Cap)>,
     leader: Option<usize>,
+    /// Whether a node did not answer the search.
+    is_partial: bool,
 }
 
 impl Client {
     fn find() -> Result<Client> {
         let session = Session::own()?;
-        let member = |peer: &String| Some((anchor(peer), session.load(&(anchor(peer) + "/request")).ok()??));
-        Ok(Client { members: session.peers()?.iter().filter_map(member).collect(), leader: None })
+        let mut client = Client { members: vec![], leader: None, is_partial: false };
+        for peer in session.peers()? {
+            match session.load_within(&(anchor(&peer) + "/request"), COMMAND_TIME) {
+                Ok(requests) => client.members.extend(requests.map(|requests| (anchor(&peer), requests))),
+                Err(_) => client.is_partial = true,
+            }
+        }
+        Ok(client)
     }
 
     fn open() -> Result<Client> {
@@ -98,6 +106,7 @@ impl Client {
             }
             self.leader = Client::ask(&self.members, "status", STATUS_TIME, true)?.iter().position(leads);
             if self.leader.is_none() { std::thread::sleep(Duration::from_millis(100)); }
+            if self.leader.is_none() && self.is_partial { *self = Client::find()?; }
         }
         Err(Error("the group has no leader; see 'status'".into()))
     }
