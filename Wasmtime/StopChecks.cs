@@ -3,7 +3,7 @@ using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasmtime;
 
-/// <summary>A valid module with an empty loop at each of its <see cref="StopPoints"/>. Wasmtime checks the epoch and the fuel there.</summary>
+/// <summary>A valid module with an empty loop at each of its <see cref="StopPoints"/>. Wasmtime checks for a stop there.</summary>
 internal sealed class StopChecks
 {
     private const byte CodeSection = 10;

@@ -15,10 +15,13 @@ internal readonly struct DeepWait : IDisposable
 
     private readonly long _bytes;
 
-    /// <exception cref="TrapException">The others already have the whole budget.</exception>
     public DeepWait(IInstance guest)
+        : this(guest is Instance ? guest.Store.StackUsed() : 0) { }
+
+    /// <exception cref="TrapException">The others already have the whole budget.</exception>
+    public DeepWait(long stackBytes)
     {
-        _bytes = guest is Instance ? Math.Max(guest.Store.StackUsed() - FreeBytes, 0) : 0;
+        _bytes = Math.Max(stackBytes - FreeBytes, 0);
         if (_bytes > 0 && Interlocked.Add(ref s_total, _bytes) - _bytes > TotalBytes)
         {
             Dispose();

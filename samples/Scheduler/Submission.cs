@@ -76,7 +76,8 @@ internal static class Submission
         Require(Number(form, "complete", 0, 0, int.MaxValue) == 0, "complete is 0, because a new task has no runs");
         Require(task.Call is null || task.Arguments.Count == 0, "a task has either arg or difficulty");
         Require(
-            task.Call is null || CompiledModule.Compile(program).TypeOf(TaskCall.Function) is { Parameters.Length: 2 },
+            task.Call is null
+                || (!IsComponent(program) && CompiledModule.Compile(program).TypeOf(TaskCall.Function) is { Parameters.Length: 2 }),
             "with difficulty, the module must export run(input, difficulty)"
         );
         RequireRoom(task.Input.Length <= Limits.InputBytesMax, $"input is at most {Limits.InputBytesMax} bytes");
@@ -119,7 +120,11 @@ internal static class Submission
 
         try
         {
-            CompiledModule.Validate(program);
+            if (!IsComponent(program))
+            {
+                CompiledModule.Validate(program);
+            }
+
             return program;
         }
         catch (ModuleException refused)
@@ -127,6 +132,9 @@ internal static class Submission
             throw new BadSubmissionException(StatusCodes.Status400BadRequest, "wasm is refused: " + refused.Message);
         }
     }
+
+    /// <summary>Only Wasmtime can validate a component, so the workers do that.</summary>
+    private static bool IsComponent(byte[] program) => program is [0, (byte)'a', (byte)'s', (byte)'m', _, _, 1, 0, ..];
 
     private static string Text(IFormCollection form, string field, string missing, int charsMax)
     {

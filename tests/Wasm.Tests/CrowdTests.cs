@@ -36,6 +36,28 @@ public class CrowdTests
         Assert.True(SpinWait.SpinUntil(() => Mappings() - before < Count, TimeSpan.FromMinutes(1)));
     }
 
+    [Fact]
+    public void Deep_stacks_of_the_managed_engine_wait_within_a_common_budget()
+    {
+        const string Text = """
+            (import "wasi_snapshot_preview1" "fd_write" (func (param i32 i32 i32 i32) (result i32))) (memory (export "memory") 1)
+            (func $go (export "go") (param i32) (result i32)
+              (if (result i32) (local.get 0)
+                (then (i32.clz (call $go (i32.sub (local.get 0) (i32.const 1)))))
+                (else (call 0 (i32.const 1) (i32.const 0) (i32.const 0) (i32.const 0)))))
+            """;
+        using var store = new Store();
+        using var wasi = new Wasi.WasiProcess(new());
+        var instance = CompiledModule.Compile(Wat.Bytes(Text)).Instantiate(store, wasi.Define(new Imports()));
+        using (new Wasi.DeepWait(stackBytes: 64 << 20))
+        {
+            instance.Call("go", Value.From(10));
+            Assert.Equal(TrapKind.CallStackExhausted, Guests.TrapOf(() => instance.Call("go", Value.From(2000))));
+        }
+
+        instance.Call("go", Value.From(2000));
+    }
+
     private static int Mappings() => File.ReadLines("/proc/self/maps").Count();
 
     /// <summary>Returns the mappings of the process while so many guests wait.</summary>
