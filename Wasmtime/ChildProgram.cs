@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Globalization;
 using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Wasm;
@@ -21,19 +20,6 @@ internal static class ChildProgram
     );
 
     public static bool CanStart { get; } = Array.TrueForAll([s_assembly, s_libraries, s_runtime, s_dotnet], File.Exists);
-
-    /// <summary>The entry of the child. With the id of its parent, it runs a component. Otherwise it is a compiler.</summary>
-    public static void Main(string[] arguments)
-    {
-        if (arguments is [var parent])
-        {
-            ComponentMain.Run(int.Parse(parent, CultureInfo.InvariantCulture));
-        }
-        else
-        {
-            CompilerMain.Run();
-        }
-    }
 
     /// <summary>Kills a child, and releases its pipes.</summary>
     public static void End(Process child)
@@ -58,7 +44,7 @@ internal static class ChildProgram
     /// <exception cref="ModuleException">The system refuses the process.</exception>
     public static Process Start(params string[] arguments)
     {
-        Invariant.Check(typeof(ChildProgram).Assembly.EntryPoint?.Name == nameof(Main));
+        Invariant.Check(typeof(ChildProgram).Assembly.EntryPoint?.Name == nameof(ChildMain.Main));
         var start = new ProcessStartInfo(
             s_dotnet,
             ["exec", "--runtimeconfig", s_runtime, "--depsfile", s_libraries, s_assembly, .. arguments]

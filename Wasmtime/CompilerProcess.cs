@@ -68,7 +68,7 @@ internal sealed class CompilerProcess : IDisposable
             using var checks = new Timer(_ => Check(), null, CheckMilliseconds, CheckMilliseconds);
             using var cancellation = options.Cancellation.Register(_child.Kill);
             var (request, answer) = (new BinaryWriter(_child.StandardInput.BaseStream), new BinaryReader(_child.StandardOutput.BaseStream));
-            request.Write(ComponentModule.Matches(bytes));
+            request.Write(Outline.IsComponent(bytes));
             settings.Write(request);
             request.Write(bytes.Length);
             request.Write(bytes);

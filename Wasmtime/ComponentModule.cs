@@ -32,9 +32,6 @@ internal sealed class ComponentModule : IModule
 
     public long SizeBytes => _code.Length;
 
-    /// <summary>Whether the bytes start like a component, and not like a module.</summary>
-    public static bool Matches(ReadOnlySpan<byte> bytes) => bytes is [0, (byte)'a', (byte)'s', (byte)'m', _, _, 1, 0, ..];
-
     /// <exception cref="ModuleException">The component is not a command.</exception>
     public static Owned FindRun(nint component)
     {

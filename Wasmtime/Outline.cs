@@ -10,6 +10,9 @@ internal readonly record struct Outline(int Memories, int Tables, bool HasObject
     private const byte ArrayType = 0x5e;
     private const byte StructType = 0x5f;
 
+    /// <summary>Whether the bytes start like a component, and not like a module.</summary>
+    public static bool IsComponent(ReadOnlySpan<byte> bytes) => bytes is [0, (byte)'a', (byte)'s', (byte)'m', _, _, 1, 0, ..];
+
     /// <summary>Reads the head of each section, and checks the limits that bound the work of the compiler.</summary>
     public static Outline Of(ReadOnlySpan<byte> bytes, ModuleLimits limits)
     {

@@ -38,7 +38,7 @@ public sealed class WasmtimeEngine : IEngine
 
     /// <inheritdoc/>
     public IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null) =>
-        ComponentModule.Matches(bytes.Span)
+        Outline.IsComponent(bytes.Span)
             ? new ComponentModule(bytes.Span, options ?? CompileOptions.Default, CompilesInProcess)
             : new WasmtimeModule(bytes, options ?? CompileOptions.Default, CompilesInProcess, PooledInstances);
 }

@@ -20,7 +20,7 @@ public sealed class GatewayTests : IDisposable
         processes = { count-max = 1, wall-time-max = '300ms' }
         """;
 
-    // A program that loops for ever.
+    // A program with an endless loop.
     private const string Spin = "0061736D0100000001040160000003020100070A01065F737461727400000A0901070003400C000B0B";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("ww-test-");

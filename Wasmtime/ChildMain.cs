@@ -1,0 +1,20 @@
+using System.Globalization;
+
+namespace Wetware.Wasmtime;
+
+/// <summary>The entry of a <see cref="ChildProgram"/>.</summary>
+internal static class ChildMain
+{
+    /// <summary>With the id of its parent, it runs a component. Otherwise it is a compiler.</summary>
+    public static void Main(string[] arguments)
+    {
+        if (arguments is [var parent])
+        {
+            ComponentMain.Run(int.Parse(parent, CultureInfo.InvariantCulture));
+        }
+        else
+        {
+            CompilerMain.Run();
+        }
+    }
+}
