@@ -62,8 +62,8 @@ internal sealed class LogReplacement(
                 var advice =
                     _needed.Length == 0
                         ? QuorumAdvice.LostLog
-                        : $"keep the folder: group {_needed[0]} has no majority without this node. Start its other voters ('ww group ls'), and "
-                            + "then this node. If they are lost, use 'ww recover --with'";
+                        : $"keep the folder: group {_needed[0]} has no majority without this node. Start its other voters "
+                            + "('ww group ls'), and then this node. If they are lost, use 'ww recover --with'";
                 throw new StorageException($"{what}; {advice}", failure);
             }
         }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Wetware.Bench.Start;
 using Wetware.Client;
@@ -37,14 +36,8 @@ internal sealed class LiveMemory(Cluster cluster)
         var left = (messages + Batch - 1) / Batch * Batch;
         using var empty = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await Task.WhenAll(Enumerable.Range(0, Consumers).Select(_ => AckAsync()));
-        var since = Stopwatch.GetTimestamp();
+        await Task.Delay(s_minute, cancellationToken);
         var after = Resident();
-        while (Stopwatch.GetElapsedTime(since) < s_minute)
-        {
-            await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
-            after = Resident();
-        }
-
         Row("before", before);
         Row(string.Create(CultureInfo.InvariantCulture, $"with {messages:N0} messages of 100 bytes"), full);
         Row("a minute after the last of them was acked", after);
