@@ -8,10 +8,11 @@ namespace Wetware.Bench.Reports;
 /// <param name="Unit">"s", "/s" or "B/s". Only figures with the same unit can be compared.</param>
 internal sealed partial record Figure(double Value, string Unit)
 {
-    /// <summary>Reads "3.83 us", "816k/s", or a bare number below a heading such as "ns/op". Returns null for anything else.</summary>
+    /// <summary>Reads "3.83 us", "816k/s", or a bare number below a heading such as "ack ns/op". Returns null otherwise.</summary>
     public static Figure? Read(string cell, string heading)
     {
-        var unit = heading.EndsWith("/s", StringComparison.Ordinal) && !heading.Contains('B') ? "/s" : heading;
+        var named = Array.Find(heading.Split(' '), static word => Pattern().IsMatch("1 " + word)) ?? "";
+        var unit = heading.EndsWith("/s", StringComparison.Ordinal) && !heading.Contains('B') ? "/s" : named;
         var match = Pattern().Match($"{cell} {unit}");
         if (!match.Success || !double.TryParse(match.Groups["number"].Value, CultureInfo.InvariantCulture, out var number) || number <= 0)
         {
