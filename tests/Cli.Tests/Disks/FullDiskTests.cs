@@ -91,6 +91,37 @@ public sealed class FullDiskTests : IDisposable
         Assert.Equal(1UL, (await commands.QueryAsync(QueueQuery.Stats(queue), Limit)).Stats.Ready);
     }
 
+    [Fact]
+    public async Task A_placement_group_continues_when_the_disk_of_its_leader_is_full()
+    {
+        using var disk = new SmallDisk(_folder.File("b"));
+        using var first = new WwNode("a", _folder.FullPath);
+        await first.StartAsync();
+        using var second = new WwNode("node", disk.Path, first.Address);
+        using var third = new WwNode("c", _folder.FullPath, first.Address);
+        await second.StartAsync();
+        await third.StartAsync();
+        await Patience.Until(first.StatusAsync, static status => status is { Voters.Length: 3 }, "three voters");
+        await using var client = await WetwareClient.ConnectAsync([first.Address], WetwareClientOptions.Default, Limit);
+        await using var own = await WetwareClient.ConnectAsync([second.Address], WetwareClientOptions.Default, Limit);
+        var (groups, patience) = (client.Session.Groups, TimeSpan.FromSeconds(90));
+        var full = (await own.Session.StatusAsync(Limit))[0].Node;
+        await groups.GrowAsync(2, 3, patience, Limit);
+        await groups.MoveAsync(new(2), [full, .. (await groups.ListAsync(Limit))[0].Voters.Remove(full)], patience, Limit);
+        var queue = await client.Session.Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("t", default, Limit);
+        await disk.FillAsync(Limit);
+
+        // The node notices it when the log needs another segment.
+        for (var i = 0; i < 200 && (await groups.ListAsync(Limit))[1].Leader == full; i++)
+        {
+            Task publishing = queue.PublishAsync(new byte[1 << 20], default, Limit).AsTask();
+            await publishing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+
+        await Patience.Until(() => groups.ListAsync(Limit), all => all[1].Leader != full && all[1].Leader != NodeId.None, "another leader");
+        await queue.PublishAsync(default, default, Limit);
+    }
+
     private static async Task RefusesAsync(WwNode node, string reason)
     {
         var started = Stopwatch.GetTimestamp();
