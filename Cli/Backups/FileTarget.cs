@@ -32,7 +32,7 @@ internal sealed class FileTarget : IBackupTarget
             }
         }
 
-        if (Id != 0 && TimeProvider.System.GetUtcNow() - File.GetLastWriteTimeUtc(Partial) > s_resumedWithin)
+        if (Id != 0 && TimeProvider.System.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(Partial) > s_resumedWithin)
         {
             Console.Error.WriteLine($"starting again: {Partial} is older than {s_resumedWithin.TotalMinutes} minutes");
             File.Delete(Partial);

@@ -8,10 +8,11 @@ namespace Wetware.Cli.Backups;
 internal sealed class PipeTarget(ulong id, long written) : IBackupTarget
 {
     private readonly Stream _output = OpenOutput();
+    private long _written = written;
 
     public ulong Id { get; private set; } = id;
 
-    public bool CanRewind => written == 0;
+    public bool CanRewind => _written == 0;
 
     public string Advice =>
         $"to get the rest, run 'ww backup - --resume {Id:x16}:BYTES' against the same node, with the bytes that have arrived";
@@ -34,13 +35,13 @@ internal sealed class PipeTarget(ulong id, long written) : IBackupTarget
             Console.Error.WriteLine($"backup {Id:x16} of index {backup.Index}: {backup.Bytes} bytes");
         }
 
-        return written <= backup.Bytes ? written : throw new CommandException($"--resume: the backup has only {backup.Bytes} bytes");
+        return _written <= backup.Bytes ? _written : throw new CommandException($"--resume: the backup has only {backup.Bytes} bytes");
     }
 
     public async ValueTask WriteAsync(byte[] piece, CancellationToken cancellationToken)
     {
         await _output.WriteAsync(piece, cancellationToken).ConfigureAwait(false);
-        written += piece.Length;
+        _written += piece.Length;
     }
 
     public bool End(RemoteBackup backup) => false;

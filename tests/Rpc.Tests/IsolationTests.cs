@@ -74,7 +74,7 @@ public sealed class IsolationTests
     public async Task A_reader_stops_at_its_token_although_items_wait()
     {
         var items = new Inflow<int>(itemsMax: 2);
-        using var sink = Capability.Serve(new Handler(call => items.TakeAsync(call, 1).AsTask()));
+        using var sink = Capability.Serve(new Handler(call => _ = items.TakeAsync(call, 1).AsTask()));
         await Task.WhenAll(CallAsync(sink), CallAsync(sink));
         using var stop = new CancellationTokenSource();
         await using var reader = items.ReadAsync(stop.Token).GetAsyncEnumerator();

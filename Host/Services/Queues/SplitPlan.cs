@@ -73,7 +73,7 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
             throw new WetwareException(FailureReason.NotFound, $"the group has no queue '{unknown}'; see 'ww queue ls'");
         }
 
-        var moving = names.Count > 0 ? names.SelectMany(name => byName[name]).Distinct().ToList() : Halve(sets);
+        var moving = names.Count > 0 ? [.. names.SelectMany(name => byName[name]).Distinct()] : Halve(sets);
         return moving.Count > 0
             ? [.. moving.SelectMany(static set => set).OrderBy(static queue => queue.Id.Value)]
             : throw new WetwareException(

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
-using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Fuzz.Raft;
 using Wetware.Host.Backup;
