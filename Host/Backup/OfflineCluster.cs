@@ -187,7 +187,7 @@ internal sealed class OfflineCluster : IDisposable
     private void MendHomes(Dictionary<QueueId, QueueInfo> queues)
     {
         foreach (
-            var home in First.List(QueueLimits.HomeKeys.ToArray()).Where(home => !queues.ContainsKey(QueueHomes.Decode(home.Value.Span)))
+            var home in First.List(QueueLimits.HomeKeys.ToArray()).Where(home => !queues.ContainsKey(QueueIdCodec.Decode(home.Value.Span)))
         )
         {
             Change(First, QueueOperation.Delete(home.Key));
@@ -202,7 +202,7 @@ internal sealed class OfflineCluster : IDisposable
             var key = QueueHomes.KeyOf(name);
             if (First.Machine.Current.Find(name) == QueueId.None && First.Machine.Current.RevisionOf(key) == 0)
             {
-                Change(First, QueueOperation.Put(key, QueueHomes.Encode(id)));
+                Change(First, QueueOperation.Put(key, QueueIdCodec.Encode(id)));
             }
         }
     }

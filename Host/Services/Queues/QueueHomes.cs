@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Wetware.Core;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Members;
@@ -25,24 +24,12 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
 
     public static byte[] KeyOf(string queue) => [.. QueueLimits.HomeKeys, .. System.Text.Encoding.UTF8.GetBytes(queue)];
 
-    /// <summary>The value of a key.</summary>
-    public static byte[] Encode(QueueId queue)
-    {
-        var value = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64LittleEndian(value, (queue.Group.Value << 32) | queue.Value);
-        return value;
-    }
-
-    /// <summary>Reads the value of a key.</summary>
-    public static QueueId Decode(ReadOnlySpan<byte> value) =>
-        BinaryPrimitives.TryReadUInt64LittleEndian(value, out var both) ? new((uint)both) { Group = new GroupId(both >> 32) } : default;
-
     /// <summary>The names and numbers of the queues outside the first group, the oldest first.</summary>
     public async Task<IReadOnlyList<QueueInfo>> ListAsync(string prefix = "") =>
         [
             .. from key in await keys.ListAsync(Prefix + prefix).ConfigureAwait(false)
             orderby key.Revision
-            select new QueueInfo(Decode(key.Value.Span), key.Key[Prefix.Length..], default, default),
+            select new QueueInfo(QueueIdCodec.Decode(key.Value.Span), key.Key[Prefix.Length..], default, default),
         ];
 
     /// <summary>The same with the queues of clients in the first group.</summary>
@@ -110,7 +97,7 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
         var isFirst = await ExistsAsync(QueueQuery.Find(name), stop).ConfigureAwait(false);
         if (await keys.GetAsync(Prefix + name).ConfigureAwait(false) is { } entry)
         {
-            var (id, key) = (Decode(entry.Value.Span), keys.Key(entry.Key));
+            var (id, key) = (QueueIdCodec.Decode(entry.Value.Span), keys.Key(entry.Key));
             // Asked again, because the queue in the first group may have been deleted before the key was written.
             isFirst = isFirst && await ExistsAsync(QueueQuery.Find(name), stop).ConfigureAwait(false);
             if (!isFirst && await ExistsAsync(QueueQuery.Stats(id), stop).ConfigureAwait(false))
@@ -197,7 +184,7 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
             return false;
         }
 
-        var (key, value) = (keys.Key(Prefix + name), Encode(id with { Group = group }));
+        var (key, value) = (keys.Key(Prefix + name), QueueIdCodec.Encode(id with { Group = group }));
         Invariant.Check(key.AsSpan().StartsWith(QueueLimits.HomeKeys));
         if (await keys.GetAsync(Prefix + name).ConfigureAwait(false) is null)
         {

@@ -22,8 +22,8 @@ internal sealed record QueueMove(QueueId From, QueueId To, string Name)
     {
         var value = key.Value.Span;
         return new(
-            QueueHomes.Decode(value),
-            QueueHomes.Decode(value[sizeof(ulong)..]),
+            QueueIdCodec.Decode(value),
+            QueueIdCodec.Decode(value[sizeof(ulong)..]),
             Encoding.UTF8.GetString(value[(2 * sizeof(ulong))..])
         );
     }
@@ -47,7 +47,7 @@ internal sealed record QueueMove(QueueId From, QueueId To, string Name)
     public QueueOperation Put()
     {
         Invariant.Check(To.Group.Value > From.Group.Value && To.Value == From.Value);
-        byte[] value = [.. QueueHomes.Encode(From), .. QueueHomes.Encode(To), .. Encoding.UTF8.GetBytes(Name)];
+        byte[] value = [.. QueueIdCodec.Encode(From), .. QueueIdCodec.Encode(To), .. Encoding.UTF8.GetBytes(Name)];
         return QueueOperation.Put(KeyOf(From), value);
     }
 }

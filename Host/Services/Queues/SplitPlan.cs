@@ -36,7 +36,8 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
     /// <summary>Reads the keys that start with <see cref="Key"/>; null if there is no split.</summary>
     public static SplitPlan? Decode(IReadOnlyList<KeyValue> keys) =>
         keys is [var plan, ..]
-        && plan.Value.ToArray().Chunk(sizeof(ulong)).Select(static id => QueueHomes.Decode(id)).ToArray() is [var target, var first, ..] ids
+        && plan.Value.ToArray().Chunk(sizeof(ulong)).Select(static id => QueueIdCodec.Decode(id)).ToArray()
+            is [var target, var first, ..] ids
             ? new(first.Group, target.Group, [.. ids.Skip(1).Select(static id => id.Value)])
             {
                 Revision = plan.Revision,
@@ -92,7 +93,7 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
     public QueueOperation[] Start()
     {
         Invariant.Check(Target.Value > Source.Value && Queues.Length > 0 && Queues.Order().SequenceEqual(Queues));
-        var value = Queues.Select(Before).Prepend(After(0)).SelectMany(QueueHomes.Encode).ToArray();
+        var value = Queues.Select(Before).Prepend(After(0)).SelectMany(QueueIdCodec.Encode).ToArray();
         return [QueueOperation.Expect(Key, 0), QueueOperation.Put(Key, value), QueueOperation.Put(Copying, new byte[1])];
     }
 

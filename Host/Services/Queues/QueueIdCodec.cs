@@ -1,0 +1,19 @@
+using System.Buffers.Binary;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues;
+
+/// <summary>The group and the number of a queue, in the value of a key.</summary>
+internal static class QueueIdCodec
+{
+    public static byte[] Encode(QueueId queue)
+    {
+        var value = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(value, (queue.Group.Value << 32) | queue.Value);
+        return value;
+    }
+
+    public static QueueId Decode(ReadOnlySpan<byte> value) =>
+        BinaryPrimitives.TryReadUInt64LittleEndian(value, out var both) ? new((uint)both) { Group = new GroupId(both >> 32) } : default;
+}
