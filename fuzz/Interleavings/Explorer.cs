@@ -80,12 +80,19 @@ internal static class Explorer
     /// <summary>What Coyote does not control makes its schedules differ from run to run.</summary>
     private static bool IsControlled(TestReport report)
     {
-        if (report.UncontrolledInvocations.Count == 0)
+        // Coyote reports all of System.Threading that it does not rewrite. These three neither wait nor start work.
+        var uncontrolled = report
+            .UncontrolledInvocations.Except(
+                from name in (string[])["Capture", "Restore", "SuppressFlow"]
+                select $"{typeof(ExecutionContext)}.{name}"
+            )
+            .ToList();
+        if (uncontrolled.Count == 0)
         {
             return true;
         }
 
-        Console.WriteLine($"FAILED: not controlled: {string.Join(", ", report.UncontrolledInvocations)}");
+        Console.WriteLine($"FAILED: not controlled: {string.Join(", ", uncontrolled)}");
         return false;
     }
 }

@@ -106,7 +106,8 @@ public sealed class ReplayTests : IMessageCarrier
             yield return Encode(QueueCommand.Transact(QueueOperation.Put(BitConverter.GetBytes(i), new byte[100_000])));
         }
 
-        for (var i = 0; i < keys; i++)
+        // One value stays in each chunk, because empty chunks are released at once.
+        foreach (var i in Enumerable.Range(0, keys).Where(i => i % 8 != 0))
         {
             yield return Encode(QueueCommand.Transact(QueueOperation.Delete(BitConverter.GetBytes(i))));
         }
