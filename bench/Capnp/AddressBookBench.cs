@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Capnp;
+using Wetware.Core;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.Capnp;
@@ -42,15 +43,33 @@ internal static class AddressBookBench
             )
         );
 
-        var isClean = Stages(builder, reader, plain, packed, sum)
-            .Aggregate(true, (isSoFar, stage) => Measure(stage.Name, batches, stage.Run, sum) & isSoFar);
-        if (!isSmoke && Rival.Build("bench/Capnp/Rival/addressbook.cpp", "addressbook.capnp") is { } rival)
+        var theirs = isSmoke ? [] : MeasureRival(sum);
+        Console.WriteLine("| stage | ours | C++ | ours / C++ | allocated |\n| --- | --- | --- | --- | --- |");
+        var isClean = true;
+        foreach (var (name, run) in Stages(builder, reader, plain, packed, sum))
         {
-            using var running = Process.Start(rival);
-            running.WaitForExit();
+            isClean &= Measure(name, batches, run, sum, theirs.GetValueOrDefault(name));
         }
 
         return isClean ? 0 : 1;
+    }
+
+    /// <summary>The microseconds of each stage in C++; empty if it cannot be built.</summary>
+    private static Dictionary<string, double> MeasureRival(long sum)
+    {
+        var times = new Dictionary<string, double>(StringComparer.Ordinal);
+        if (Rival.Build("bench/Capnp/Rival/addressbook.cpp", "addressbook.capnp") is { } path)
+        {
+            using var rival = new Child(path, []);
+            while (rival.Output.ReadLine()?.Split(',') is [var stage, var time, var read])
+            {
+                // A stage that only writes has no sum.
+                Invariant.Check(read == "0" || long.Parse(read, CultureInfo.InvariantCulture) == sum);
+                times[stage] = double.Parse(time, CultureInfo.InvariantCulture);
+            }
+        }
+
+        return times;
     }
 
     private static IEnumerable<(string Name, Func<long> Run)> Stages(
@@ -103,7 +122,7 @@ internal static class AddressBookBench
         });
     }
 
-    private static bool Measure(string name, int count, Func<long> stage, long sum)
+    private static bool Measure(string name, int count, Func<long> stage, long sum, double rival)
     {
         // Runs until the JIT has recompiled the hot methods.
         var warm = Stopwatch.StartNew();
@@ -127,10 +146,11 @@ internal static class AddressBookBench
         }
 
         var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+        var compared = rival == 0 ? "- | -" : string.Create(CultureInfo.InvariantCulture, $"{rival:0.0} us | {best / rival:0.00}");
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{name, -14} {best, 8:0.0} us  {bytes} bytes allocated{(bytes == 0 ? "" : " FAIL")}{(isRight ? "" : " WRONG SUM")}"
+                $"| {name} | {best:0.0} us | {compared} | {bytes} bytes{(bytes == 0 ? "" : " FAIL")}{(isRight ? "" : " WRONG SUM")} |"
             )
         );
         return isRight && bytes == 0;

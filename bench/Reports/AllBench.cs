@@ -1,7 +1,9 @@
 using System.CommandLine;
+using System.CommandLine.Invocation;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Wetware.Fuzz.Processes;
 using Wetware.Host;
 using Wetware.Tooling;
 
@@ -40,7 +42,10 @@ internal static class AllBench
                     from area in areas
                     where parsed.GetValue(chosen) is [] || parsed.GetValue(chosen)!.Contains(area.Command.Name)
                     from arguments in parsed.GetValue(smoke) ? area.Smoke : [area.Full]
-                    select $"{area.Command.Name} {arguments}".Trim();
+                    select (
+                        $"{area.Command.Name} {arguments}".Trim(),
+                        area.Command.Parse(arguments).Action is AsynchronousCommandLineAction
+                    );
                 return RunAsync(
                     lines,
                     parsed.GetValue(report)!,
@@ -54,7 +59,7 @@ internal static class AllBench
     }
 
     private static async Task<int> RunAsync(
-        IEnumerable<string> lines,
+        IEnumerable<(string Line, bool CanCancel)> lines,
         FileInfo report,
         FileInfo? history,
         TimeSpan time,
@@ -68,10 +73,10 @@ internal static class AllBench
             var stored = history is { Exists: true } ? await File.ReadAllLinesAsync(history.FullName, stop) : [];
             var earlier = stored.Select(static line => JsonSerializer.Deserialize<AreaRun>(line, JsonSerializerOptions.Strict)!).ToList();
             var runs = new List<AreaRun>();
-            foreach (var line in lines)
+            foreach (var (line, canCancel) in lines)
             {
                 // Both files are written after each area, so an interrupted run keeps its results.
-                runs.Add(await RunAreaAsync(line, time, stop));
+                runs.Add(await RunAreaAsync(line, canCancel, time, stop));
                 await File.WriteAllTextAsync(report.FullName, ReportPage.Render(runs, earlier), stop);
                 if (history is not null && runs[^1].ExitCode == 0)
                 {
@@ -90,7 +95,7 @@ internal static class AllBench
         }
     }
 
-    private static async Task<AreaRun> RunAreaAsync(string line, TimeSpan time, CancellationToken stop)
+    private static async Task<AreaRun> RunAreaAsync(string line, bool canCancel, TimeSpan time, CancellationToken stop)
     {
         Console.WriteLine($"-- bench {line}");
         var (began, output) = (DateTimeOffset.UtcNow, new List<string>());
@@ -103,7 +108,11 @@ internal static class AllBench
         using var process = Process.Start(start)!;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(time);
-        await using var end = limit.Token.Register(() => process.Kill(entireProcessTree: true));
+        using var grace = new CancellationTokenSource();
+        await using var kill = grace.Token.Register(() => process.Kill(entireProcessTree: true));
+        await using var end = limit.Token.Register(() =>
+            grace.CancelAfter(canCancel && TryTerminate(process) ? Areas.Grace * 0.9 : TimeSpan.Zero)
+        );
         while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } text)
         {
             Console.WriteLine(text);
@@ -118,6 +127,9 @@ internal static class AllBench
         var versions = $"Wetware {WetwareOptions.Version}, {RuntimeInformation.FrameworkDescription}";
         return new AreaRun(line, began, machine, versions, load, process.ExitCode, output);
     }
+
+    /// <summary>Lets an area stop its nodes and delete its folders.</summary>
+    private static bool TryTerminate(Process area) => !OperatingSystem.IsWindows() && Shell.TryRun("sh", "-c", $"kill {area.Id}") is null;
 
     private static string[] SystemLines(string file) => File.Exists(file) ? File.ReadAllLines(file) : [];
 }

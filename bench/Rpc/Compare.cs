@@ -5,8 +5,8 @@ using System.Net.Sockets;
 namespace Wetware.Bench.Rpc;
 
 /// <summary>
-/// Compares the loads with the same in C++. The two take turns, so that both run under the same conditions. Prints the medians of the
-/// rounds as one table. Client and server are separate processes, pinned to the same core.
+/// Compares the loads with the same in a rival. The two take turns, so that both run under the same conditions. Prints the medians of the
+/// rounds as one table. Client and server are separate processes.
 /// </summary>
 internal static class Compare
 {
@@ -21,21 +21,41 @@ internal static class Compare
         new("stream of 1 KiB", "tcp", ["stream", "1024", "400000000"], ["stream", "1024", "80000000"], "MB/s", "4; 10"),
     ];
 
-    /// <summary>Runs all rounds and prints the table.</summary>
-    public static async Task<int> RunAsync(int rounds)
+    /// <summary>Compares with C++, with all processes on one core.</summary>
+    public static Task<int> WithCppAsync(int rounds) =>
+        RunAsync("C++ | ours | ours / C++ | goal against 1.4.0; 0.9.2", s_rows, Peer.BuildCpp()?.Pinned(), Peer.Ours.Pinned(), rounds);
+
+    /// <summary>Compares with the calls of a grain. Orleans is made for several cores, so no process is pinned.</summary>
+    public static async Task<int> WithOrleansAsync(int rounds)
     {
-        var cpp = Peer.BuildCpp();
-        var ours = Peer.Ours;
-        Console.WriteLine("| load | C++ | ours | ours / C++ | goal against 1.4.0; 0.9.2 |\n| --- | --- | --- | --- | --- |");
-        foreach (var row in s_rows)
+        var folder = Directory.CreateTempSubdirectory("ww-orleans");
+        try
+        {
+            Row[] rows =
+            [
+                new("ping, one at a time", "tcp", ["ping", "50000"], ["ping", "20000"], "rate", null),
+                new("64 outstanding", "tcp", ["conc", "64", "800000"], ["conc", "64", "200000"], "rate", null),
+            ];
+            return await RunAsync("Orleans 10.4 | ours | ours / Orleans", rows, Peer.BuildOrleans(folder.FullName), Peer.Ours, rounds);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private static async Task<int> RunAsync(string headings, Row[] rows, Peer? rival, Peer ours, int rounds)
+    {
+        Console.WriteLine($"| load | {headings} |\n| --- |{string.Concat(headings.Split('|').Select(static _ => " --- |"))}");
+        foreach (var row in rows)
         {
             var theirFigures = new List<Figures>();
             var ourFigures = new List<Figures>();
             for (var round = 0; round < rounds; round++)
             {
-                if (cpp is not null)
+                if (rival is not null)
                 {
-                    theirFigures.Add(Parse(await OnceAsync(cpp, row.Transport, row.CppLoad)));
+                    theirFigures.Add(Parse(await OnceAsync(rival, row.Transport, row.RivalLoad)));
                 }
 
                 ourFigures.Add(Parse(await OnceAsync(ours, row.Transport, row.Load)));
@@ -43,7 +63,7 @@ internal static class Compare
 
             Console.WriteLine(
                 $"| {row.Name} | {Cell(row, theirFigures)} | {Cell(row, ourFigures)} | {Ratio(row, theirFigures, ourFigures)} "
-                    + $"| {row.Goal} |"
+                    + (row.Goal is null ? "|" : $"| {row.Goal} |")
             );
         }
 
@@ -109,7 +129,7 @@ internal static class Compare
                 Median(rounds, "rate") / 1000,
                 Median(rounds, "p50")
             ),
-            _ => string.Format(culture, "{0:F0}k/s", Median(rounds, "rate") / 1000),
+            _ => string.Format(culture, "{0:F1}k/s", Median(rounds, "rate") / 1000),
         };
     }
 
@@ -133,5 +153,5 @@ internal static class Compare
 
     private sealed record Figures(Dictionary<string, double> ByName);
 
-    private sealed record Row(string Name, string Transport, string[] Load, string[] CppLoad, string Figure, string Goal);
+    private sealed record Row(string Name, string Transport, string[] Load, string[] RivalLoad, string Figure, string? Goal);
 }

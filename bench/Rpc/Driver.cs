@@ -39,9 +39,10 @@ internal static class Driver
         Add(
             "compare",
             "Runs every load in turns with the C++ implementation, each process pinned to core 0.",
-            parsed => Compare.RunAsync(parsed.GetValue(rounds)),
+            parsed => Compare.WithCppAsync(parsed.GetValue(rounds)),
             rounds
         );
+        Add("orleans", "Runs pings in turns with Microsoft Orleans.", parsed => Compare.WithOrleansAsync(parsed.GetValue(rounds)), rounds);
         Add("smoke", "Every load once, small, within this process; then alloc and tls.", _ => SmokeAsync());
         Add("alloc", "Bytes that a call and a piece of a stream allocate on either end.", _ => Allocations.RunAsync());
         Add(

@@ -2,20 +2,37 @@ using System.Diagnostics;
 
 namespace Wetware.Bench.Rpc;
 
-/// <summary>
-/// One of the two implementations, as a program with the commands <c>server ADDR</c> and <c>client ADDR LOAD</c>, pinned to one core.
-/// </summary>
+/// <summary>An implementation, as a program with the commands <c>server ADDR</c> and <c>client ADDR LOAD</c>.</summary>
 /// <param name="Command">The program and its first arguments.</param>
 internal sealed record Peer(string[] Command)
 {
-    private static readonly bool s_canPin = File.Exists("/usr/bin/taskset");
-
     /// <summary>This program.</summary>
     public static Peer Ours => new([.. Child.Self, "rpc"]);
 
     /// <summary>The C++ implementation, compiled if necessary. Null, with a note, if that is not possible.</summary>
     public static Peer? BuildCpp() =>
         Capnp.Rival.Build("bench/Rpc/Cpp/peer.c++", "bench.capnp", "rpc-test.capnp") is { } path ? new([path]) : null;
+
+    /// <summary>Builds the peer of Orleans in a folder. Null, with a note, if that is not possible.</summary>
+    public static Peer? BuildOrleans(string folder)
+    {
+        var source = Path.Combine(folder, "PingGrain.cs");
+        using var text = new StreamReader(typeof(Peer).Assembly.GetManifestResourceStream(Path.GetFileName(source))!);
+        File.WriteAllText(source, text.ReadToEnd());
+        var output = Path.Combine(folder, "out");
+        using var build = Process.Start("dotnet", ["build", source, "-c", "Release", "-o", output, "-v", "q", "-nologo"]);
+        build.WaitForExit();
+        if (build.ExitCode != 0)
+        {
+            Console.WriteLine("Orleans: skipped, it needs the SDK and a package source");
+            return null;
+        }
+
+        return new(["dotnet", Path.Combine(output, "PingGrain.dll")]);
+    }
+
+    /// <summary>The same program on the first core only, where the system can do that.</summary>
+    public Peer Pinned() => File.Exists("/usr/bin/taskset") ? new(["taskset", "-c", "0", .. Command]) : this;
 
     /// <summary>Runs a load with a new client against a new server.</summary>
     /// <returns>The line that the client prints.</returns>
@@ -46,7 +63,7 @@ internal sealed record Peer(string[] Command)
 
     private Process Start(string[] arguments)
     {
-        string[] all = s_canPin ? ["taskset", "-c", "0", .. Command, .. arguments] : [.. Command, .. arguments];
+        string[] all = [.. Command, .. arguments];
         return Process.Start(new ProcessStartInfo(all[0], all[1..]) { RedirectStandardOutput = true, UseShellExecute = false })!;
     }
 }

@@ -13,7 +13,7 @@ internal static class Areas
     private const int InterruptedExitCode = 130;
 
     /// <summary>The time that an interrupted area has to stop its processes and to delete its folders.</summary>
-    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
     /// <summary>Runs the area that the arguments select. Returns the exit code: 0 for success, 2 for invalid arguments.</summary>
     public static int Run(string description, Area[] areas, string[] args)
@@ -49,7 +49,7 @@ internal static class Areas
         return UsageExitCode;
     }
 
-    /// <summary>The first SIGINT or SIGTERM cancels the area, and a second one ends the process.</summary>
+    /// <summary>The first SIGINT or SIGTERM cancels the area, and a second SIGINT ends the process.</summary>
     private static int RunUntilSignal(ParseResult parsed, InvocationConfiguration invocation)
     {
         using var stop = new CancellationTokenSource();
@@ -69,8 +69,8 @@ internal static class Areas
 
         void Cancel(PosixSignalContext signal)
         {
-            signal.Cancel = !stop.IsCancellationRequested;
-            late.Change(s_grace, Timeout.InfiniteTimeSpan);
+            signal.Cancel = signal.Signal == PosixSignal.SIGTERM || !stop.IsCancellationRequested;
+            late.Change(Grace, Timeout.InfiniteTimeSpan);
             _ = stop.CancelAsync();
         }
     }

@@ -61,7 +61,7 @@ template <typename Stage> static void measure(const char* name, Stage stage) {
     double us = std::chrono::duration<double, std::micro>(std::chrono::steady_clock::now() - start).count() / rounds;
     if (us < best) best = us;
   }
-  std::printf("C++ %-14s %6.1f us  sum %ld\n", name, best, sum);
+  std::printf("%s,%.1f,%ld\n", name, best, sum);
 }
 
 int main() {
@@ -84,7 +84,6 @@ int main() {
     capnp::writePackedMessage(stream, message);
     packed.assign(stream.getArray().begin(), stream.getArray().end());
   }
-  std::printf("C++ %zu bytes, packed %zu\n", frame.asBytes().size(), packed.size());
   measure("build", [&] { capnp::MallocMessageBuilder message(space); build(message); return 0L; });
   measure("read", [&] { capnp::FlatArrayMessageReader message(frame); return read(message); });
   measure("all four", [&] {
