@@ -39,19 +39,21 @@ internal sealed class Watch(Machine machine)
     public long PeakMegabytes { get; private set; }
 
     /// <summary>The time in which 99 of 100 questions since <see cref="Begin"/> were answered, in milliseconds.</summary>
-    public double SlowMilliseconds
+    public double SlowMilliseconds => Percentile(99);
+
+    /// <summary>That time as a multiple of the time before all attacks.</summary>
+    public double Slowdown => SlowMilliseconds / _quiet.Milliseconds;
+
+    private double[] Times
     {
         get
         {
             lock (_times)
             {
-                return _times.Count == 0 ? double.NaN : _times.Order().ElementAt(_times.Count * 99 / 100);
+                return [.. _times.Order()];
             }
         }
     }
-
-    /// <summary>That time as a multiple of the time before all attacks.</summary>
-    public double Slowdown => SlowMilliseconds / _quiet.Milliseconds;
 
     /// <summary>Starts new figures.</summary>
     public void Begin()
@@ -86,19 +88,13 @@ internal sealed class Watch(Machine machine)
     /// <returns>What is wrong if the node answers other clients too slowly; null otherwise.</returns>
     public string? ExcessTime(IEnumerable<Watch> others)
     {
-        lock (_times)
-        {
-            if (_times.Count < TimesMin)
-            {
-                return null;
-            }
-        }
-
+        // Of few answers, the p99 is a single one. But a node that starves gives few, so their median is judged.
+        var rank = Times.Length < TimesMin ? 50 : 99;
         var usual = others.Select(static other => other.SlowMilliseconds).Append(_quiet.Milliseconds).Max();
-        return SlowMilliseconds > Math.Max(2 * usual, SlowMillisecondsMin)
+        return Percentile(rank) is var time && time > Math.Max(2 * usual, SlowMillisecondsMin)
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"node {machine.Number} answers an honest client after {SlowMilliseconds:0} ms (p99), others after {usual:0} ms"
+                $"node {machine.Number} answers an honest client after {time:0} ms (p{rank}), others after {usual:0} ms"
             )
             : null;
     }
@@ -145,6 +141,8 @@ internal sealed class Watch(Machine machine)
 
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"node {machine.Number}: {PeakMegabytes} MB, p99 {SlowMilliseconds:0.0} ms");
+
+    private double Percentile(int rank) => Times is [_, ..] times ? times[times.Length * rank / 100] : double.NaN;
 
     private static ValueTask CloseAsync(WetwareClient? client) => client?.DisposeAsync() ?? default;
 }
