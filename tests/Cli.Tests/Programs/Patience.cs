@@ -36,11 +36,10 @@ internal static class Patience
                 return answer;
             }
 
-            Assert.True(
-                TimeProvider.System.GetElapsedTime(started) < Limit,
-                $"waited {Limit.TotalSeconds} s for {what}; the last answer was {answer}\n{evidence?.Invoke()}"
-            );
-            await Task.Delay(s_interval, Cancellation);
+            var waited = TimeProvider.System.GetElapsedTime(started);
+            Assert.True(waited < Limit, $"waited {Limit.TotalSeconds} s for {what}; the last answer was {answer}\n{evidence?.Invoke()}");
+            // Most questions cost a process or a handshake, so a long wait asks less often.
+            await Task.Delay(s_interval + TimeSpan.FromSeconds(Math.Min(waited.TotalSeconds / 8, 0.5)), Cancellation);
         }
     }
 }
