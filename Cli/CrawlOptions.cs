@@ -119,6 +119,12 @@ internal sealed class CrawlOptions
         Description = "Give all hosts of a registrable domain one pace and one budget, and one request at a time.",
     };
 
+    private readonly Option<uint?> _partitions = new("--partitions")
+    {
+        Description = "Divide the domains over so many placement groups; see 'ww group grow'. [default: 1]",
+        HelpName = "count",
+    };
+
     private readonly Option<FileInfo[]> _roms = new("--rom")
     {
         Description = "A WebAssembly program that makes an item of each page. Further ones get the item of the one before.",
@@ -138,7 +144,19 @@ internal sealed class CrawlOptions
         _urls.Validators.Add(RejectUrls);
         command.Add(_urls);
         Option[] rules = [_hosts, _subdomains, _ports, _schemes, _include, _exclude, _scores, _languages, _depth, _pages, _hostPages];
-        Option[] others = [_allowTraps, _skipSimilar, _workers, _hostRequests, _delay, _delayFactor, _byDomain, _roms, _schema];
+        Option[] others =
+        [
+            _allowTraps,
+            _skipSimilar,
+            _workers,
+            _hostRequests,
+            _delay,
+            _delayFactor,
+            _byDomain,
+            _partitions,
+            _roms,
+            _schema,
+        ];
         Array.ForEach([.. rules, .. others], command.Options.Add);
         _fetch.AddTo(command);
     }
@@ -168,6 +186,7 @@ internal sealed class CrawlOptions
             PagesMax = parsed.GetValue(_pages),
             HostPagesMax = parsed.GetValue(_hostPages),
             AllowTraps = parsed.GetValue(_allowTraps),
+            Partitions = parsed.GetValue(_partitions) ?? 1,
             ByDomain = parsed.GetValue(_byDomain),
             SkipSimilar = parsed.GetValue(_skipSimilar),
             DelayFactor = parsed.GetValue(_delayFactor),

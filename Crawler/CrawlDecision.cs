@@ -10,8 +10,8 @@ internal sealed record CrawlDecision(QueueCommand Command)
     /// <summary>Transactions with the links that do not fit the last one. They come first, and repeating them does no harm.</summary>
     public IReadOnlyList<QueueCommand> Before { get; init; } = [];
 
-    /// <summary>Parts of a large response for the archive. They are stored first, and the last transaction refers to them.</summary>
-    public IReadOnlyList<byte[]> EarlyParts { get; init; } = [];
+    /// <summary>The parts of responses for the archive that are stored first. The last transaction refers to them.</summary>
+    public IReadOnlyList<List<byte[]>> EarlyParts { get; init; } = [];
 
     /// <summary>The result that is stored; null if the URL stays in the frontier.</summary>
     public PageItem? Item { get; init; }

@@ -3,6 +3,9 @@ namespace Wetware.Crawler;
 /// <summary>The fixed limits of a crawl as a whole.</summary>
 internal static class CrawlLimits
 {
+    /// <summary>Partitions of a crawl. Each needs an outbox for each other one, so their cost grows with the square.</summary>
+    public const int PartitionsMax = 64;
+
     /// <summary>Milliseconds of a Crawl-delay or a Retry-After: an hour. Longer ones are reduced to this, so that a crawl ends.</summary>
     public const uint WaitMillisecondsMax = 3_600_000;
 

@@ -5,16 +5,26 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler;
 
 /// <summary>The settings that all workers of a crawl share.</summary>
-/// <param name="Urls">The frontier.</param>
+/// <param name="Partitions">The frontier. The first partition is in the group of the results and keys.</param>
 /// <param name="Results">The queue of results. A result is added together with the ack of its URL, so each URL has one.</param>
 /// <param name="Keys">The start of the keys that are removed when the crawl ends.</param>
 /// <param name="Request">The options.</param>
 /// <param name="Scope">Which URLs may be fetched.</param>
 /// <param name="Retry">Which failures are retried.</param>
-internal sealed record CrawlPlan(QueueId Urls, QueueId Results, string Keys, CrawlRequest Request, CrawlScope Scope, RetryPolicy Retry)
+internal sealed record CrawlPlan(
+    IReadOnlyList<CrawlPartition> Partitions,
+    QueueId Results,
+    string Keys,
+    CrawlRequest Request,
+    CrawlScope Scope,
+    RetryPolicy Retry
+)
 {
-    /// <summary>The queue of WARC records, if the crawl keeps them.</summary>
-    public QueueId Archive { get; init; }
+    /// <summary>The queue that orders the WARC records of all partitions.</summary>
+    public QueueId Archive => Partitions[0].Archive;
+
+    /// <summary>Changes nothing, but fails when the frontier is gone. So no key of its transaction outlives the crawl.</summary>
+    public QueueOperation Guard => Pace(new LanePace(0, 0, 0));
 
     /// <summary>The milliseconds between a response of a host and the next request.</summary>
     /// <param name="rules">The robots.txt of the host.</param>
@@ -25,16 +35,31 @@ internal sealed record CrawlPlan(QueueId Urls, QueueId Results, string Keys, Cra
         return Math.Max(rules.CrawlDelayMilliseconds, (uint)Math.Max(adaptive, Request.Delay.TotalMilliseconds));
     }
 
-    public ulong LaneOf(CanonicalUrl url) =>
-        Request.ByDomain ? Frontier.LaneOf(PublicSuffixes.DomainOf(url.Host.TrimEnd('.'))) : Frontier.LaneOf(url);
+    /// <summary>The lane of a host. Its remainder is the partition, which follows from the registrable domain.</summary>
+    public ulong LaneOf(CanonicalUrl url)
+    {
+        var count = (ulong)Partitions.Count;
+        var domain = Request.ByDomain || count > 1 ? Frontier.LaneOf(PublicSuffixes.DomainOf(url.Host.TrimEnd('.'))) : 0;
+        return Request.ByDomain ? domain : (Frontier.LaneOf(url) / count * count) + (domain % count);
+    }
 
-    public Turn TurnOf(LeasedMessage lease, UrlTask task) => new(lease, task, LaneOf(task.Next));
+    public QueueId UrlsOf(ulong lane) => Partitions[PartitionOf(lane)].Urls;
+
+    public QueueId UrlsOf(Turn turn) => Partitions[turn.Partition].Urls;
+
+    public Turn TurnOf(LeasedMessage lease, UrlTask task)
+    {
+        var lane = LaneOf(task.Next);
+        return new(lease, task, lane, PartitionOf(lane));
+    }
+
+    public QueueOperation Pace(LanePace pace) => QueueOperation.Pace(UrlsOf(pace.Lane), pace);
 
     /// <summary>Ends a lease, and lets its URL wait for the host of its next request. It does not count as another URL.</summary>
     public QueueOperation[] Continue(Turn turn, UrlTask next) =>
         [
-            QueueOperation.Ack(Urls, turn.Lease.Token),
-            QueueOperation.Enqueue(Urls, CrawlCodec.Encode(next)) with
+            QueueOperation.Ack(UrlsOf(turn), turn.Lease.Token),
+            QueueOperation.Enqueue(UrlsOf(LaneOf(next.Next)), CrawlCodec.Encode(next)) with
             {
                 Group = LaneOf(next.Next),
                 Priority = QueueLimits.PriorityMax,
@@ -43,5 +68,33 @@ internal sealed record CrawlPlan(QueueId Urls, QueueId Results, string Keys, Cra
 
     /// <summary>Adds a start URL.</summary>
     public QueueOperation Seed(UrlTask task) =>
-        Frontier.Add(Urls, Frontier.KeyOf(Request, task.Url), task, LaneOf(task.Url), Scope.ScoreOf(task.Url));
+        Frontier.Add(UrlsOf(LaneOf(task.Url)), Frontier.KeyOf(Request, task.Url), task, LaneOf(task.Url), Scope.ScoreOf(task.Url));
+
+    /// <summary>
+    /// Only messages can leave the group of a transaction. So keys and paces for other groups get earlier ones, which are safe to repeat.
+    /// Counts are not, and stay with the lease.
+    /// </summary>
+    public CrawlDecision Separate(Turn turn, CrawlDecision decision)
+    {
+        if (Partitions.Count == 1)
+        {
+            return decision;
+        }
+
+        var home = UrlsOf(turn);
+        var stays = decision.Command.Operations.ToLookup(one => one.Kind == OperationKind.Enqueue || one.Queue.Group == home.Group);
+        var counts =
+            from one in stays[false]
+            where one.NewPace?.Counts is not null
+            select Pace(new LanePace(turn.Lane, 0, 0, Counts: one.NewPace!.Counts));
+        // The keys come last, so that a host has its Crawl-delay before other workers find its robots.txt.
+        var earlier =
+            from one in stays[false]
+            group one.NewPace is { } pace ? Pace(pace with { Counts = null }) : one by one.Queue.Group into all
+            orderby all.Key descending
+            select QueueCommand.Transact(all.Key == Results.Group ? [Guard, .. all] : all.ToArray());
+        return decision with { Before = [.. decision.Before, .. earlier], Command = QueueCommand.Transact([.. stays[true], .. counts]) };
+    }
+
+    private int PartitionOf(ulong lane) => (int)(lane % (ulong)Partitions.Count);
 }

@@ -36,7 +36,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         var item = PageReport.Describe(turn.Task, visit, page, turn.Lease.Attempts, links);
         item = refusal is null ? item : item with { Outcome = PageOutcome.Refused, Error = refusal, Extracted = "" };
         Count(pace, item, isTrap: twin is not null);
-        var (archive, early) = page.NoArchive || refusal is not null ? ([], []) : VisitArchive.Of(turn.Task, visit);
+        var (archive, early) = page.NoArchive || refusal is not null ? ([], []) : VisitArchive.Of(turn, visit);
         QueueOperation[] end = [Pace(pace), Ack(turn), .. batches[^1], .. archive.Select(Archive), Append(item), .. Rest(visit)];
         return new CrawlDecision(QueueCommand.Transact(end))
         {
@@ -66,31 +66,27 @@ internal sealed class CrawlStep(CrawlPlan plan)
     public CrawlDecision Redirect(Turn turn, Visit visit, RobotsRules rules, UrlTask next)
     {
         Invariant.Check(next.Url.Equals(turn.Task.Url) && next.Hops.Count > turn.Task.Hops.Count);
-        return new(
-            QueueCommand.Transact([
-                Pace(PaceAfter(turn, visit, rules)),
-                .. plan.Continue(turn, next),
-                .. VisitArchive.Of(turn.Task, visit).Messages.Select(Archive),
-            ])
-        );
+        var (archive, early) = VisitArchive.Of(turn, visit);
+        QueueOperation[] end = [Pace(PaceAfter(turn, visit, rules)), .. plan.Continue(turn, next), .. archive.Select(Archive)];
+        return new(QueueCommand.Transact(end)) { EarlyParts = early };
     }
 
     /// <summary>The turn was used for the robots.txt. The URL gets the next one.</summary>
     public CrawlDecision Yield(Turn turn, LanePace pace, params QueueOperation[] more) =>
-        new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.Urls, turn.Lease.Token, givesBack: true), .. more]));
+        new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.UrlsOf(turn), turn.Lease.Token, givesBack: true), .. more]));
 
     /// <summary>A request has failed, and is repeated after a delay.</summary>
     public CrawlDecision Retry(Turn turn, LanePace pace, uint delay, params QueueOperation[] more)
     {
         pace.Counts![(int)HostCounter.Retries]++;
-        return new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.Urls, turn.Lease.Token, delay), .. more]))
+        return new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.UrlsOf(turn), turn.Lease.Token, delay), .. more]))
         {
             IsRetry = true,
         };
     }
 
     /// <summary>A message cannot be worked on. Its result says why.</summary>
-    public CrawlDecision Discard(in LeasedMessage lease, UrlTask? task, string error)
+    public CrawlDecision Discard(QueueId urls, in LeasedMessage lease, UrlTask? task, string error)
     {
         var name = task?.Url.Text ?? string.Create(System.Globalization.CultureInfo.InvariantCulture, $"message {lease.Token.Offset}");
         var item = new PageItem
@@ -103,7 +99,10 @@ internal sealed class CrawlStep(CrawlPlan plan)
         };
         var pace = new LanePace(task is null ? 0 : plan.LaneOf(task.Next), 0, 0, Counts: new ulong[QueueLimits.LaneCounters]);
         Count(pace, item, isTrap: false);
-        return new(QueueCommand.Transact(Pace(pace), QueueOperation.Ack(plan.Urls, lease.Token), Append(item))) { Item = item };
+        return new(QueueCommand.Transact(QueueOperation.Pace(urls, pace), QueueOperation.Ack(urls, lease.Token), Append(item)))
+        {
+            Item = item,
+        };
     }
 
     /// <summary>The pace of a host after a response. One that says it is overloaded rests, and then starts with one request.</summary>
@@ -120,15 +119,17 @@ internal sealed class CrawlStep(CrawlPlan plan)
         return new LanePace(turn.Lane, leases, delay, rest, new ulong[QueueLimits.LaneCounters]);
     }
 
-    /// <summary>Remembers the links of a transaction that the frontier had seen before. Such links tend to come again.</summary>
+    /// <summary>Remembers the links of a transaction that tend to come again: known ones, and those to another partition.</summary>
     public void Learn(QueueCommand command, QueueReply reply)
     {
         Invariant.Check(reply.Outcomes.Count == command.Operations.Count);
+        var home = command.Group;
         for (var i = 0; i < reply.Outcomes.Count; i++)
         {
-            if (reply.Outcomes[i].Outcome == OperationOutcome.Duplicate)
+            var one = command.Operations[i];
+            if ((reply.Outcomes[i].Outcome == OperationOutcome.Duplicate || one.Queue.Group != home) && one.Key is { } key)
             {
-                _known.Add(Encoding.UTF8.GetString(command.Operations[i].Key!.Value.Span));
+                _known.Add(Encoding.UTF8.GetString(key.Span));
             }
         }
     }
@@ -193,7 +194,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
             }
 
             var lane = url.Origin == task.Target.Origin ? turn.Lane : plan.LaneOf(url);
-            var add = Frontier.Add(plan.Urls, key, new UrlTask(url, depth, task.Url.Text), lane, score ?? plan.Scope.ScoreOf(url));
+            var add = Frontier.Add(plan.UrlsOf(lane), key, new UrlTask(url, depth, task.Url.Text), lane, score ?? plan.Scope.ScoreOf(url));
             batches[^1].Add(add);
             bytes += key.Length + add.Payload.Length;
         }
@@ -204,9 +205,9 @@ internal sealed class CrawlStep(CrawlPlan plan)
 
     private QueueOperation Archive(byte[] part) => QueueOperation.Enqueue(plan.Archive, part);
 
-    private QueueOperation Pace(LanePace pace) => QueueOperation.Pace(plan.Urls, pace);
+    private QueueOperation Pace(LanePace pace) => plan.Pace(pace);
 
-    private QueueOperation Ack(Turn turn) => QueueOperation.Ack(plan.Urls, turn.Lease.Token);
+    private QueueOperation Ack(Turn turn) => QueueOperation.Ack(plan.UrlsOf(turn), turn.Lease.Token);
 
     private QueueOperation Append(PageItem item) => QueueOperation.Enqueue(plan.Results, PageItemCodec.Encode(item));
 }

@@ -13,12 +13,21 @@ internal static class Frontier
     /// <summary>The options of the queues for results and archives.</summary>
     public static QueueOptions Output => new() { IsPacked = true };
 
-    public static QueueOptions Options(CrawlRequest request) =>
-        new(Dedupe: true, AcceptedMax: request.PagesMax is 0 or > CrawlLimits.UrlsMax ? CrawlLimits.UrlsMax : request.PagesMax)
+    public static QueueOptions Options(CrawlRequest request, int partition = 0) =>
+        new(
+            Dedupe: true,
+            AcceptedMax: request.PagesMax == 0
+                ? CrawlLimits.UrlsMax
+                : Math.Min(Share(request.PagesMax, request, partition), CrawlLimits.UrlsMax)
+        )
         {
             Lanes = new LaneOptions((uint)request.Delay.TotalMilliseconds, request.HostPagesMax),
             IsPacked = true,
         };
+
+    /// <summary>A partition's part of a total. The parts of all add up to it.</summary>
+    public static ulong Share(ulong total, CrawlRequest request, int partition) =>
+        (total / request.Partitions) + ((ulong)partition < total % request.Partitions ? 1u : 0);
 
     /// <summary>The lane of a host. A dot at the end of its name makes no other server.</summary>
     public static ulong LaneOf(CanonicalUrl url) => LaneOf(url.Host.TrimEnd('.') + url.Authority[url.Host.Length..]);
@@ -46,32 +55,38 @@ internal static class Frontier
 
     /// <summary>Fills in the counts of a crawl.</summary>
     /// <param name="status">The crawl.</param>
-    /// <param name="answer">The answer to a query for the lanes of its frontier.</param>
+    /// <param name="answers">The answers to a query for the lanes of each partition.</param>
     /// <param name="now">The time in Unix milliseconds.</param>
-    public static CrawlStatus Count(CrawlStatus status, QueueAnswer answer, ulong now)
+    public static CrawlStatus Count(CrawlStatus status, QueueAnswer[] answers, ulong now)
     {
-        var (stats, lanes) = (answer.Stats, answer.Lanes!);
-        var results = Sum(HostCounter.Pages) + Sum(HostCounter.Refused) + Sum(HostCounter.Failed);
-        Invariant.Check(stats.Accepted == stats.Acked + stats.Dropped + stats.Open);
+        Invariant.Check(answers.All(static one => one.Stats.Accepted == one.Stats.Acked + one.Stats.Dropped + one.Stats.Open));
         return status with
         {
-            Found = lanes.Accepted,
-            Waiting = stats.Open - stats.Leased,
-            Leased = stats.Leased,
-            Results = results,
+            Found = Total(static one => one.Lanes!.Accepted),
+            Waiting = Total(static one => one.Stats.Open - one.Stats.Leased),
+            Leased = Total(static one => one.Stats.Leased),
+            Results = Sum(HostCounter.Pages) + Sum(HostCounter.Refused) + Sum(HostCounter.Failed),
             Pages = Sum(HostCounter.Pages),
             Refused = Sum(HostCounter.Refused),
             Failed = Sum(HostCounter.Failed),
             Traps = Sum(HostCounter.Traps),
             Bytes = Sum(HostCounter.Bytes),
-            Retries = Sum(HostCounter.Retries) + stats.Expired,
-            Duplicates = Sum(HostCounter.Known) + stats.Duplicates,
-            OverBudget = stats.Refused,
-            HostCount = lanes.Count,
-            Hosts = [.. lanes.Largest.Select(lane => Describe(lane, Math.Max(now, answer.Clock)))],
+            Retries = Sum(HostCounter.Retries) + Total(static one => one.Stats.Expired),
+            Duplicates = Sum(HostCounter.Known) + Total(static one => one.Stats.Duplicates),
+            OverBudget = Total(static one => one.Stats.Refused),
+            HostCount = (uint)Total(static one => one.Lanes!.Count),
+            Hosts =
+            [
+                .. from one in answers
+                from lane in one.Lanes!.Largest.Index()
+                orderby lane.Item.Open descending, lane.Index
+                select Describe(lane.Item, Math.Max(now, one.Clock)),
+            ],
         };
 
-        ulong Sum(HostCounter counter) => lanes.Counts[(int)counter];
+        ulong Total(Func<QueueAnswer, ulong> of) => answers.Aggregate(0UL, (sum, one) => sum + of(one));
+
+        ulong Sum(HostCounter counter) => Total(one => one.Lanes!.Counts[(int)counter]);
     }
 
     private static CrawlHost Describe(LaneInfo lane, ulong now) =>

@@ -6,4 +6,5 @@ namespace Wetware.Crawler;
 /// <param name="Lease">The lease.</param>
 /// <param name="Task">The URL.</param>
 /// <param name="Lane">The lane of its host.</param>
-internal sealed record Turn(LeasedMessage Lease, UrlTask Task, ulong Lane);
+/// <param name="Partition">The partition that has the lease.</param>
+internal sealed record Turn(LeasedMessage Lease, UrlTask Task, ulong Lane, int Partition = 0);

@@ -8,16 +8,24 @@ namespace Wetware.Crawler;
 /// <summary>Turns the responses of a visit into WARC records.</summary>
 internal static class VisitArchive
 {
-    /// <summary>The messages for the command with which the visit ends, and the early parts of a last response that is too large.</summary>
-    public static (List<byte[]> Messages, List<byte[]> Early) Of(UrlTask task, Visit visit)
+    /// <summary>
+    /// The messages for the command with which the visit ends, and the parts of responses that are stored before it: a large last one, and
+    /// all that stay in another partition than the first.
+    /// </summary>
+    public static (List<byte[]> Messages, List<List<byte[]>> Early) Of(Turn turn, Visit visit)
     {
-        var (messages, early) = (new List<byte[]>(), new List<byte[]>());
-        foreach (var exchange in visit.Exchanges)
+        var (messages, early) = (new List<byte[]>(), new List<List<byte[]>>());
+        foreach (var response in visit.Exchanges.Select(exchange => Archive(turn.Task, visit, exchange)))
         {
-            Invariant.Check(early.Count == 0);
-            var response = Archive(task, visit, exchange);
-            var isEarly = response.Records.Length > Limits.ArchiveBytesMax;
-            (isEarly ? early : messages).AddRange(ArchiveCodec.Encode(response, isEarly));
+            if (turn.Partition > 0 || response.Records.Length > Limits.ArchiveBytesMax)
+            {
+                early.Add(ArchiveCodec.Encode(response, isEarly: true));
+            }
+            else
+            {
+                Invariant.Check(early.Count == 0);
+                messages.AddRange(ArchiveCodec.Encode(response, isEarly: false));
+            }
         }
 
         return (messages, early);

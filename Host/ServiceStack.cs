@@ -108,7 +108,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         var queues = groups.Commands;
         Revocations = new RevocationBook(queues, groups.ReadAsync, _admission.Authorities, peer, _logger);
         var queueService = new QueuesService(groups.Router, groups.Homes, _logger) { Alarms = () => consensus.Group.Alarms };
-        var book = new CrawlBook(new CrawlStore(queues, groups.ReadAsync, groups.Router.First.Ready));
+        var book = new CrawlBook(new CrawlStore(groups.Router, new Outboxes(groups.Router, _logger)));
         Policies = new PolicyBook(queues, groups.ReadAsync);
         _crawls = new CrawlRunner(
             book,

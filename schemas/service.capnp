@@ -120,6 +120,9 @@ struct CrawlSpec {
   byDomain @25 :Bool;
   # The hosts of a registrable domain count as one.
 
+  partitions @26 :UInt32 = 1;
+  # The number of placement groups that share the frontier.
+
   programLimits @24 :List(Text);
   # The limits for the programs of the account, as in policies. Set by the service.
 }
@@ -152,6 +155,7 @@ struct CrawlStatus {
   hostCount @16 :UInt32;
   hosts @17 :List(Host);
 
+  partitions @19 :UInt32 = 1;
   account @18 :UInt32;
   # Who started the crawl. Only in the replicated state.
 

@@ -15,6 +15,11 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     private static readonly TimeSpan s_slow = TimeSpan.FromMilliseconds(CrawlLimits.SlowVisitMilliseconds);
     private readonly TimeProvider _time = TimeProvider.System;
 
+    /// <summary>The partition from which it leases.</summary>
+    public int Partition { get; init; }
+
+    private QueueId Urls => plan.Partitions[Partition].Urls;
+
     /// <summary>Runs until it is told to stop or the frontier is removed, and then until the active visits have ended.</summary>
     /// <param name="drain">Stops new visits. It must be cancelled with the other token at the latest.</param>
     /// <param name="abort">Stops the active visits too.</param>
@@ -32,7 +37,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
                         .ConfigureAwait(false);
                 }
 
-                await store.WhenReadyAsync(plan.Urls, drain).ConfigureAwait(false);
+                await store.WhenReadyAsync(Urls, drain).ConfigureAwait(false);
                 visits.RemoveAll(static visit => visit.Task.IsCompletedSuccessfully);
                 drain.ThrowIfCancellationRequested();
             } while (!visits.Exists(static visit => visit.Task.IsFaulted) && await LeaseAsync(visits, abort).ConfigureAwait(false));
@@ -60,8 +65,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
                 room <= 0
                 || (
                     isBusy
-                    && await store.AskAsync(QueueQuery.Lanes(plan.Urls, 0), isLinear: false).ConfigureAwait(false)
-                        is { Lanes.HasIdle: false }
+                    && await store.AskAsync(QueueQuery.Lanes(Urls, 0), isLinear: false).ConfigureAwait(false) is { Lanes.HasIdle: false }
                 )
             )
             {
@@ -69,7 +73,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             }
 
             var asked = _time.GetTimestamp();
-            var lease = QueueCommand.Lease(plan.Urls, room, options.VisibilityMilliseconds) with { IsIdleOnly = isBusy };
+            var lease = QueueCommand.Lease(Urls, room, options.VisibilityMilliseconds) with { IsIdleOnly = isBusy };
             var reply = await store.ExecuteAsync(lease, abort).ConfigureAwait(false);
             var cookies = reply.Messages.Count > 0 ? visitor.Cookies.CatchUpAsync() : Task.CompletedTask;
             foreach (var message in reply.Messages)
@@ -98,7 +102,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             // After an election or a frozen process, the lease may be over, and another node may have the host's turn.
             if (_time.GetElapsedTime(asked).TotalMilliseconds > options.VisibilityMilliseconds / 2)
             {
-                var extend = QueueOperation.Extend(plan.Urls, message.Token, options.VisibilityMilliseconds);
+                var extend = QueueOperation.Extend(Urls, message.Token, options.VisibilityMilliseconds);
                 if (await CommitAsync(QueueCommand.Transact(extend), abort).ConfigureAwait(false) is null)
                 {
                     return;
@@ -132,21 +136,22 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     {
         if (!CrawlCodec.TryDecodeTask(message.Payload, out var task))
         {
-            return visitor.Step.Discard(message, task: null, PageReport.Explain(FetchProblem.TaskBroken));
+            return visitor.Step.Discard(Urls, message, task: null, PageReport.Explain(FetchProblem.TaskBroken));
         }
 
         if (message.Attempts > CrawlLimits.LeasesMax)
         {
-            return visitor.Step.Discard(message, task, $"no node finished it in {CrawlLimits.LeasesMax} attempts");
+            return visitor.Step.Discard(Urls, message, task, $"no node finished it in {CrawlLimits.LeasesMax} attempts");
         }
 
         span?.SetTag("url.full", task.Url.Text);
         span?.SetTag("wetware.crawl.depth", (long)task.Depth);
-        var keeper = new LeaseKeeper(store, plan.Urls, message.Token, options.VisibilityMilliseconds, _time);
+        var keeper = new LeaseKeeper(store, Urls, message.Token, options.VisibilityMilliseconds, _time);
         await using var kept = keeper.ConfigureAwait(false);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(abort, keeper.Lost);
         using var permit = new BodyPermit(stop.Token);
-        var decision = await visitor.VisitAsync(plan.TurnOf(message, task), now, permit, stop.Token).ConfigureAwait(false);
+        var turn = plan.TurnOf(message, task) with { Partition = Partition };
+        var decision = plan.Separate(turn, await visitor.VisitAsync(turn, now, permit, stop.Token).ConfigureAwait(false));
         foreach (var command in decision.Before)
         {
             if (await CommitAsync(command, stop.Token).ConfigureAwait(false) is null)
@@ -155,27 +160,38 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             }
         }
 
-        return decision.EarlyParts.Count == 0 ? decision : await ArchiveAsync(decision, stop.Token).ConfigureAwait(false);
+        foreach (var response in decision.EarlyParts)
+        {
+            if (await ArchiveAsync(response, stop.Token).ConfigureAwait(false) is not { } refer)
+            {
+                return null;
+            }
+
+            decision = decision with { Command = QueueCommand.Transact([.. decision.Command.Operations, refer]) };
+        }
+
+        return decision;
     }
 
-    /// <summary>Stores the early parts of a response. Readers get them only if the last command succeeds.</summary>
-    private async ValueTask<CrawlDecision?> ArchiveAsync(CrawlDecision decision, CancellationToken cancellationToken)
+    /// <summary>Stores the early parts of a response. Readers get them only if the returned operation succeeds.</summary>
+    private async ValueTask<QueueOperation?> ArchiveAsync(List<byte[]> response, CancellationToken cancellationToken)
     {
         var offsets = new List<ulong>();
-        foreach (var parts in decision.EarlyParts.Chunk(Limits.ArchiveBytesMax / ArchiveCodec.PartBytes))
+        foreach (var parts in response.Chunk(Limits.ArchiveBytesMax / ArchiveCodec.PartBytes))
         {
-            var command = QueueCommand.Transact(Array.ConvertAll(parts, part => QueueOperation.Enqueue(plan.Archive, part)));
+            var command = QueueCommand.Transact(
+                Array.ConvertAll(parts, part => QueueOperation.Enqueue(plan.Partitions[Partition].Archive, part))
+            );
             if (await CommitAsync(command, cancellationToken).ConfigureAwait(false) is not { } reply)
             {
                 return null;
             }
 
-            offsets.AddRange(reply.Outcomes.Select(static outcome => outcome.Offset));
+            offsets.AddRange(reply.Outcomes.Select(outcome => CrawlPartition.Refer(Partition, outcome.Offset)));
         }
 
-        Invariant.Check(offsets.Count == decision.EarlyParts.Count);
-        var refer = QueueOperation.Enqueue(plan.Archive, ArchiveCodec.Refer(offsets));
-        return decision with { Command = QueueCommand.Transact([.. decision.Command.Operations, refer]) };
+        Invariant.Check(offsets.Count == response.Count);
+        return QueueOperation.Enqueue(plan.Archive, ArchiveCodec.Refer(offsets));
     }
 
     /// <summary>Returns null if the command was refused.</summary>
@@ -191,6 +207,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
                 observer.LeaseLost();
                 return null;
             case QueueStatus.Full or QueueStatus.QueueKeysFull or QueueStatus.QueueMessagesFull or QueueStatus.QueueSpanFull:
+            case QueueStatus.QueueBytesFull:
                 observer.QueueFull();
                 return null;
             case QueueStatus.QueueUnknown:

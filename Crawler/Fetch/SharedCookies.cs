@@ -69,9 +69,8 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
     private async Task<bool> TryStoreAsync(byte[] key, ulong revision, byte[] value, CancellationToken cancellationToken)
     {
         Invariant.Check(key.Length <= QueueLimits.KeyNameBytesMax && value.Length <= QueueLimits.ValueBytesMax);
-        // The pace changes nothing. It fails when the frontier is gone, so that no key outlives its crawl.
         var swap = QueueCommand.Transact(
-            QueueOperation.Pace(plan.Urls, new LanePace(0, 0, 0)),
+            plan.Guard,
             QueueOperation.Expect(key, revision),
             QueueOperation.Put(key, value),
             QueueOperation.Put(_prefix, default)

@@ -44,10 +44,16 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             return isAway ? (null, Move(turn, [], [])) : (Remember(page.Origin, old), null);
         }
 
-        if (await store.GetAsync(Frontier.RestKeyOf(turn.Task.Next), cancellationToken).ConfigureAwait(false) is { } rest)
+        if (
+            await store.GetAsync(Frontier.RestKeyOf(turn.Task.Next), cancellationToken).ConfigureAwait(false) is { } rest
+            && rest.Expires > now
+        )
         {
-            Invariant.Check(rest.Expires > now);
-            return (null, step.Yield(turn, new LanePace(turn.Lane, 0, 0, (uint)(rest.Expires - now))));
+            // The key can be in a group with another clock.
+            return (
+                null,
+                step.Yield(turn, new LanePace(turn.Lane, 0, 0, (uint)Math.Min(rest.Expires - now, CrawlLimits.WaitMillisecondsMax)))
+            );
         }
 
         if (plan.Request.IgnoreRobots)
@@ -79,7 +85,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     private byte[] KeyOf(CanonicalUrl page, string end) =>
         Encoding.UTF8.GetBytes($"{plan.Keys}robots/{page.Scheme}/{Frontier.LaneOf(page):x}{end}");
 
-    private QueueOperation Rest(ulong lane, uint milliseconds) => QueueOperation.Pace(plan.Urls, new LanePace(lane, 0, 0, milliseconds));
+    private QueueOperation Rest(ulong lane, uint milliseconds) => plan.Pace(new LanePace(lane, 0, 0, milliseconds));
 
     /// <summary>Lets a URL wait for the host of the last hop, or for its own if there is none.</summary>
     private CrawlDecision Move(Turn turn, List<CanonicalUrl> hops, QueueOperation[] more) =>
@@ -101,7 +107,13 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     {
         var verdict = new FetchResponse { Problem = visit.Problem, Status = visit.Status }.AsRobots(plan.Request.Fetch);
         var (isReached, problem) = (!verdict.IsUnreachable, verdict.Refusal);
-        var (home, page) = (plan.TurnOf(turn.Lease, turn.Task with { RobotsHops = [] }), turn.Task.Target);
+        var (home, page) = (
+            plan.TurnOf(turn.Lease, turn.Task with { RobotsHops = [] }) with
+            {
+                Partition = turn.Partition,
+            },
+            turn.Task.Target
+        );
         var isHopeless = problem is FetchProblem.ConnectFailed or FetchProblem.NameUnknown && turn.Lease.Attempts >= UnreachedAttemptsMax;
         if (!isReached && old is null && !isHopeless && plan.Retry.ShouldRetry(visit, turn.Lease.Attempts, turn.Task.Url, out var pause))
         {
@@ -130,7 +142,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             return step.Yield(turn, pace, more);
         }
 
-        more = [.. more, QueueOperation.Pace(plan.Urls, pace with { RestMilliseconds = wait }), Rest(turn.Lane, wait)];
+        more = [.. more, plan.Pace(pace with { RestMilliseconds = wait }), Rest(turn.Lane, wait)];
         if (file.Problem == FetchProblem.None)
         {
             return Move(turn, [], more);

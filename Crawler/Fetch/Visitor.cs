@@ -145,7 +145,7 @@ internal sealed class Visitor
     private async Task<bool> IsKnownAsync(UrlTask task, CanonicalUrl target, CancellationToken cancellationToken)
     {
         var key = Frontier.KeyOf(_plan.Request, target);
-        var query = QueueQuery.Lanes(_plan.Urls, 0, Encoding.UTF8.GetBytes(key));
+        var query = QueueQuery.Lanes(_plan.UrlsOf(_plan.LaneOf(target)), 0, Encoding.UTF8.GetBytes(key));
         // With normalization, a URL can redirect to another spelling of itself.
         return _targets.Contains(target.Text)
             || (

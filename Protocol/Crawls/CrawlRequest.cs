@@ -73,6 +73,12 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>Whether the hosts of a registrable domain share one pace and one budget, and get one request at a time.</summary>
     public bool ByDomain { get; init; }
 
+    /// <summary>
+    /// The number of placement groups that share the frontier, by registrable domain: 1 to 64. The cluster must have as many. Each gets an
+    /// equal share of <see cref="PagesMax"/> and <see cref="WorkersPerNode"/>.
+    /// </summary>
+    public uint Partitions { get; init; } = 1;
+
     /// <summary>Programs that follow <see cref="Rom"/>. Each gets the item of the one before it, and changes or drops it.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> ItemFilters { get; init; } = [];
 

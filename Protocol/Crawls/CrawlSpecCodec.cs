@@ -57,6 +57,7 @@ internal static class CrawlSpecCodec
             ports[i] = request.Ports[i];
         }
 
+        wire.Partitions = request.Partitions;
         wire.Account = request.Account;
     }
 
@@ -85,6 +86,7 @@ internal static class CrawlSpecCodec
             ProgramLimits = TextList.Read(wire.ProgramLimits),
             ItemSchema = wire.ItemSchema.ToString(),
             Ports = [.. wire.Ports],
+            Partitions = wire.Partitions,
             Account = wire.Account,
         };
 }

@@ -49,6 +49,9 @@ public sealed record CrawlStatus(
     /// <summary>The hosts with the most waiting URLs, if they were asked for.</summary>
     public IReadOnlyList<CrawlHost> Hosts { get; init; } = [];
 
+    /// <summary>The number of placement groups that share the frontier. The counts of each are from a moment of their own.</summary>
+    public uint Partitions { get; init; } = 1;
+
     /// <summary>Whether the crawl will never fetch again.</summary>
     public bool HasEnded => State is CrawlState.Done or CrawlState.Cancelled or CrawlState.Failed;
 

@@ -39,6 +39,7 @@ internal static class CrawlStatusCodec
         wire.Bytes = status.Bytes;
         wire.OverBudget = status.OverBudget;
         wire.HostCount = status.HostCount;
+        wire.Partitions = status.Partitions;
         wire.Account = status.Account;
         var hosts = wire.InitHosts(status.Hosts.Count);
         for (var i = 0; i < status.Hosts.Count; i++)
@@ -79,6 +80,7 @@ internal static class CrawlStatusCodec
             Bytes = wire.Bytes,
             OverBudget = wire.OverBudget,
             HostCount = wire.HostCount,
+            Partitions = wire.Partitions,
             Account = wire.Account,
         };
     }

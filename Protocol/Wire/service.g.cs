@@ -3121,6 +3121,9 @@ public static class CrawlSpec
         /// <summary>The hosts of a registrable domain count as one.</summary>
         public bool ByDomain => _raw.GetBool(132);
 
+        /// <summary>The number of placement groups that share the frontier.</summary>
+        public uint Partitions => _raw.GetUInt32(12, 1u);
+
         /// <summary>Whether programLimits is set.</summary>
         public bool HasProgramLimits => _raw.HasPointer(12);
 
@@ -3450,6 +3453,13 @@ public static class CrawlSpec
             set => _raw.SetBool(132, value);
         }
 
+        /// <summary>The number of placement groups that share the frontier.</summary>
+        public uint Partitions
+        {
+            get => _raw.GetUInt32(12, 1u);
+            set => _raw.SetUInt32(12, value, 1u);
+        }
+
         /// <summary>Whether programLimits is set.</summary>
         public bool HasProgramLimits => _raw.HasPointer(12);
 
@@ -3471,11 +3481,11 @@ public static class CrawlSpec
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CrawlSpec.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 13);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 13);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 13)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 13)));
     }
 }
 
@@ -3558,6 +3568,9 @@ public static class CrawlStatus
 
         /// <summary>The field hosts.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlStatus.Host.Reader> Hosts => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlStatus.Host.Reader>>();
+
+        /// <summary>The field partitions.</summary>
+        public uint Partitions => _raw.GetUInt32(29, 1u);
 
         /// <summary>Who started the crawl. Only in the replicated state.</summary>
         public uint Account => _raw.GetUInt32(28);
@@ -3736,6 +3749,13 @@ public static class CrawlStatus
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownHosts() => _raw.GetPointer(2).Disown();
+
+        /// <summary>The field partitions.</summary>
+        public uint Partitions
+        {
+            get => _raw.GetUInt32(29, 1u);
+            set => _raw.SetUInt32(29, value, 1u);
+        }
 
         /// <summary>Who started the crawl. Only in the replicated state.</summary>
         public uint Account

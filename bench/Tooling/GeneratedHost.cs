@@ -35,6 +35,9 @@ internal sealed class GeneratedHost : IDisposable
 
     public string Root { get; }
 
+    /// <summary>The root of a host with as many pages, to which the links lead; this host by default.</summary>
+    public string Linked { get; set; } = "/";
+
     public int Pages { get; }
 
     public TimeSpan Delay { get; }
@@ -120,7 +123,7 @@ internal sealed class GeneratedHost : IDisposable
                 : ((page * 7919) + (i * 104_729)) % Pages;
             if (link < Pages)
             {
-                html.Append("<a href=\"/").Append(link).Append("\">link</a>");
+                html.Append("<a href=\"").Append(Linked).Append(link).Append("\">link</a>");
             }
         }
 

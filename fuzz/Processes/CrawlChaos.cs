@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using System.Net;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Crawls;
@@ -11,7 +12,7 @@ namespace Wetware.Fuzz.Processes;
 /// Nodes are killed, added and removed during a crawl. Each page must have one result, the counts must add up at all times, and no host
 /// may see a gap below its Crawl-delay.
 /// </summary>
-internal sealed class CrawlChaos(Cluster cluster, Prng random, CancellationToken stop)
+internal sealed class CrawlChaos(Cluster cluster, uint partitions, Prng random, CancellationToken stop)
 {
     private const int Faults = 8;
 
@@ -23,20 +24,33 @@ internal sealed class CrawlChaos(Cluster cluster, Prng random, CancellationToken
     public static Command Command(Func<Cluster, string, Func<Task>, Task<int>> report)
     {
         var (seed, pages) = (new SeedOption(), new CountOption("--pages", 100_000, "Pages of the hosts without a delay.", min: 1000));
-        var command = new Command("crawl", "Nodes are killed, added and removed during a crawl of fast and slow hosts.") { seed, pages };
+        var parts = new CountOption("--partitions", 1, "Placement groups that share the frontier.", min: 1);
+        var command = new Command("crawl", "Nodes are killed, added and removed during a crawl of fast and slow hosts.")
+        {
+            seed,
+            pages,
+            parts,
+        };
         command.SetAction(
             async (parsed, end) =>
             {
                 var (chosen, count) = (seed.Of(parsed), parsed.GetValue(pages));
-                var again = $"crawl --pages {count} --seed {chosen}";
+                var again = $"crawl --pages {count} --partitions {parsed.GetValue(parts)} --seed {chosen}";
                 Console.WriteLine(again);
                 using var machines = new Cluster(["--snapshot-entries", "10000"], hasLan: false);
                 GeneratedHost[] hosts =
                 [
-                    .. Enumerable.Range(0, 4).Select(_ => new GeneratedHost(count / 4, TimeSpan.Zero)),
-                    .. Enumerable.Range(1, 4).Select(i => new GeneratedHost(SlowPages / i, TimeSpan.FromMilliseconds(100 * i))),
+                    .. Enumerable.Range(1, 4).Select(i => new GeneratedHost(count / 4, TimeSpan.Zero, At(i))),
+                    .. Enumerable.Range(1, 4).Select(i => new GeneratedHost(SlowPages / i, TimeSpan.FromMilliseconds(100 * i), At(4 + i))),
                 ];
-                var code = await report(machines, again, () => new CrawlChaos(machines, new Prng(chosen), end).RunAsync(hosts))
+                for (var i = 0; i < 4; i++)
+                {
+                    hosts[i].Linked = hosts[(i + 1) % 4].Root;
+                }
+
+                var code = await report(machines, again, () =>
+                        new CrawlChaos(machines, (uint)parsed.GetValue(parts), new Prng(chosen), end).RunAsync(hosts)
+                    )
                     .ConfigureAwait(false);
                 Array.ForEach(hosts, static host => host.Dispose());
                 return code;
@@ -44,6 +58,8 @@ internal sealed class CrawlChaos(Cluster cluster, Prng random, CancellationToken
         );
         return command;
     }
+
+    private static IPEndPoint At(int host) => new(new IPAddress([127, 0, 0, (byte)host]), 0);
 
     private static void Require(bool holds, string otherwise)
     {
@@ -61,11 +77,17 @@ internal sealed class CrawlChaos(Cluster cluster, Prng random, CancellationToken
             await cluster.SettledAsync(stop).ConfigureAwait(false);
         }
 
+        if (partitions > 1)
+        {
+            await cluster.GrowAsync((int)partitions, Clients.Queue, Clients.Other, stop).ConfigureAwait(false);
+        }
+
         var expected = hosts
             .SelectMany(static host => Enumerable.Range(0, host.Pages).Select(page => $"{host.Root}{page}"))
             .ToHashSet(StringComparer.Ordinal);
         var request = new CrawlRequest([.. hosts.Select(static host => host.Root + "0")])
         {
+            Partitions = partitions,
             Fetch = new() { AllowedNetworks = ["loopback"] },
         };
         var id = await AskAsync(crawls => crawls.StartAsync(request, stop)).ConfigureAwait(false);

@@ -57,9 +57,9 @@ internal sealed class Crawl : IAsyncDisposable
         var patience = TestContext.Current.CancellationToken;
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
         var until = DateTimeOffset.UtcNow.AddSeconds(60);
-        while (Queue.Stats(Plan.Urls).Open > 0)
+        while (Queue.Stats(Plan.Partitions[0].Urls).Open > 0)
         {
-            Assert.True(DateTimeOffset.UtcNow < until, $"the crawl hangs: {Queue.Stats(Plan.Urls)}");
+            Assert.True(DateTimeOffset.UtcNow < until, $"the crawl hangs: {Queue.Stats(Plan.Partitions[0].Urls)}");
             // The exception of a failed worker ends the test.
             if (_workers.Find(w => w.Run.IsCompleted) is { Run: { } dead })
             {

@@ -82,7 +82,7 @@ public class CrawlTests
         crawl.AddWorker();
         var results = await crawl.FinishAsync();
         Assert.Equal("robots.txt is unreachable", results["/"].Error);
-        Assert.Equal((4, 3UL), (site.Requests["/robots.txt"], crawl.Queue.Stats(crawl.Plan.Urls).Nacked));
+        Assert.Equal((4, 3UL), (site.Requests["/robots.txt"], crawl.Queue.Stats(crawl.Plan.Partitions[0].Urls).Nacked));
         Assert.DoesNotContain("/", site.Requests.Keys);
     }
 
@@ -171,7 +171,7 @@ public class CrawlTests
         await using var crawl = new Crawl(site.Url("/cal?day=0"), pagesMax: 25);
         crawl.AddWorker();
         Assert.Equal(25, (await crawl.FinishAsync()).Count);
-        Assert.Equal(25UL, crawl.Queue.Stats(crawl.Plan.Urls).Accepted);
+        Assert.Equal(25UL, crawl.Queue.Stats(crawl.Plan.Partitions[0].Urls).Accepted);
     }
 
     [Fact]
@@ -232,10 +232,10 @@ public class CrawlTests
             crawl.AddWorker(visibility: TimeSpan.FromMilliseconds(200));
         }
 
-        var before = crawl.Queue.Stats(crawl.Plan.Urls).Acked;
+        var before = crawl.Queue.Stats(crawl.Plan.Partitions[0].Urls).Acked;
         using (var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5)))
         {
-            while (crawl.Queue.Stats(crawl.Plan.Urls).Acked < before + 20)
+            while (crawl.Queue.Stats(crawl.Plan.Partitions[0].Urls).Acked < before + 20)
             {
                 await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
             }
@@ -252,10 +252,12 @@ public class CrawlTests
     {
         await using var site = await TestSite.StartAsync((context, _) => TestSite.Html(context));
         await using var crawl = new Crawl(site.Url("/"), rules: new([]) { IgnoreRobots = true });
-        crawl.Queue.Execute(QueueCommand.Transact(QueueOperation.Enqueue(crawl.Plan.Urls, "x"u8.ToArray(), "garbage"u8.ToArray())));
+        crawl.Queue.Execute(
+            QueueCommand.Transact(QueueOperation.Enqueue(crawl.Plan.Partitions[0].Urls, "x"u8.ToArray(), "garbage"u8.ToArray()))
+        );
         crawl.AddWorker();
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
-        while (crawl.Queue.Stats(crawl.Plan.Urls).Open > 0)
+        while (crawl.Queue.Stats(crawl.Plan.Partitions[0].Urls).Open > 0)
         {
             await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
         }

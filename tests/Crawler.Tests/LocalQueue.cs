@@ -68,7 +68,7 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
     /// <summary>Creates the queues of a crawl.</summary>
     public CrawlPlan Plan(CrawlRequest request, CanonicalUrl seed, RetryPolicy? retry = null) =>
         new(
-            Execute(QueueCommand.CreateQueue("urls", Frontier.Options(request))).Queue,
+            [new(Execute(QueueCommand.CreateQueue("urls", Frontier.Options(request))).Queue)],
             Execute(QueueCommand.CreateQueue("results", Frontier.Output)).Queue,
             "keys/",
             request,
@@ -82,7 +82,7 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
     /// <summary>The counts of a crawl, which must add up at any time.</summary>
     public CrawlStatus Status(CrawlPlan plan)
     {
-        var status = Frontier.Count(new(1, [], default, 0, 0, 0, 0, 0, 0), Ask(QueueQuery.Lanes(plan.Urls, 10)), 0);
+        var status = Frontier.Count(new(1, [], default, 0, 0, 0, 0, 0, 0), [Ask(QueueQuery.Lanes(plan.Partitions[0].Urls, 10))], 0);
         Assert.Equal(status.Found, status.Waiting + status.Leased + status.Pages + status.Refused + status.Failed);
         return status;
     }

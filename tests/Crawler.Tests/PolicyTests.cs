@@ -237,7 +237,7 @@ public class PolicyTests
     [InlineData("1.2.3.4", "2.2.3.4", false, false)]
     public void Hosts_share_a_lane_by_name_or_by_domain(string one, string other, bool usually, bool byDomain)
     {
-        var plan = new CrawlPlan(new(1), new(2), "", Plain, Scope(Plain), RetryPolicy.Default);
+        var plan = new CrawlPlan([new(new(1))], new(2), "", Plain, Scope(Plain), RetryPolicy.Default);
         Assert.Equal((usually, byDomain), (Share(plan), Share(plan with { Request = Plain with { ByDomain = true } })));
 
         bool Share(CrawlPlan rules) => rules.LaneOf(Url("http://" + one)) == rules.LaneOf(Url("http://" + other));
@@ -258,10 +258,21 @@ public class PolicyTests
     public void Supplements_of_encodings_are_decoded(string label, string hex, string text) =>
         Assert.Equal(text, Encodings.WebEncoding.Find(label)!.Decode([.. hex.Split(' ').SelectMany(Convert.FromHexString)]));
 
+    [Fact]
+    public void The_hosts_of_a_domain_have_one_partition_and_lanes_of_their_own()
+    {
+        var plan = new CrawlPlan([new(new(1)), new(new(2)), new(new(3))], new(4), "", Plain, Scope(Plain), RetryPolicy.Default);
+        var domains = Enumerable.Range(0, 60).Select(i => (Lane($"a.site{i}.co.uk"), Lane($"b.site{i}.co.uk:81"))).ToArray();
+        Assert.All(domains, lanes => Assert.True(lanes.Item1 != lanes.Item2 && plan.UrlsOf(lanes.Item1) == plan.UrlsOf(lanes.Item2)));
+        Assert.Equal(3, domains.DistinctBy(lanes => plan.UrlsOf(lanes.Item1)).Count());
+
+        ulong Lane(string host) => CanonicalUrl.TryParse($"http://{host}/", out var url) ? plan.LaneOf(url) : 0;
+    }
+
     private static CrawlScope Scope(CrawlRequest request) => new(request, ["site.example"]);
 
     private static CrawlDecision Decide(CrawlRequest request, Visit visit) =>
-        new CrawlStep(new CrawlPlan(new(1), new(2), "", request, Scope(request), RetryPolicy.Default)).Decide(
+        new CrawlStep(new CrawlPlan([new(new(1))], new(2), "", request, Scope(request), RetryPolicy.Default)).Decide(
             new Turn(new(new LeaseToken(5, 1), Attempts: 1, Deadline: 0, default), new UrlTask(Url("/page"), 2, "r"), Lane: 1),
             visit,
             RobotsRules.AllowAll

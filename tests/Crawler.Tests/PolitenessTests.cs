@@ -93,12 +93,12 @@ public class PolitenessTests
             queue.Seed(plan, server.Url());
             using var permit = new BodyPermit(default);
             var visitor = new Visitor(plan, queue, fetcher, Loopback);
-            var lease = queue.Execute(QueueCommand.Lease(plan.Urls, 1, 600_000));
+            var lease = queue.Execute(QueueCommand.Lease(plan.Partitions[0].Urls, 1, 600_000));
             queue.Execute(
                 (await visitor.VisitAsync(plan.TurnOf(lease.Messages[0], new(server.Url(), 0, "")), lease.Clock, permit, default)).Command
             );
             Assert.True(queue.Status(plan).Hosts[0].Rest.TotalSeconds > 2000);
-            queue.Execute(QueueCommand.DeleteQueue(plan.Urls));
+            queue.Execute(QueueCommand.DeleteQueue(plan.Partitions[0].Urls));
         }
 
         Assert.Single(server.Requests);

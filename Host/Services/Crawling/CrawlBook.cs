@@ -51,7 +51,7 @@ internal sealed class CrawlBook(CrawlStore store)
         return crawls;
     }
 
-    /// <summary>The plan of a crawl, from this replica.</summary>
+    /// <summary>The plan of a crawl.</summary>
     /// <param name="id">The crawl.</param>
     /// <param name="authorities">The hosts of its start URLs.</param>
     /// <param name="cancellationToken">Cancels the wait for the compilation of its patterns.</param>
@@ -59,19 +59,18 @@ internal sealed class CrawlBook(CrawlStore store)
     public async Task<CrawlPlan> PlanAsync(ulong id, IEnumerable<string> authorities, CancellationToken cancellationToken) =>
         await store.GetAsync(CrawlNames.Spec(id), isLinear: false).ConfigureAwait(false) is { } spec
         && CrawlSpecCodec.Decode(spec.Value) is { } request
-        && await store.FindAsync(CrawlNames.Urls(id), isLinear: false).ConfigureAwait(false) is { } urls
+        && await store.FindAllAsync(CrawlNames.Urls(id), request.Partitions, isLinear: true).ConfigureAwait(false) is var urls
+        && urls.Length == request.Partitions
+        && await store.FindAllAsync(CrawlNames.Archive(id), request.Partitions, isLinear: true).ConfigureAwait(false) is var archives
         && await store.FindAsync(CrawlNames.Results(id), isLinear: false).ConfigureAwait(false) is { } results
             ? new CrawlPlan(
-                urls.Id,
+                [.. urls.Select((one, i) => new CrawlPartition(one.Id, archives.Length == urls.Length ? archives[i].Id : default))],
                 results.Id,
                 CrawlNames.Keys(id),
                 request,
                 await CrawlRequests.InTurnAsync(() => new CrawlScope(request, authorities), cancellationToken).ConfigureAwait(false),
                 s_retry
             )
-            {
-                Archive = (await store.FindAsync(CrawlNames.Archive(id), isLinear: false).ConfigureAwait(false))?.Id ?? default,
-            }
             : throw new WetwareException(FailureReason.Conflict, $"crawl {id} has ended");
 
     /// <summary>Pauses or resumes a crawl.</summary>
@@ -93,10 +92,23 @@ internal sealed class CrawlBook(CrawlStore store)
         );
     }
 
-    /// <summary>Ends a crawl without open URLs. One command acks a URL and adds its links, so it will never have any again.</summary>
-    public async Task FinishAsync(CrawlStatus status, CancellationToken cancellationToken)
+    /// <summary>Ends a crawl if it has no open URLs. One command acks a URL and adds its links, so it will never have any again.</summary>
+    public async Task FinishAsync(CrawlStatus seen, CancellationToken cancellationToken)
     {
-        Invariant.Check(status.Waiting + status.Leased == 0);
+        Invariant.Check(seen.Waiting + seen.Leased == 0);
+        var isOver = await CrawlEnd.IsReachedAsync(store, seen).ConfigureAwait(false);
+        if (await CountAsync(seen, 0, isLinear: true).ConfigureAwait(false) is not { } status)
+        {
+            // Unless the crawl has ended meanwhile, a recovery has lost one of its groups.
+            await EndAsync(seen.Id, CrawlState.Failed, "a part of its frontier is lost", cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        if (!isOver)
+        {
+            return;
+        }
+
         var (entries, _) = await ResultsAsync(status.Id, 0).ConfigureAwait(false);
         var items = entries.Select(static entry => PageItemCodec.TryDecode(entry.Payload, out var item) ? item : null).OfType<PageItem>();
         // A robots.txt that was read for its sitemaps does not make a dead site a success.
@@ -120,18 +132,18 @@ internal sealed class CrawlBook(CrawlStore store)
             )
             .ConfigureAwait(false);
         Invariant.Check(ended.HasEnded);
-        if (await store.FindAsync(CrawlNames.Urls(id), isLinear: true).ConfigureAwait(false) is { } urls)
+        foreach (var urls in await store.FindAllAsync(CrawlNames.Urls(id), ended.Partitions, isLinear: true).ConfigureAwait(false))
         {
-            // Without its URLs, the counts of a crawl are final.
             await store.PurgeAsync(urls.Id, ulong.MaxValue, cancellationToken).ConfigureAwait(false);
-            if (await CountAsync(ended, Limits.HostsKeptMax, isLinear: true).ConfigureAwait(false) is { } counted)
-            {
-                await ChangeAsync(id, _ => counted, cancellationToken).ConfigureAwait(false);
-            }
-
-            await store.DeleteAsync(urls.Id, cancellationToken).ConfigureAwait(false);
         }
 
+        // Without its URLs, the counts of a crawl are final. Links that arrive from outboxes now are not fetched.
+        if (await CountAsync(ended, Limits.HostsKeptMax, isLinear: true).ConfigureAwait(false) is { } counted)
+        {
+            await ChangeAsync(id, _ => counted with { Waiting = 0, Leased = 0 }, cancellationToken).ConfigureAwait(false);
+        }
+
+        await store.DeleteQueueAsync(CrawlNames.Urls(id), ended.Partitions, cancellationToken).ConfigureAwait(false);
         await store.DeleteKeysAsync(CrawlNames.Keys(id), cancellationToken).ConfigureAwait(false);
         await store.TransactAsync([CrawlStore.Delete(CrawlNames.Open(id))], cancellationToken).ConfigureAwait(false);
     }
@@ -139,11 +151,12 @@ internal sealed class CrawlBook(CrawlStore store)
     /// <summary>Removes all that a crawl has stored. It needs no room. The status goes last, so that it can be repeated.</summary>
     public async Task DeleteAsync(ulong id, CancellationToken cancellationToken)
     {
+        var partitions = (await FindAsync(id, isLinear: true).ConfigureAwait(false)).Status.Partitions;
         await store.TransactAsync([CrawlStore.Delete(CrawlNames.Open(id))], cancellationToken).ConfigureAwait(false);
-        await store.DeleteQueueAsync(CrawlNames.Urls(id), cancellationToken).ConfigureAwait(false);
+        await store.DeleteQueueAsync(CrawlNames.Urls(id), partitions, cancellationToken).ConfigureAwait(false);
         await store.DeleteKeysAsync(CrawlNames.Keys(id), cancellationToken).ConfigureAwait(false);
-        await store.DeleteQueueAsync(CrawlNames.Archive(id), cancellationToken).ConfigureAwait(false);
-        await store.DeleteQueueAsync(CrawlNames.Results(id), cancellationToken).ConfigureAwait(false);
+        await store.DeleteQueueAsync(CrawlNames.Archive(id), partitions, cancellationToken).ConfigureAwait(false);
+        await store.DeleteQueueAsync(CrawlNames.Results(id), partitions, cancellationToken).ConfigureAwait(false);
         await store.TransactAsync([CrawlStore.Delete(CrawlNames.Status(id))], cancellationToken).ConfigureAwait(false);
     }
 
@@ -164,23 +177,50 @@ internal sealed class CrawlBook(CrawlStore store)
         return (answer.Entries, answer.Next);
     }
 
-    /// <summary>Returns one message of the archive, which this replica must have had.</summary>
-    public async Task<ReadOnlyMemory<byte>> PartAsync(ulong id, ulong offset) =>
-        await store.FindAsync(CrawlNames.Archive(id), isLinear: false).ConfigureAwait(false) is { } queue
-        && await store.AskAsync(QueueQuery.Scan(queue.Id, offset, 1), isLinear: false).ConfigureAwait(false) is { Entries: [var part] }
-            ? part.Payload
-            : throw new WetwareException(FailureReason.NotFound, $"crawl {id} was removed");
+    /// <summary>Returns the message to which another one in the archive refers.</summary>
+    public async Task<ReadOnlyMemory<byte>> PartAsync(ulong id, ulong reference)
+    {
+        var (partition, offset) = CrawlPartition.Resolve(reference);
+        // Most replicas have it, and need not ask their leader.
+        foreach (var isLinear in (bool[])[false, true])
+        {
+            if (
+                await store.FindAsync(CrawlNames.Archive(id), isLinear, partition).ConfigureAwait(false) is { } queue
+                && await store.AskAsync(QueueQuery.Scan(queue.Id, offset, 1), isLinear).ConfigureAwait(false) is { Entries: [var part] }
+            )
+            {
+                return part.Payload;
+            }
+        }
+
+        throw new WetwareException(FailureReason.NotFound, $"crawl {id} was removed");
+    }
 
     private static string Explain(PageItem item) =>
         $"no page was fetched; {item.Url}: {item.Error}"
         + (item.Error == PageReport.Explain(FetchProblem.OutOfScope) ? $"; start at {item.FinalUrl}, or allow it with --host" : "");
 
-    /// <summary>Adds the counts of a crawl's frontier; null if it has none.</summary>
-    private async Task<CrawlStatus?> CountAsync(CrawlStatus status, int hosts, bool isLinear = false) =>
-        await store.FindAsync(CrawlNames.Urls(status.Id), isLinear).ConfigureAwait(false) is { } urls
-        && await store.AskAsync(QueueQuery.Lanes(urls.Id, hosts), isLinear: false).ConfigureAwait(false) is { Lanes: not null } answer
-            ? Frontier.Count(status, answer, (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds())
+    /// <summary>Adds the counts of a crawl's frontier; null if a partition is missing.</summary>
+    private async Task<CrawlStatus?> CountAsync(CrawlStatus status, int hosts, bool isLinear = false)
+    {
+        // The first partition is on this node, and is deleted first. So a crawl that is over needs no other group.
+        if (status.HasEnded && await store.FindAsync(CrawlNames.Urls(status.Id), isLinear).ConfigureAwait(false) is null)
+        {
+            return null;
+        }
+
+        var all = await store.FindAllAsync(CrawlNames.Urls(status.Id), status.Partitions, isLinear).ConfigureAwait(false);
+        var answers = await Task.WhenAll(all.Select(urls => store.AskAsync(QueueQuery.Lanes(urls.Id, hosts), isLinear)))
+            .ConfigureAwait(false);
+        return
+            answers.Count(static answer => answer.Lanes is not null) == status.Partitions
+            && Frontier.Count(status, answers, (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()) is var counted
+            ? counted with
+            {
+                Hosts = [.. counted.Hosts.Take(hosts)],
+            }
             : null;
+    }
 
     private async Task<CrawlStatus> ChangeAsync(ulong id, Func<CrawlStatus, CrawlStatus> change, CancellationToken cancellationToken)
     {

@@ -42,6 +42,9 @@ internal static class CrawlRequests
         }
 
         return request.WorkersPerNode is 0 or > Limits.CrawlWorkersMax ? $"a node fetches 1 to {Limits.CrawlWorkersMax} pages at a time"
+            : request.Partitions is 0 or > CrawlLimits.PartitionsMax ? $"a crawl has 1 to {CrawlLimits.PartitionsMax} partitions"
+            : request.Partitions > request.WorkersPerNode || (request.PagesMax > 0 && request.Partitions > request.PagesMax)
+                ? "each partition needs at least one of the workers, and one of the pages"
             : request.HostRequestsMax is 0 or > QueueLimits.LeaseCountMax
                 ? $"a host gets 1 to {QueueLimits.LeaseCountMax} requests at a time"
             : request.Delay.TotalMilliseconds > QueueLimits.DelayMillisecondsMax ? "the delay is at most one day"

@@ -75,7 +75,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
 
             // A replica may be behind, but it never sees a wrong state. If it sees that a crawl has ended, it has.
             var isAwaited = await book.Store.GetAsync(CrawlNames.Loading(id), isLinear: false).ConfigureAwait(false) is not null;
-            var status = await book.StatusAsync(id, hostsMax: 0, isLinear: false).ConfigureAwait(false);
+            var (status, _) = await book.FindAsync(id, isLinear: false).ConfigureAwait(false);
             var isAbandoned = status.State == CrawlState.Loading && !isAwaited;
             await _works[id]
                 .FollowAsync(isAbandoned ? status with { State = CrawlState.Failed, Reason = "its start URLs stopped coming" } : status)

@@ -35,16 +35,20 @@ internal sealed class CrawlStarter(CrawlBook book)
         CancellationToken cancellationToken
     )
     {
+        await RequireGroupsAsync(request.Partitions).WaitAsync(cancellationToken).ConfigureAwait(false);
         var id = await NumberAsync(request, cancellationToken).ConfigureAwait(false);
         try
         {
-            await _store.CreateAsync(CrawlNames.Urls(id), Frontier.Options(request), cancellationToken).ConfigureAwait(false);
-            await _store.CreateAsync(CrawlNames.Results(id), Frontier.Output, cancellationToken).ConfigureAwait(false);
-            if (request.Fetch.Archive)
+            for (var i = 0; i < request.Partitions; i++)
             {
-                await _store.CreateAsync(CrawlNames.Archive(id), Frontier.Output, cancellationToken).ConfigureAwait(false);
+                await _store.CreateAsync(CrawlNames.Urls(id), i, Frontier.Options(request, i), cancellationToken).ConfigureAwait(false);
+                if (request.Fetch.Archive)
+                {
+                    await _store.CreateAsync(CrawlNames.Archive(id), i, Frontier.Output, cancellationToken).ConfigureAwait(false);
+                }
             }
 
+            await _store.CreateAsync(CrawlNames.Results(id), 0, Frontier.Output, cancellationToken).ConfigureAwait(false);
             foreach (var (stage, rom) in roms.Index())
             {
                 foreach (var (number, piece) in rom.Chunk(Limits.CrawlValueBytesMax).Index())
@@ -117,7 +121,11 @@ internal sealed class CrawlStarter(CrawlBook book)
             var last = await _store.GetAsync(CrawlNames.Last, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false);
             await RequireRoomAsync(request.Account, cancellationToken).ConfigureAwait(false);
             var id = 1 + (last is { } known ? ulong.Parse(known.Value.Span, CultureInfo.InvariantCulture) : 0);
-            var status = new CrawlStatus(id, [], CrawlState.Loading, 0, 0, 0, 0, 0, 0) { Account = request.Account };
+            var status = new CrawlStatus(id, [], CrawlState.Loading, 0, 0, 0, 0, 0, 0)
+            {
+                Account = request.Account,
+                Partitions = request.Partitions,
+            };
             QueueOperation[] create =
             [
                 CrawlStore.Expect(CrawlNames.Last, last?.Revision ?? 0),
@@ -131,6 +139,18 @@ internal sealed class CrawlStarter(CrawlBook book)
             {
                 return id;
             }
+        }
+    }
+
+    private async Task RequireGroupsAsync(uint partitions)
+    {
+        try
+        {
+            await _store.FindAllAsync(CrawlNames.Urls(0), partitions, isLinear: true).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.NotFound)
+        {
+            throw new WetwareException(FailureReason.Invalid, $"each partition needs a group; add some with 'ww group grow {partitions}'");
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using Wetware.Core;
 using Wetware.Crawler.Fetch;
@@ -8,14 +7,16 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>The replicated queues and keys, as crawls use them. Safe for concurrent use.</summary>
-/// <param name="commands">Carries out commands, exactly once each.</param>
-/// <param name="read">Answers a query: either linearizable, or from the current state of this replica.</param>
-/// <param name="ready">Wakes consumers.</param>
-internal sealed class CrawlStore(IQueueCommands commands, Func<ReadOnlyMemory<byte>, bool, Task<byte[]>> read, ReadyWatch ready)
-    : ICrawlStore
+/// <param name="queues">The groups. A crawl has its keys and results in the first one.</param>
+/// <param name="outboxes">Carry links and results between the groups.</param>
+internal sealed class CrawlStore(IGroupQueues queues, Outboxes outboxes) : ICrawlStore
 {
     /// <summary>After this time, a worker asks the leader, although this replica has nothing for it.</summary>
-    private static readonly TimeSpan s_waitMax = TimeSpan.FromSeconds(30);
+    private const uint WaitMillisecondsMax = 30_000;
+
+    private readonly GroupSenders _commands = new(queues, outboxes);
+
+    public static GroupId GroupOf(int partition) => new((ulong)partition + 1);
 
     public static QueueOperation Put(string key, ReadOnlyMemory<byte> value, ulong timeToLive = 0) =>
         QueueOperation.Put(Encoding.UTF8.GetBytes(key), value, timeToLive);
@@ -25,36 +26,62 @@ internal sealed class CrawlStore(IQueueCommands commands, Func<ReadOnlyMemory<by
     public static QueueOperation Delete(string key) => QueueOperation.Delete(Encoding.UTF8.GetBytes(key));
 
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
-        commands.ExecuteAsync(command, cancellationToken);
+        _commands.ExecuteAsync(command, cancellationToken);
 
-    public Task WhenReadyAsync(QueueId queue, CancellationToken cancellationToken) => ready.WaitAsync(queue, s_waitMax, cancellationToken);
-
-    public async Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear)
+    public async Task WhenReadyAsync(QueueId queue, CancellationToken cancellationToken)
     {
-        var bytes = new ArrayBufferWriter<byte>();
-        QueueCodec.Encode(query, bytes);
-        return QueueCodec.DecodeAnswer(await read(bytes.WrittenMemory, isLinear).ConfigureAwait(false));
+        var wait = new GroupRequest(queue.Group, RequestKind.AwaitReady)
+        {
+            Queue = new(queue.Value),
+            WaitMilliseconds = WaitMillisecondsMax,
+        };
+        try
+        {
+            await queues.SendAsync(wait, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WetwareException)
+        {
+            // The lease that follows reports why the group does not answer, and pauses.
+        }
     }
+
+    public Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear) =>
+        queues.AskAsync(query with { IsStale = !isLinear }, CancellationToken.None);
 
     /// <summary>Returns false if a key that the transaction expects has changed.</summary>
     /// <exception cref="WetwareException">There is no room.</exception>
     public async Task<bool> TransactAsync(IReadOnlyList<QueueOperation> operations, CancellationToken cancellationToken)
     {
-        var status = (await commands.ExecuteAsync(QueueCommand.Transact(operations), cancellationToken).ConfigureAwait(false)).Status;
+        var status = (await _commands.ExecuteAsync(QueueCommand.Transact(operations), cancellationToken).ConfigureAwait(false)).Status;
         return status is QueueStatus.Ok or QueueStatus.KeyChanged ? status == QueueStatus.Ok : throw Explain(status);
     }
 
-    public async Task CreateAsync(string name, QueueOptions options, CancellationToken cancellationToken)
+    public async Task CreateAsync(string name, int partition, QueueOptions options, CancellationToken cancellationToken)
     {
-        var reply = await commands.ExecuteAsync(QueueCommand.CreateQueue(name, options), cancellationToken).ConfigureAwait(false);
+        var reply = await _commands
+            .ExecuteAsync(QueueCommand.CreateQueue(name, options).In(GroupOf(partition)), cancellationToken)
+            .ConfigureAwait(false);
         if (reply.Status != QueueStatus.Ok)
         {
             throw Explain(reply.Status);
         }
     }
 
-    public async Task<QueueInfo?> FindAsync(string name, bool isLinear) =>
-        (await AskAsync(QueueQuery.Find(name), isLinear).ConfigureAwait(false)).Queue;
+    public async Task<QueueInfo?> FindAsync(string name, bool isLinear, int partition = 0) =>
+        (await AskAsync(QueueQuery.Find(name).In(GroupOf(partition)), isLinear).ConfigureAwait(false)).Queue is { } found
+            ? found with
+            {
+                Id = found.Id with { Group = GroupOf(partition) },
+            }
+            : null;
+
+    /// <summary>The queues with a name in those partitions that have one.</summary>
+    public async Task<QueueInfo[]> FindAllAsync(string name, uint partitions, bool isLinear) =>
+        [
+            .. (
+                await Task.WhenAll(Enumerable.Range(0, (int)partitions).Select(i => FindAsync(name, isLinear, i))).ConfigureAwait(false)
+            ).OfType<QueueInfo>(),
+        ];
 
     public async Task<KeyValue?> GetAsync(string key, bool isLinear) =>
         (await AskAsync(QueueQuery.Get(Encoding.UTF8.GetBytes(key)), isLinear).ConfigureAwait(false)).Keys is [var found] ? found : null;
@@ -90,11 +117,17 @@ internal sealed class CrawlStore(IQueueCommands commands, Func<ReadOnlyMemory<by
         }
     }
 
-    public async Task DeleteQueueAsync(string name, CancellationToken cancellationToken)
+    /// <summary>Deletes the queues with a name in all partitions, and the outboxes for them.</summary>
+    public async Task DeleteQueueAsync(string name, uint partitions, CancellationToken cancellationToken)
     {
-        if (await FindAsync(name, isLinear: true).ConfigureAwait(false) is { } queue)
+        foreach (var queue in await FindAllAsync(name, partitions, isLinear: true).ConfigureAwait(false))
         {
-            await commands.DeleteAsync(queue.Id, cancellationToken).ConfigureAwait(false);
+            await _commands.DeleteAsync(queue.Id, cancellationToken).ConfigureAwait(false);
+        }
+
+        for (var partition = 0; partitions > 1 && partition < partitions; partition++)
+        {
+            await outboxes.SweepAsync(GroupOf(partition), cancellationToken).ConfigureAwait(false);
         }
     }
 

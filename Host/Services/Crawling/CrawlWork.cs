@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
 using Wetware.Host.Loops;
 using Wetware.Protocol.Crawls;
@@ -27,8 +28,6 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
     public async Task FollowAsync(CrawlStatus status)
     {
         Invariant.Check(status.Id == id);
-        Metrics.Move(_last, status);
-        _last = status;
         if (status.State != CrawlState.Running)
         {
             _trouble = null;
@@ -45,26 +44,26 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
         {
             _changing = WatchAsync(book.EndAsync(id, status.State, status.Reason, _leave.Token).WaitAsync(_leave.Token));
         }
-        else if (status is { State: CrawlState.Running, Waiting: 0, Leased: 0 })
-        {
-            _changing = WatchAsync(book.FinishAsync(status, _leave.Token).WaitAsync(_leave.Token));
-        }
         else if (Interlocked.Exchange(ref _trouble, null) is { } trouble)
         {
             _changing = WatchAsync(book.SetAsync(id, CrawlState.Paused, trouble, _leave.Token).WaitAsync(_leave.Token));
         }
-        else if (status.State == CrawlState.Running && _fetching.IsCompleted && !_abort.IsCancellationRequested)
+        else
         {
-            _drain.Dispose();
-            _drain = new CancellationTokenSource();
-            _fetching = WatchAsync(FetchAsync(_drain.Token));
+            _changing = WatchAsync(CountAsync());
+            if (status.State == CrawlState.Running && _fetching.IsCompleted && !_abort.IsCancellationRequested)
+            {
+                _drain.Dispose();
+                _drain = new CancellationTokenSource();
+                _fetching = WatchAsync(FetchAsync(_drain.Token));
+            }
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        Metrics.Move(_last, null);
         await Task.WhenAll(_drain.CancelAsync(), _abort.CancelAsync(), _leave.CancelAsync(), _fetching, _changing).ConfigureAwait(false);
+        Metrics.Move(_last, null);
         _drain.Dispose();
         _abort.Dispose();
         _leave.Dispose();
@@ -85,6 +84,18 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
 
     public void QueueFull() => _trouble = "the cluster has no room; delete old crawls, messages or keys, and resume this crawl";
 
+    /// <summary>The counts can need other nodes, so the runner does not wait for them.</summary>
+    private async Task CountAsync()
+    {
+        var status = await book.StatusAsync(id, hostsMax: 0, isLinear: false).WaitAsync(_leave.Token).ConfigureAwait(false);
+        Metrics.Move(_last, status);
+        _last = status;
+        if (status is { State: CrawlState.Running, Waiting: 0, Leased: 0 })
+        {
+            await book.FinishAsync(status, _leave.Token).WaitAsync(_leave.Token).ConfigureAwait(false);
+        }
+    }
+
     private async Task FetchAsync(CancellationToken drain)
     {
         var hosts = new HashSet<string>(StringComparer.Ordinal);
@@ -93,15 +104,18 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
             hosts.UnionWith(Encoding.UTF8.GetString(key.Value.Span).Split(' ', StringSplitOptions.RemoveEmptyEntries));
         }
 
-        var plan = await book.PlanAsync(id, hosts, drain).ConfigureAwait(false);
+        var plan = await book.PlanAsync(id, hosts, drain).WaitAsync(drain).ConfigureAwait(false);
         var processor = await roms.LoadAsync(id, plan.Request).ConfigureAwait(false);
         using var owned = processor as IDisposable;
         var options = new FetcherOptions { Settings = plan.Request.Fetch };
         using var fetcher = new HttpFetcher(options);
-        var workers = new CrawlWorkerOptions((int)plan.Request.WorkersPerNode);
-        Log.CrawlStarted(logger, id, workers.Parallelism);
+        Log.CrawlStarted(logger, id, (int)plan.Request.WorkersPerNode);
         var visitor = new Visitor(plan, book.Store, fetcher, options, processor);
-        await new CrawlWorker(plan, book.Store, visitor, workers, this).RunAsync(drain, _abort.Token).ConfigureAwait(false);
+        var workers =
+            from partition in Enumerable.Range(0, plan.Partitions.Count)
+            let share = new CrawlWorkerOptions((int)Frontier.Share(plan.Request.WorkersPerNode, plan.Request, partition))
+            select new CrawlWorker(plan, book.Store, visitor, share, this) { Partition = partition };
+        await Task.WhenAll(workers.Select(worker => WatchAsync(worker.RunAsync(drain, _abort.Token)))).ConfigureAwait(false);
     }
 
     private async Task WatchAsync(Task work)

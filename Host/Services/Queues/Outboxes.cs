@@ -46,6 +46,19 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
         return redirected;
     }
 
+    /// <summary>Makes room: an empty outbox does not notice that its queue was deleted.</summary>
+    public async Task SweepAsync(GroupId group, CancellationToken stop)
+    {
+        foreach (var outbox in Outbox.Among(group, (await queues.AskAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false)).Queues))
+        {
+            var target = await QueueMove.FollowAsync(queues, outbox.Target, isStale: true, stop).ConfigureAwait(false);
+            if ((await queues.AskAsync(QueueQuery.Stats(target), stop).ConfigureAwait(false)).Status == QueueStatus.QueueUnknown)
+            {
+                await (outbox with { Target = target }).DeleteAsync(queues, logger, stop).ConfigureAwait(false);
+            }
+        }
+    }
+
     private static byte[] Rewrite(GroupId group, ReadOnlyMemory<byte> command, Dictionary<QueueId, QueueId> outboxes, uint account)
     {
         using var reader = new MessageReader();
@@ -107,18 +120,5 @@ internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
         }
 
         return _known[(group, target)] = reply.Queue;
-    }
-
-    /// <summary>Makes room: an empty outbox does not notice that its queue was deleted.</summary>
-    private async Task SweepAsync(GroupId group, CancellationToken stop)
-    {
-        foreach (var outbox in Outbox.Among(group, (await queues.AskAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false)).Queues))
-        {
-            var target = await QueueMove.FollowAsync(queues, outbox.Target, isStale: true, stop).ConfigureAwait(false);
-            if ((await queues.AskAsync(QueueQuery.Stats(target), stop).ConfigureAwait(false)).Status == QueueStatus.QueueUnknown)
-            {
-                await (outbox with { Target = target }).DeleteAsync(queues, logger, stop).ConfigureAwait(false);
-            }
-        }
     }
 }

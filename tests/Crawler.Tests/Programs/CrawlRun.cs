@@ -32,7 +32,7 @@ internal class CrawlRun : IDisposable
 
     public bool Lease(int worker)
     {
-        var leased = _queue.Execute(QueueCommand.Lease(_plan.Urls, 1, CrawlPrograms.Visibility)).Messages;
+        var leased = _queue.Execute(QueueCommand.Lease(_plan.Partitions[0].Urls, 1, CrawlPrograms.Visibility)).Messages;
         _leases[worker] = leased.Count == 0 ? null : leased[0];
         return leased.Count > 0;
     }
@@ -59,7 +59,7 @@ internal class CrawlRun : IDisposable
     /// <summary>Checks that every found page is waiting, or is done with one result.</summary>
     public void Verify()
     {
-        var urls = _queue.Stats(_plan.Urls);
+        var urls = _queue.Stats(_plan.Partitions[0].Urls);
         var results = _queue.Results(_plan.Results).ConvertAll(item => item.Url);
         Assert.Equal((ulong)results.Count, _queue.Status(_plan).Results);
         Assert.Equal(results.Distinct(), results);
@@ -69,7 +69,7 @@ internal class CrawlRun : IDisposable
     /// <summary>One living worker finishes the crawl. Every linked page has one result, and no other page has any.</summary>
     public void Finish()
     {
-        while (_queue.Stats(_plan.Urls).Open > 0)
+        while (_queue.Stats(_plan.Partitions[0].Urls).Open > 0)
         {
             Wait(CrawlPrograms.Visibility);
             while (Lease(0))

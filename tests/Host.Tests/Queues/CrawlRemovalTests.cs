@@ -1,6 +1,9 @@
 using System.Buffers;
+using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Host.Services.Crawling;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 
@@ -46,10 +49,10 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
     {
         using var machine = new Queue.QueueMachine();
         var commands = new Direct(machine);
-        var store = new CrawlStore(commands, (query, _) => Task.FromResult(commands.Ask(query)), null!);
+        var store = new CrawlStore(commands, new(commands, NullLogger.Instance));
         for (var i = 0; i < QueueLimits.QueuesMax - 3; i++)
         {
-            await store.CreateAsync($"q{i}", default, Limit);
+            await store.CreateAsync($"q{i}", 0, default, Limit);
         }
 
         var start = new CrawlStarter(new(store)).StartAsync(new(["http://127.0.0.1:1/"]), [], isLoading: false, Limit);
@@ -62,21 +65,24 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
 
     private static async Task<FailureReason> ReasonAsync(Task call) => (await Assert.ThrowsAnyAsync<WetwareException>(() => call)).Reason;
 
-    private sealed class Direct(Queue.QueueMachine machine) : IQueueCommands
+    private sealed class Direct(Queue.QueueMachine machine) : IGroupQueues
     {
-        public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
+        public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
         {
-            var (bytes, reply) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
-            QueueCodec.Encode(command, 0, 0, bytes);
-            machine.Apply(machine.Applied.Next, 1, bytes.WrittenSpan, reply);
-            return new(QueueCodec.DecodeReply(reply.WrittenMemory));
-        }
+            var reply = new ArrayBufferWriter<byte>();
+            lock (machine)
+            {
+                if (request.Kind == RequestKind.Command)
+                {
+                    machine.Apply(machine.Applied.Next, 1, request.Bytes.Span, reply);
+                }
+                else
+                {
+                    machine.Query(request.Bytes.Span, reply);
+                }
 
-        public byte[] Ask(ReadOnlyMemory<byte> query)
-        {
-            var answer = new ArrayBufferWriter<byte>();
-            machine.Query(query.Span, answer);
-            return answer.WrittenSpan.ToArray();
+                return Task.FromResult(Outcome.Committed(machine.Applied, reply.WrittenMemory));
+            }
         }
     }
 }
