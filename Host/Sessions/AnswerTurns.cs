@@ -32,7 +32,21 @@ internal sealed class AnswerTurns
     private static readonly SemaphoreSlim s_items = new(BusyAccountsMax * ItemsMax);
     private readonly SemaphoreSlim _lists = new(ListsMax);
     private readonly SemaphoreSlim _items = new(ItemsMax);
+    private readonly SemaphoreSlim _orders = new(ItemsMax);
     private int _waiting;
+
+    /// <summary>
+    /// Admits a call about members or groups, or the start of a crawl. These ask other nodes and write to the log. It does not wait, so
+    /// that neither queries nor other accounts can keep an operator out.
+    /// </summary>
+    /// <exception cref="WetwareException">The account has too many of them in progress.</exception>
+    public Turn ForOrder() =>
+        _orders.Wait(0)
+            ? new Turn(_orders, all: null)
+            : throw new WetwareException(
+                FailureReason.Exhausted,
+                $"this client has {ItemsMax} calls about the cluster in progress already"
+            );
 
     /// <summary>Waits until a list can be made. Its holder must not wait for another turn, or for a client.</summary>
     public ValueTask<Turn> ForListAsync(CancellationToken stop) => TakeAsync(_lists, s_lists, stop);
@@ -75,11 +89,11 @@ internal sealed class AnswerTurns
     }
 
     /// <summary>A turn. Dispose it once, when the answer is in the results of its call.</summary>
-    public readonly struct Turn(SemaphoreSlim own, SemaphoreSlim all) : IDisposable
+    public readonly struct Turn(SemaphoreSlim own, SemaphoreSlim? all) : IDisposable
     {
         public void Dispose()
         {
-            all.Release();
+            all?.Release();
             Invariant.Check(own.Release() < ItemsMax);
         }
     }

@@ -36,7 +36,10 @@ internal static class HostileFuzz
     {
         var (seed, minutes) = (new SeedOption(), new MinutesOption(10));
         var each = new Option<double>("--each") { Description = "Runs every attack once, for so many seconds, instead of random ones." };
-        var only = new Option<string?>("--only") { Description = "Runs only attacks whose names contain this." };
+        var only = new Option<string?>("--only")
+        {
+            Description = "Runs only attacks whose names contain this. With --each, A+B runs both at once.",
+        };
         var from = new Option<string?>("--from") { Description = "Leaves out the attacks before this one, to continue an earlier run." };
         var traitor = new Option<bool>("--traitor")
         {
@@ -94,7 +97,7 @@ internal static class HostileFuzz
                 .Concat(GossipAttacks.All)
                 .Concat(ForgedMessages.All)
                 .Concat(each == TimeSpan.Zero ? ClockAttacks.All(last) : [])
-                .Where(attack => attack.Name.Contains(only, StringComparison.Ordinal))
+                .Where(attack => only.Split('+', StringSplitOptions.TrimEntries).Any(attack.Name.Contains))
                 .SkipWhile(attack => from.Length > 0 && attack.Name != from)
                 .ToArray();
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"seed {seed}, {attacks.Length} attacks"));
@@ -107,7 +110,7 @@ internal static class HostileFuzz
             }
 
             await FillAsync(cluster, cancellationToken).ConfigureAwait(false);
-            var rounds = each > TimeSpan.Zero ? InTurn(attacks, each) : AtRandom(attacks, time, random.Fork());
+            var rounds = each > TimeSpan.Zero ? InTurn(attacks, each, only.Contains('+')) : AtRandom(attacks, time, random.Fork());
             await WithHonestClientsAsync(cluster, rounds, random, cancellationToken).ConfigureAwait(false);
             return 0;
         }
@@ -138,8 +141,8 @@ internal static class HostileFuzz
         });
     }
 
-    private static IEnumerable<Round> InTurn(Attack[] attacks, TimeSpan each) =>
-        attacks.Select(attack => new Round([attack], each < s_quiet ? TimeSpan.Zero : s_quiet, each));
+    private static IEnumerable<Round> InTurn(Attack[] attacks, TimeSpan each, bool atOnce) =>
+        attacks.Chunk(atOnce ? int.MaxValue : 1).Select(some => new Round(some, each < s_quiet ? TimeSpan.Zero : s_quiet, each));
 
     private static IEnumerable<Round> AtRandom(Attack[] attacks, TimeSpan time, Prng random)
     {

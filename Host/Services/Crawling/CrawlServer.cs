@@ -22,6 +22,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask StartAsync(CallContext<CrawlService.StartParams.Reader, CrawlService.StartResults.Builder> call) =>
         Guarded(async () =>
         {
+            using var order = rights.Life.Turns.ForOrder();
             var (request, isLoading) = (
                 CrawlSpecCodec.Read(call.Params.Spec) with
                 {

@@ -16,7 +16,7 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
     public ValueTask ListAsync(CallContext<MemberAdmin.ListParams.Reader, MemberAdmin.ListResults.Builder> call)
     {
         Require(GrantText.Read);
-        return members.ListAsync(call);
+        return AmongFewAsync(() => members.ListAsync(call));
     }
 
     public ValueTask StatusAsync(CallContext<MemberAdmin.StatusParams.Reader, MemberAdmin.StatusResults.Builder> call)
@@ -28,18 +28,19 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
     public ValueTask OrderAsync(CallContext<MemberAdmin.OrderParams.Reader, MemberAdmin.OrderResults.Builder> call)
     {
         Require(GrantText.Change);
-        return members.OrderAsync(call);
+        return AmongFewAsync(() => members.OrderAsync(call));
     }
 
     public ValueTask BackupAsync(CallContext<MemberAdmin.BackupParams.Reader, MemberAdmin.BackupResults.Builder> call)
     {
         Require(GrantText.Change);
-        return members.BackupAsync(call);
+        return AmongFewAsync(() => members.BackupAsync(call));
     }
 
     public async ValueTask GroupsAsync(CallContext<MemberAdmin.GroupsParams.Reader, MemberAdmin.GroupsResults.Builder> call)
     {
         Require(GrantText.Read);
+        using var order = rights.Life.Turns.ForOrder();
         using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
         await members.GroupsAsync(call).ConfigureAwait(false);
     }
@@ -47,12 +48,13 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
     public ValueTask GrowAsync(CallContext<MemberAdmin.GrowParams.Reader, MemberAdmin.GrowResults.Builder> call)
     {
         Require(GrantText.Change);
-        return members.GrowAsync(call);
+        return AmongFewAsync(() => members.GrowAsync(call));
     }
 
     public async ValueTask SplitAsync(CallContext<MemberAdmin.SplitParams.Reader, MemberAdmin.SplitResults.Builder> call)
     {
         Require(GrantText.Change);
+        using var order = rights.Life.Turns.ForOrder();
         using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
         await members.SplitAsync(call).ConfigureAwait(false);
     }
@@ -60,18 +62,18 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
     public ValueTask CancelSplitAsync(CallContext<MemberAdmin.CancelSplitParams.Reader, MemberAdmin.CancelSplitResults.Builder> call)
     {
         Require(GrantText.Change);
-        return members.CancelSplitAsync(call);
+        return AmongFewAsync(() => members.CancelSplitAsync(call));
     }
 
     public ValueTask MoveAsync(CallContext<MemberAdmin.MoveParams.Reader, MemberAdmin.MoveResults.Builder> call)
     {
         Require(GrantText.Change);
-        return members.MoveAsync(call);
+        return AmongFewAsync(() => members.MoveAsync(call));
     }
 
     /// <summary>The authority's signature is the permission.</summary>
     public ValueTask RevokeAsync(CallContext<MemberAdmin.RevokeParams.Reader, MemberAdmin.RevokeResults.Builder> call) =>
-        members.RevokeAsync(call);
+        AmongFewAsync(() => members.RevokeAsync(call));
 
     public ValueTask PolicyAsync(CallContext<MemberAdmin.PolicyParams.Reader, MemberAdmin.PolicyResults.Builder> call)
     {
@@ -84,7 +86,14 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
     public async ValueTask SetPolicyAsync(CallContext<MemberAdmin.SetPolicyParams.Reader, MemberAdmin.SetPolicyResults.Builder> call)
     {
         Require(GrantText.Change);
+        using var order = rights.Life.Turns.ForOrder();
         await policies.SetAsync(PeerText.Read(call.Params.Text), call.Cancellation).ConfigureAwait(false);
+    }
+
+    private async ValueTask AmongFewAsync(Func<ValueTask> work)
+    {
+        using var order = rights.Life.Turns.ForOrder();
+        await work().ConfigureAwait(false);
     }
 
     private void Require(string action) => rights.Require(ServiceNames.MemberAdmin, action, "");
