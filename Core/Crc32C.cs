@@ -13,6 +13,12 @@ public static class Crc32C
     /// <summary>The checksum of no bytes, which is the initial value for <see cref="Append"/>.</summary>
     public const uint Empty = 0;
 
+    /// <summary>The instruction takes three cycles, but one can start in each. So three ranges of this length are summed at once.</summary>
+    private const int LaneBytes = 512;
+
+    /// <summary>What each value of each byte of a checksum becomes after a lane of zeros.</summary>
+    private static readonly uint[] s_afterLane = MakeTable();
+
     /// <summary>The checksum of <paramref name="data"/>.</summary>
     public static uint Of(ReadOnlySpan<byte> data) => Append(Empty, data);
 
@@ -22,6 +28,20 @@ public static class Crc32C
         crc = ~crc;
         ref var start = ref MemoryMarshal.GetReference(data);
         var offset = 0;
+        for (; data.Length - offset >= 3 * LaneBytes; offset += 2 * LaneBytes)
+        {
+            var (second, third) = (0u, 0u);
+            for (var end = offset + LaneBytes; offset < end; offset += sizeof(ulong))
+            {
+                ref var at = ref Unsafe.Add(ref start, offset);
+                crc = BitOperations.Crc32C(crc, Unsafe.ReadUnaligned<ulong>(ref at));
+                second = BitOperations.Crc32C(second, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, LaneBytes)));
+                third = BitOperations.Crc32C(third, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref at, 2 * LaneBytes)));
+            }
+
+            crc = PassLane(PassLane(crc) ^ second) ^ third;
+        }
+
         for (; data.Length - offset >= sizeof(ulong); offset += sizeof(ulong))
         {
             crc = BitOperations.Crc32C(crc, Unsafe.ReadUnaligned<ulong>(ref Unsafe.Add(ref start, offset)));
@@ -63,5 +83,22 @@ public static class Crc32C
         }
 
         return product;
+    }
+
+    private static uint PassLane(uint crc) =>
+        s_afterLane[(byte)crc]
+        ^ s_afterLane[256 + (byte)(crc >> 8)]
+        ^ s_afterLane[512 + (byte)(crc >> 16)]
+        ^ s_afterLane[768 + (crc >> 24)];
+
+    private static uint[] MakeTable()
+    {
+        var (table, factor) = (new uint[4 * 256], Combine(1u << 31, 0, LaneBytes));
+        for (var i = 0; i < table.Length; i++)
+        {
+            table[i] = Multiply((uint)(i % 256) << (i / 256 * 8), factor);
+        }
+
+        return table;
     }
 }

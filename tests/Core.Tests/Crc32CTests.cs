@@ -14,4 +14,16 @@ public class Crc32CTests
             var cut = data.Length / 3;
             return Crc32C.Append(Crc32C.Of(data.AsSpan(0, cut)), data.AsSpan(cut)) == Crc32C.Of(data);
         });
+
+    [Fact]
+    public void Data_of_any_length_has_the_checksum_of_its_single_bytes()
+    {
+        var (data, crc) = (new byte[5_000], Crc32C.Empty);
+        new Prng(Property.Seed()).Fill(data);
+        for (var length = 0; length < data.Length; length++)
+        {
+            Assert.Equal(crc, Crc32C.Of(data.AsSpan(0, length)));
+            crc = Crc32C.Append(crc, data.AsSpan(length, 1));
+        }
+    }
 }
