@@ -17,4 +17,7 @@ public sealed record LogOptions
 
     /// <summary>Payload bytes of recent entries kept in memory per group.</summary>
     public int CacheBytes { get; init; } = LogLimits.CacheBytesDefault;
+
+    /// <inheritdoc cref="LogLimits.BulkBatchBytes"/>
+    internal int BulkBatchBytes { get; init; } = LogLimits.BulkBatchBytes;
 }

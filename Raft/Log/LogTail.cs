@@ -201,7 +201,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         var isScarce = FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
         if ((IsPastBeginning || isScarce) && !maker.IsBusy)
         {
-            maker.Start(_nextSegment, isForBulk: !isScarce && _position / Math.Max(1, _batches) > LogLimits.BulkBatchBytes);
+            maker.Start(_nextSegment, isForBulk: !isScarce && _position / Math.Max(1, _batches) > options.BulkBatchBytes);
         }
     }
 

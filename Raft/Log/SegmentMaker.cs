@@ -139,8 +139,8 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
         var file = Acquire(temporary, spare);
         try
         {
-            // The room of a new file is reserved, and reads as zeros.
-            Fill(file, number, isForBulk && spare is null ? Math.Max(0, segmentBytes - ChunkBytes) : 0);
+            // The room of a new file is reserved, and reads as zeros. Its last sector gives it its length.
+            Fill(file, number, isForBulk && spare is null ? segmentBytes - sectorBytes : 0);
             files.Rename(temporary, FileNames.Segment(number));
             files.SyncFolder();
         }

@@ -11,6 +11,8 @@ public class LogCrashTests
 {
     private const int ProgramLength = 40;
 
+    private static readonly LogOptions s_bulk = Logs.Small with { BulkBatchBytes = 0 };
+
     [Fact]
     public void After_a_crash_at_any_step_the_log_contains_all_acknowledged_entries()
     {
@@ -39,7 +41,7 @@ public class LogCrashTests
                 disk.CrashAtStep = disk.Steps + (long)prng.Below(80);
                 try
                 {
-                    WriteAheadLog.Open(disk, Logs.Small).Dispose();
+                    WriteAheadLog.Open(disk, OptionsOf(seed)).Dispose();
                     break;
                 }
                 catch (SimulatedCrashException)
@@ -49,7 +51,7 @@ public class LogCrashTests
             }
 
             disk.Crash();
-            using var log = WriteAheadLog.Open(disk, Logs.Small);
+            using var log = WriteAheadLog.Open(disk, OptionsOf(seed));
             Assert.True(program.Find(log) >= 0, $"WW_SEED={seed} round {round}");
         }
     }
@@ -63,8 +65,39 @@ public class LogCrashTests
         for (var step = 0L; step < steps; step++)
         {
             var (disk, program) = RunUntil(seed, step, faults);
-            using var log = WriteAheadLog.Open(disk, Logs.Small);
+            using var log = WriteAheadLog.Open(disk, OptionsOf(seed));
             AssertCovered(program, log, $"WW_SEED={seed} step {step}");
+        }
+    }
+
+    [Fact]
+    public void A_segment_for_large_batches_is_not_filled_and_loses_nothing_in_a_crash_at_any_step()
+    {
+        const ulong entries = 12;
+        var seed = Property.Seed();
+        for (var (step, acknowledged) = (0L, 0UL); acknowledged < entries; step++)
+        {
+            var disk = new SimulatedDisk(seed) { CrashAtStep = step };
+            try
+            {
+                acknowledged = 0;
+                using var log = WriteAheadLog.Open(disk, s_bulk);
+                for (; acknowledged < entries; acknowledged++)
+                {
+                    LogProgram.Group(log, 0).Append(1, acknowledged + 1, acknowledged + 1, bytes: 7_000);
+                    log.Commit();
+                }
+
+                disk.Crash();
+            }
+            catch (SimulatedCrashException)
+            {
+                // The test expects this.
+            }
+
+            using var opened = WriteAheadLog.Open(disk, s_bulk);
+            var found = (ulong)Logs.Dump(LogProgram.Group(opened, 0)).Count;
+            Assert.True(found == acknowledged || found == acknowledged + 1, $"WW_SEED={seed} step {step}");
         }
     }
 
@@ -90,10 +123,13 @@ public class LogCrashTests
         )
         + $"\n{log.Recovery}";
 
+    /// <summary>Every other program gets segments that were not filled with zeros.</summary>
+    private static LogOptions OptionsOf(ulong seed) => seed % 2 == 0 ? Logs.Small : s_bulk;
+
     private static long StepsOf(ulong seed)
     {
         var disk = new SimulatedDisk(seed);
-        using var log = WriteAheadLog.Open(disk, Logs.Small);
+        using var log = WriteAheadLog.Open(disk, OptionsOf(seed));
         var program = new LogProgram(seed, ProgramLength);
         program.Run(log);
         Assert.Equal(program.Possible.Count - 1, program.Find(log));
@@ -106,7 +142,7 @@ public class LogCrashTests
         var program = new LogProgram(seed, ProgramLength);
         try
         {
-            using var log = WriteAheadLog.Open(disk, Logs.Small);
+            using var log = WriteAheadLog.Open(disk, OptionsOf(seed));
             program.Run(log);
             disk.Crash();
         }
@@ -121,7 +157,7 @@ public class LogCrashTests
     private static void CrashAndCheck(ulong seed, long step)
     {
         var (disk, program) = RunUntil(seed, step, DiskFaults.None);
-        using (var log = WriteAheadLog.Open(disk, Logs.Small))
+        using (var log = WriteAheadLog.Open(disk, OptionsOf(seed)))
         {
             var found = program.Find(log);
             Assert.True(found >= 0, $"WW_SEED={seed} step {step}: {Describe(program, log)}");
@@ -131,14 +167,14 @@ public class LogCrashTests
             disk.Crash();
         }
 
-        using (var log = WriteAheadLog.Open(disk, Logs.Small))
+        using (var log = WriteAheadLog.Open(disk, OptionsOf(seed)))
         {
             Assert.True(program.Find(log) == 0, $"WW_SEED={seed} step {step}, second start");
             program.Run(log);
             disk.Crash();
         }
 
-        using (var log = WriteAheadLog.Open(disk, Logs.Small))
+        using (var log = WriteAheadLog.Open(disk, OptionsOf(seed)))
         {
             Assert.True(program.Find(log) == 0, $"WW_SEED={seed} step {step}, third start");
         }
