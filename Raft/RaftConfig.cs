@@ -37,6 +37,11 @@ public sealed record RaftConfig
     /// </summary>
     public bool QuietCommits { get; init; }
 
+    /// <summary>
+    /// Whether a follower's request for a read index also confirms the leader. If the two are a quorum, the read needs no heartbeats.
+    /// </summary>
+    public bool ReadsConfirmLeader { get; init; }
+
     /// <summary>The last index that the state machine has applied; zero if it starts from the storage's snapshot.</summary>
     public LogIndex Applied { get; init; }
 

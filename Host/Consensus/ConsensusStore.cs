@@ -144,6 +144,7 @@ internal static class ConsensusStore
             AsyncStorageWrites = true,
             AlignHeartbeats = true,
             QuietCommits = true,
+            ReadsConfirmLeader = true,
             ForwardProposals = false,
             ApplyingBytesMax = Limits.ApplyingBytesMax,
             AsksAfterRestart = true,

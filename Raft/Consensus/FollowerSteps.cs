@@ -175,5 +175,7 @@ internal static class FollowerSteps
         ref var forwarded = ref core.Send(MessageType.MsgReadIndex, core.Leader);
         forwarded.From = message.From == NodeId.None ? core.Id : message.From;
         forwarded.Context = message.Context;
+        // A forwarded message has no term, so the index carries it. A member speaks only for itself.
+        forwarded.Index = core.Config.ReadsConfirmLeader && message.From == NodeId.None ? new(core.Term.Value) : LogIndex.Zero;
     }
 }

@@ -13,7 +13,7 @@ internal static class LeaderSteps
             case MessageType.MsgProp:
                 return Proposals.Propose(core, message.Entries);
             case MessageType.MsgReadIndex:
-                Reading.Request(core, message.From, message.Context);
+                Reading.Request(core, message.From, message.Context, askedIn: new(message.Index.Value));
                 return StepResult.Ok;
         }
 

@@ -7,7 +7,7 @@ namespace Wetware.Raft.Consensus;
 internal static class Reading
 {
     /// <summary>Handles a request. It is from this node if <paramref name="from"/> is its own id or <see cref="NodeId.None"/>.</summary>
-    public static void Request(RaftCore core, NodeId from, ulong context)
+    public static void Request(RaftCore core, NodeId from, ulong context, Term askedIn = default)
     {
         if (!core.Reads.HasRoom)
         {
@@ -21,7 +21,7 @@ internal static class Reading
             return;
         }
 
-        if (core.Tracker.IsSingleton || HasLease(core))
+        if (core.Tracker.IsSingleton || HasLease(core) || IsConfirmedBy(core, from, askedIn))
         {
             Answer(core, from, context, core.Log.Committed);
             return;
@@ -68,6 +68,17 @@ internal static class Reading
             Answer(core, from, context, index);
         }
     }
+
+    /// <summary>
+    /// Whether the follower that asks and this leader are a quorum. Both were in this term after the read began, which is all that a round
+    /// of heartbeats proves.
+    /// </summary>
+    private static bool IsConfirmedBy(RaftCore core, NodeId follower, Term askedIn) =>
+        askedIn == core.Term
+        && follower != core.Id
+        && core.Tracker.Config is { IsJoint: false, Voters: { Length: <= 3 } voters }
+        && voters.Contains(follower)
+        && voters.Contains(core.Id);
 
     /// <summary>
     /// Whether no other leader can have been elected yet. After answering a round, voters wait for an election timeout. Counting in whole

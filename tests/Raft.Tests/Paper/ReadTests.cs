@@ -178,6 +178,37 @@ public sealed class ReadTests
         Assert.True(cluster[2].Raft.HardState.Term >= new Term(5));
     }
 
+    [Theory]
+    [InlineData(3, 3, true)]
+    [InlineData(4, 4, false)]
+    [InlineData(5, 5, false)]
+    [InlineData(3, 4, false)]
+    public void AFollowerConfirmsItsOwnReadIfItAndTheLeaderAreAQuorum(int voters, ulong reader, bool isAnswered)
+    {
+        var cluster = new TestCluster(voters, config => config with { ReadsConfirmLeader = true });
+        cluster.Elect(1);
+        cluster[2].Raft.ReadIndex(7);
+        cluster.Collect();
+        var request = Assert.Single(cluster.Take(m => m.Type == MessageType.MsgReadIndex));
+        cluster.Deliver(request with { From = new(reader) });
+        cluster.Collect();
+        Assert.Equal(isAnswered, cluster.Messages.Any(m => m.Type == MessageType.MsgReadIndexResp));
+    }
+
+    [Fact]
+    public void AFollowerOfALaterTermDoesNotConfirmADeposedLeader()
+    {
+        var cluster = Led(config => config with { ReadsConfirmLeader = true, CheckQuorum = false });
+        cluster.Cut(1);
+        cluster.Elect(2);
+        cluster[3].Raft.ReadIndex(7);
+        cluster.Collect();
+        cluster[1].Raft.Step(Assert.Single(cluster.Take(m => m.Type == MessageType.MsgReadIndex)) with { To = new(1) });
+        cluster.Heal();
+        cluster.Settle();
+        Assert.Empty(cluster[3].Reads);
+    }
+
     private static TestCluster Led(Func<RaftConfig, RaftConfig>? configure = null)
     {
         var cluster = new TestCluster(3, configure);
