@@ -161,6 +161,7 @@ internal sealed class GroupSnapshots(
             place();
             (_latest, _latestBytes) = (snapshot.Metadata.Index, bytes);
             Measure();
+            _policy.StoredStateBytes = _stateBytes;
             (_stored, _members) = (snapshot, node.ConfState);
         };
     }
@@ -214,7 +215,7 @@ internal sealed class GroupSnapshots(
         var capture = IsWitness ? null : machine.Capture();
         var keep = _policy.Keep(_stateBytes);
         keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
-        var before = _latest;
+        var (before, captured) = (_latest, machine.Bytes);
         (_latest, _isStoring, _members) = (applied, true, node.ConfState);
         void Write(IBufferWriter<byte> output)
         {
@@ -229,6 +230,7 @@ internal sealed class GroupSnapshots(
             if (stored is not null)
             {
                 var needed = NeededNext();
+                _policy.StoredStateBytes = captured;
                 _stored = log.Offer(id, stored, keep with { Needed = needed }) ? stored : _stored;
                 _lentBytes = needed != LogIndex.Zero && needed <= applied ? Math.Max(0, log.BytesOf(id) - keep.Bytes) : 0;
                 _latestBytes = SnapshotReference.TryDecode(stored.Data.Span, out var reference) ? reference.Bytes : 0;

@@ -28,6 +28,9 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     /// <inheritdoc cref="IStateMachine.SharedBytes"/>
     public long SharedBytes { get; set; }
 
+    /// <summary>The size of the state at the last snapshot, in bytes.</summary>
+    public long StoredStateBytes { get; set; }
+
     public void Tick(LogIndex applied)
     {
         if (++_ticks >= WindowTicks)
@@ -47,6 +50,8 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
         && (
             (entries >= entriesMax && logBytes >= Cost(stateBytes) / 2)
             || logBytes >= Math.Max(logBytesMin, Cost(stateBytes))
+            // A busy group gives the disk back too, although acks and purges add little to its log.
+            || Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot
             || (IsAtRest && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
         );
 

@@ -27,6 +27,16 @@ public class SnapshotPolicyTests
     }
 
     [Fact]
+    public void A_busy_group_replaces_a_snapshot_that_is_mostly_acked_once()
+    {
+        var policy = new SnapshotPolicy(100_000, 64 << 20) { StoredStateBytes = 10L << 30 };
+        Assert.False(policy.IsDue(1, 0, 6L << 30, 10L << 30));
+        Assert.True(policy.IsDue(1, 0, 4L << 30, 10L << 30));
+        policy.StoredStateBytes = 4L << 30;
+        Assert.False(policy.IsDue(1, 0, 4L << 30, 10L << 30));
+    }
+
+    [Fact]
     public void An_idle_group_compacts_its_log_once()
     {
         var policy = new SnapshotPolicy(entriesMax: 100_000, logBytesMin: 64 * Mebi);
