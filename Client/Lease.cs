@@ -74,7 +74,7 @@ public sealed class Lease : IAsyncDisposable
     internal QueueOperation Ack() => QueueOperation.Ack(Queue.Id, _token);
 
     internal QueueOperation Nack(TimeSpan delay) =>
-        QueueOperation.Nack(Queue.Id, _token, QueueFailures.Milliseconds(delay, "a message's delay"));
+        QueueOperation.Nack(Queue.Id, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"));
 
     /// <summary>Gives the message back.</summary>
     /// <param name="isTry">Whether the attempt counts.</param>

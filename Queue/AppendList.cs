@@ -7,7 +7,6 @@ namespace Wetware.Queue;
 /// frozen copy of the list, which any thread can read.
 /// </summary>
 internal struct AppendList<T>
-    where T : unmanaged
 {
     private T[]? _items;
     private int _start;

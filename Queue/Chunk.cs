@@ -10,6 +10,9 @@ internal sealed class Chunk(int number)
 {
     public readonly int Number = number;
 
+    /// <summary>The number of frozen copies that were made before it came into use; the largest number while it is unused.</summary>
+    public volatile int UsedSince = int.MaxValue;
+
     /// <summary>Where the chunk is in the snapshot from which the machine was loaded; -1 if it is not there.</summary>
     public long SnapshotPlace = -1;
 

@@ -22,6 +22,9 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>The files; null if everything stays in memory.</summary>
     public IPayloadFiles? Files { get; } = options.Open?.Invoke();
 
+    /// <summary>The chunks that are in memory.</summary>
+    public IReadOnlyList<Chunk> InMemory => _inMemory;
+
     /// <summary>The snapshot from which the machine was loaded; null if no chunk is there.</summary>
     public IStoredBytes? Snapshot { get; set; }
 

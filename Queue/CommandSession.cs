@@ -12,9 +12,12 @@ internal sealed class CommandSession(ulong id, uint account)
 
     /// <summary>Who opened it; 0 for the cluster itself.</summary>
     public readonly uint Account = account;
-    public readonly ulong[] Sequences = new ulong[QueueLimits.SessionWindow];
-    public readonly Block[] Replies = new Block[QueueLimits.SessionWindow];
+    public ulong[] Sequences = new ulong[QueueLimits.SessionWindow];
+    public Block[] Replies = new Block[QueueLimits.SessionWindow];
     public readonly ulong[] ReplyHashes = new ulong[QueueLimits.SessionWindow];
+
+    /// <summary>Tells whether a frozen copy shares <see cref="Sequences"/> and <see cref="Replies"/>.</summary>
+    public int Epoch = 1;
 
     /// <summary>The replicated time of the latest command.</summary>
     public ulong LastUsed;

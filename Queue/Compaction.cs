@@ -33,7 +33,7 @@ internal static class Compaction
     /// <exception cref="IOException">One is damaged, or cannot be read.</exception>
     public static void ReadAll(QueueState state, bool areMoved)
     {
-        foreach (var chunk in state.Payloads.Chunks.Where(static chunk => chunk.IsStored).ToArray())
+        foreach (var chunk in state.Payloads.Chunks.All.Where(static chunk => chunk.IsStored).ToArray())
         {
             Read(state, chunk, areMoved);
         }

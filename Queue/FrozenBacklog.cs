@@ -8,8 +8,6 @@ internal sealed class FrozenBacklog(Backlog backlog)
     public const int ListBytesMin = 24;
     public const int BucketBytesMin = 12;
 
-    /// <summary>The numbers of the pages with its blocks; 0 for empty ones.</summary>
-    public readonly int[] Pages = backlog.Blocks.Index.Pages();
     public readonly uint BlockCount = (uint)backlog.Blocks.Count;
 
     private readonly uint _nextBlock = backlog.Blocks.Next;

@@ -5,10 +5,14 @@ namespace Wetware.Queue;
 /// <summary>
 /// A copy of all payloads that one thread at a time can read until it is released. Those on a disk are read from there, with more at once
 /// as long as they follow each other.
+/// Invariant: a stored chunk keeps its place and its length until then. So only the others are copied.
 /// </summary>
 internal sealed class FrozenPayloads
 {
-    private readonly (byte[]? Bytes, IStoredBytes? Source, long Position, int Used, bool IsWhole)[] _chunks;
+    private readonly AppendList<Chunk> _chunks;
+    private readonly Dictionary<Chunk, View> _unstored = [];
+    private readonly int _number;
+    private readonly bool _isLarge;
     private readonly IStoredBytes? _snapshot;
     private byte[] _window = [];
     private int _chunk = -1;
@@ -16,25 +20,18 @@ internal sealed class FrozenPayloads
     private int _until;
 
     /// <param name="chunks">All chunks.</param>
+    /// <param name="number">The number of earlier copies.</param>
     /// <param name="filling">The chunk that can still grow.</param>
-    /// <param name="snapshot">The snapshot from which the machine was loaded; null if no chunk is there.</param>
+    /// <param name="cache">Has the chunks that are on no disk yet.</param>
     /// <param name="isLarge">Whether a snapshot should refer to whole chunks.</param>
-    public FrozenPayloads(List<Chunk> chunks, Chunk? filling, IStoredBytes? snapshot, bool isLarge)
+    public FrozenPayloads(AppendList<Chunk> chunks, int number, Chunk? filling, ChunkCache cache, bool isLarge)
     {
-        _snapshot = snapshot;
-        _chunks = new (byte[]?, IStoredBytes?, long, int, bool)[chunks.Count];
-        for (var i = 0; i < _chunks.Length; i++)
+        (_chunks, _number, _snapshot, _isLarge) = (chunks, number, cache.Snapshot, isLarge);
+        Invariant.Check(filling is not { IsStored: true });
+        foreach (var chunk in cache.InMemory.Where(static chunk => !chunk.IsStored))
         {
-            var chunk = chunks[i];
-            var isWhole = isLarge && chunk != filling && chunk.Live > 0;
-            chunk.IsShared = chunk is { IsStored: false, Bytes: not null };
-            _chunks[i] = (
-                chunk.IsShared ? chunk.Bytes : null,
-                chunk.File ?? snapshot,
-                Math.Max(0, chunk.SnapshotPlace),
-                chunk.Used,
-                isWhole
-            );
+            chunk.IsShared = true;
+            _unstored.Add(chunk, new(chunk.Bytes, _snapshot, 0, chunk.Used, isLarge && chunk != filling && chunk.Live > 0));
         }
     }
 
@@ -48,10 +45,10 @@ internal sealed class FrozenPayloads
     /// <exception cref="IOException">A chunk cannot be read or written.</exception>
     public int[] WriteChunks(IPartWriter? output, List<int> lengths)
     {
-        var numbers = new int[_chunks.Length];
-        for (var i = 0; i < _chunks.Length && output is not null; i++)
+        var numbers = new int[_chunks.Count];
+        for (var i = 0; i < _chunks.Count && output is not null; i++)
         {
-            var (bytes, source, _, used, isWhole) = _chunks[i];
+            var (bytes, source, _, used, isWhole) = ViewOf(i);
             if (!isWhole)
             {
                 continue;
@@ -80,12 +77,12 @@ internal sealed class FrozenPayloads
             return [];
         }
 
-        if (_chunks[place.Chunk].Bytes is { } bytes)
+        var (bytes, _, _, used, _) = ViewOf(place.Chunk);
+        if (bytes is not null)
         {
             return bytes.AsSpan(place.Start, length);
         }
 
-        var used = _chunks[place.Chunk].Used;
         if (place.Chunk != _chunk || place.Start < _from || place.Start + length > _until)
         {
             // Several queues can share a chunk, and their messages are read one queue after another.
@@ -107,9 +104,26 @@ internal sealed class FrozenPayloads
         }
     }
 
+    /// <summary>Lets the machine use the memory of the chunks again.</summary>
+    public void Release()
+    {
+        foreach (var chunk in _unstored.Keys)
+        {
+            chunk.IsShared = false;
+        }
+    }
+
+    private View ViewOf(int number)
+    {
+        var chunk = _chunks.Items[number];
+        return chunk.UsedSince > _number ? default
+            : _unstored.TryGetValue(chunk, out var view) ? view
+            : new(null, chunk.File ?? _snapshot, Math.Max(0, chunk.SnapshotPlace), chunk.Used, _isLarge);
+    }
+
     private Span<byte> Fill(int chunk, int start, int bytes)
     {
-        var (_, source, position, used, _) = _chunks[chunk];
+        var (_, source, position, used, _) = ViewOf(chunk);
         Invariant.Check(source is not null && start + bytes <= used);
         if (_window.Length < bytes)
         {
@@ -120,4 +134,6 @@ internal sealed class FrozenPayloads
         (_chunk, _from, _until) = (chunk, start, start + bytes);
         return _window.AsSpan(0, bytes);
     }
+
+    private readonly record struct View(byte[]? Bytes, IStoredBytes? Source, long Position, int Used, bool IsWhole);
 }

@@ -3,6 +3,7 @@ namespace Wetware.Queue;
 /// <summary>A copy of a queue that any thread can read until the queue is released.</summary>
 internal sealed class FrozenQueue(LiveQueue queue)
 {
+    public readonly int Number = queue.Number;
     public readonly QueueHead Head = new(queue);
 
     /// <summary>Its lanes; null if it has none.</summary>
@@ -14,9 +15,6 @@ internal sealed class FrozenQueue(LiveQueue queue)
 
     /// <summary>The newer and the older keys; empty if it does not detect duplicates.</summary>
     public readonly FrozenKeys[] Keys = queue.Keys is { } keys ? [new(keys.New), new(keys.Old)] : [];
-
-    /// <summary>The numbers of its pages of messages; 0 for empty ones.</summary>
-    public readonly int[] Pages = queue.Index.Pages();
 
     /// <summary>Ends the use of this copy.</summary>
     public void Release()

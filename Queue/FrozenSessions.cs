@@ -8,7 +8,7 @@ internal sealed class FrozenSessions(SessionTable sessions, Arena replies)
     /// <summary>All sessions, the longest idle first.</summary>
     public readonly FrozenSession[] All = Copy(sessions);
 
-    public ReadOnlySpan<byte> Reply(FrozenSession session, int place) => replies.Read(session.Replies[place]);
+    public ReadOnlySpan<byte> Reply(in FrozenSession session, int place) => replies.Read(session.Replies[place]);
 
     private static FrozenSession[] Copy(SessionTable sessions)
     {

@@ -15,7 +15,7 @@ internal sealed record FrozenState(
     ulong Clock,
     int LastNumber,
     FrozenQueue[] Queues,
-    MessagePage?[] Messages,
+    PagedArray<MessagePage?> Messages,
     PagedArray<Delivery> Deliveries,
     ulong Revision,
     int KeyCount,
@@ -24,6 +24,15 @@ internal sealed record FrozenState(
     FrozenPayloads Payloads
 )
 {
+    /// <summary>The pages by the number of their queue, in the order of their offsets. Blocks have the negative number.</summary>
+    public ILookup<int, MessagePage> Pages =>
+        field ??= Enumerable
+            .Range(0, Messages.Length)
+            .Select(number => Messages[number])
+            .OfType<MessagePage>()
+            .OrderBy(static page => page.First)
+            .ToLookup(static page => page.Queue);
+
     /// <summary>Copies a state. There can be one copy at a time.</summary>
     public static FrozenState Of(QueueState state)
     {

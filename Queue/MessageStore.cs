@@ -16,6 +16,9 @@ internal sealed class MessageStore
     private readonly PageOwner _owner = new();
     private readonly Stack<MessagePage> _spare = new();
     private readonly Stack<int> _free = new();
+
+    // The same as _pages, which is faster to read but would have to be copied by a freeze.
+    private readonly PagedArray<MessagePage?> _freezable = new(0);
     private MessagePage?[] _pages = new MessagePage?[16];
     private int _lastPage;
 
@@ -59,7 +62,7 @@ internal sealed class MessageStore
 
         var page = _spare.TryPop(out var spare) ? spare : new MessagePage();
         page.Begin(queue, first, _owner.Epoch);
-        _pages[number] = page;
+        Set(number, page);
         return number;
     }
 
@@ -101,7 +104,7 @@ internal sealed class MessageStore
             _spare.Push(page);
         }
 
-        _pages[number] = null;
+        Set(number, null);
         _free.Push(number);
         return true;
     }
@@ -150,24 +153,36 @@ internal sealed class MessageStore
     public void Seal(int slot) => HashSum += HashOf(slot);
 
     /// <summary>Returns a copy that any thread can read until <see cref="Release"/>. There can be one copy at a time.</summary>
-    public (MessagePage?[] Pages, PagedArray<Delivery> Deliveries) Freeze()
+    public (PagedArray<MessagePage?> Pages, PagedArray<Delivery> Deliveries) Freeze()
     {
         _owner.Freeze();
-        return ([.. _pages], Deliveries.Freeze());
+        return (_freezable.Freeze(), Deliveries.Freeze());
     }
 
     public void Release()
     {
         _owner.Release();
+        _freezable.Release();
         Deliveries.Release();
+    }
+
+    private void Set(int number, MessagePage? page)
+    {
+        if (number >= _freezable.Length)
+        {
+            _freezable.Extend();
+        }
+
+        _pages[number] = _freezable.Own(number) = page;
     }
 
     private MessagePage Own(int number)
     {
-        ref var page = ref _pages[number];
+        var page = _pages[number];
         if (_owner.IsShared(page!.Epoch))
         {
             page = page.Copy(_owner.Epoch);
+            Set(number, page);
         }
 
         return page;

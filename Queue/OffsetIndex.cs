@@ -89,18 +89,6 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
         }
     }
 
-    /// <summary>The numbers of all pages in the order of their offsets, with zeros between them.</summary>
-    public int[] Pages()
-    {
-        var pages = new int[_pages];
-        for (var i = 0; i < pages.Length; i++)
-        {
-            pages[i] = PageAt(_firstPage + (uint)i);
-        }
-
-        return pages;
-    }
-
     private ref int PageAt(ulong number) => ref _ring[number & (ulong)(_ring.Length - 1)];
 
     private void Extend(ulong number)

@@ -21,7 +21,8 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
             _ => new LeaseToken(raw.Drop, 0),
         };
 
-    public uint Milliseconds => raw.Which == Wire.Operation.Which.Nack ? raw.Nack.Delay : raw.Extend.Visibility;
+    public ulong Milliseconds =>
+        raw.Which == Wire.Operation.Which.Nack ? raw.Nack.Delay | ((ulong)raw.Nack.DelayHigh << 32) : raw.Extend.Visibility;
 
     /// <summary>The message of an enqueue.</summary>
     public NewMessage Message

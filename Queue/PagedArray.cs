@@ -4,17 +4,18 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// An array in pages, of which a frozen copy can be taken. Any thread can read the copy while the original changes. The first change of a
-/// page after a freeze copies the page. Otherwise a change costs one comparison more than in an array.
+/// page after a freeze copies the page, and the first of all the list of pages. Otherwise a change costs one comparison more than in an
+/// array.
 /// Invariant: while a frozen copy is held, no page that it shares is written.
 /// </summary>
 internal sealed class PagedArray<T>
-    where T : struct
 {
     public const int PageLength = 1 << PageLog;
     private const int PageLog = 8;
 
     private readonly PageOwner _owner;
     private Page[] _pages;
+    private int _pagesEpoch = 1;
 
     /// <param name="length">A multiple of the length of a page.</param>
     public PagedArray(int length)
@@ -33,10 +34,15 @@ internal sealed class PagedArray<T>
     /// <summary>An element, for writing. The reference is valid until the next freeze.</summary>
     public ref T Own(int place)
     {
-        ref var page = ref _pages[place >> PageLog];
+        var page = _pages[place >> PageLog];
         if (_owner.IsShared(page.Epoch))
         {
-            page = new Page([.. page.Items], _owner.Epoch);
+            if (_owner.IsShared(_pagesEpoch))
+            {
+                (_pages, _pagesEpoch) = ([.. _pages], _owner.Epoch);
+            }
+
+            _pages[place >> PageLog] = page = new Page([.. page.Items], _owner.Epoch);
         }
 
         return ref page.Items[place & (PageLength - 1)];
@@ -61,7 +67,7 @@ internal sealed class PagedArray<T>
     public PagedArray<T> Freeze()
     {
         _owner.Freeze();
-        return new([.. _pages]);
+        return new(_pages);
     }
 
     /// <summary>Ends the use of the frozen copy.</summary>

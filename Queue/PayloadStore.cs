@@ -10,8 +10,7 @@ namespace Wetware.Queue;
 internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 {
     private readonly ChunkCache _cache = new(options);
-    private readonly List<Chunk> _chunks = [];
-    private readonly Stack<Chunk> _free = new();
+    private readonly ChunkTable _chunks = new();
     private readonly List<Chunk> _retired = [];
     private Chunk? _filling;
     private Chunk? _attached;
@@ -42,7 +41,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     public bool IsLarge => BytesStored > options.CopiedBytesMax;
 
     /// <summary>All chunks, also unused ones.</summary>
-    public IReadOnlyList<Chunk> Chunks => _chunks;
+    public ChunkTable Chunks => _chunks;
 
     /// <summary>Null unless the state is being salvaged.</summary>
     public LostPayloads? Lost { get; private set; }
@@ -55,7 +54,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         _isDisposed = true;
         if (!IsFrozen)
         {
-            _chunks.ForEach(static chunk => chunk.File?.Dispose());
+            _chunks.All.ToList().ForEach(static chunk => chunk.File?.Dispose());
             _cache.Dispose();
         }
     }
@@ -83,7 +82,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     public Chunk AddChunk(long position, int bytes)
     {
         Invariant.Check(bytes > 0 && _attached is null);
-        var chunk = TakeChunk();
+        var chunk = _chunks.Take();
         (chunk.File, chunk.Used) = (_cache.Snapshot!.OpenPart(position), bytes);
         _recordBytes += bytes;
         if (chunk.File is null)
@@ -118,7 +117,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         if (_attached is null || _attached.Used + bytes > options.ChunkBytes)
         {
             var before = _attached;
-            _attached = TakeChunk();
+            _attached = _chunks.Take();
             _attached.SnapshotPlace = position;
             _snapshotChunks++;
             before?.Next = _attached;
@@ -145,7 +144,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>Marks the chunks that cannot be read. From now on, their payloads are zeros.</summary>
     public void BeginSalvage()
     {
-        _cache.MarkUnreadable(_chunks);
+        _cache.MarkUnreadable([.. _chunks.Items]);
         Lost = new LostPayloads();
     }
 
@@ -229,7 +228,11 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     public Chunk? FindSparse()
     {
         var areFewLeft = _snapshotChunks > 0 && (!IsLarge || _snapshotChunks <= Limits.SparseChunks);
-        if (!IsFrozen && areFewLeft && _chunks.Find(static chunk => chunk is { SnapshotPlace: >= 0, IsUnreadable: false }) is { } left)
+        if (
+            !IsFrozen
+            && areFewLeft
+            && _chunks.All.FirstOrDefault(static chunk => chunk is { SnapshotPlace: >= 0, IsUnreadable: false }) is { } left
+        )
         {
             return left;
         }
@@ -240,7 +243,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         }
 
         Chunk? sparsest = null;
-        foreach (var chunk in _chunks)
+        foreach (var chunk in _chunks.Items)
         {
             if (
                 chunk != _filling
@@ -293,7 +296,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     {
         Invariant.Check(!IsFrozen);
         _cache.EndWrites();
-        return _frozen = new(_chunks, _filling, _cache.Snapshot, IsLarge);
+        return _frozen = _chunks.Freeze(_filling, _cache, IsLarge);
     }
 
     /// <summary>Ends the use of the frozen copy.</summary>
@@ -309,8 +312,8 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             (chunk.File, chunk.SnapshotPlace) = (file, -1);
         }
 
+        _frozen.Release();
         _frozen = null;
-        _chunks.ForEach(static chunk => chunk.IsShared = false);
         DetachUnused();
         if (_isDisposed)
         {
@@ -332,7 +335,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 
     private Chunk BeginChunk(int bytes)
     {
-        var (before, chunk) = (_filling, TakeChunk());
+        var (before, chunk) = (_filling, _chunks.Take());
         // A large payload has a chunk of its own. So every full chunk is at least half used.
         if (bytes <= options.ChunkBytes / 2)
         {
@@ -350,18 +353,6 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         if (IsLarge)
         {
             _cache.WriteEarly(chunk, _filling);
-        }
-
-        return chunk;
-    }
-
-    private Chunk TakeChunk()
-    {
-        if (!_free.TryPop(out var chunk))
-        {
-            Invariant.Check(_chunks.Count < Limits.PayloadChunksMax);
-            chunk = new Chunk(_chunks.Count);
-            _chunks.Add(chunk);
         }
 
         return chunk;
@@ -391,7 +382,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             _recordBytes -= chunk.Used;
             _snapshotChunks -= chunk.SnapshotPlace < 0 ? 0 : 1;
             _cache.Forget(chunk);
-            _free.Push(chunk);
+            _chunks.Return(chunk);
             DetachUnused();
         }
     }

@@ -13,7 +13,7 @@ internal sealed class QueueHead(LiveQueue queue)
     private readonly LiveQueue _queue = queue;
     private readonly int _flags =
         (queue.Options.DropsOldest ? DropsOldest : 0) | (queue.IsUsedWithKeys ? IsUsedWithKeys : 0) | ((int)queue.Phase << PhaseShift);
-    private readonly Timeline.Span[] _times = [.. queue.Timeline.Spans];
+    private readonly IReadOnlyList<Timeline.Span> _times = queue.Timeline.Freeze();
     private readonly ulong _keysSince = queue.Keys?.Since ?? 0;
     private readonly ulong[] _counters =
     [
@@ -97,7 +97,7 @@ internal sealed class QueueHead(LiveQueue queue)
             writer.UInt64(counter);
         }
 
-        writer.UInt32((uint)_times.Length);
+        writer.UInt32((uint)_times.Count);
         foreach (var span in _times)
         {
             writer.UInt64(span.First);

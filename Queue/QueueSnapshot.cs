@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -76,11 +75,11 @@ internal static class QueueSnapshot
     private static long SaveRecords(SnapshotWriter writer, FrozenState state, int[] chunks)
     {
         var written = 0L;
-        foreach (var number in state.Queues.SelectMany(static queue => queue.Pages.Concat(queue.Backlog?.Pages ?? [])))
+        foreach (var page in state.Queues.SelectMany(queue => state.Pages[queue.Number].Concat(state.Pages[-queue.Number])))
         {
-            for (var (page, i) = Open(state, number); i >= 0; i = page!.FindFrom(i + 1))
+            for (var i = page.FindFrom(0); i >= 0; i = page.FindFrom(i + 1))
             {
-                if (Locate(page![i].Payload, chunks).Chunk == 0)
+                if (Locate(page[i].Payload, chunks).Chunk == 0)
                 {
                     var record = state.Payloads.Read(page[i], page.Queue, page.First + (uint)i);
                     writer.Unchecked(record);
@@ -107,23 +106,23 @@ internal static class QueueSnapshot
         }
 
         LaneSnapshot.Save(ref writer, queue.Lanes);
-        SaveMessages(ref writer, state, queue.Live, queue.Pages, chunks);
+        SaveMessages(ref writer, state, queue.Live, queue.Number, chunks);
         if (queue.Backlog is { } backlog)
         {
-            SaveMessages(ref writer, state, backlog.BlockCount, backlog.Pages, chunks);
+            SaveMessages(ref writer, state, backlog.BlockCount, -queue.Number, chunks);
             backlog.Save(ref writer);
         }
     }
 
-    private static void SaveMessages(ref SnapshotWriter writer, FrozenState state, uint count, int[] pages, int[] chunks)
+    private static void SaveMessages(ref SnapshotWriter writer, FrozenState state, uint count, int queue, int[] chunks)
     {
         var format = default(SavedMessageFormat);
         writer.UInt32(count);
-        foreach (var number in pages)
+        foreach (var page in state.Pages[queue])
         {
-            for (var (page, i) = Open(state, number); i >= 0; i = page!.FindFrom(i + 1))
+            for (var i = page.FindFrom(0); i >= 0; i = page.FindFrom(i + 1))
             {
-                ref readonly var message = ref page![i];
+                ref readonly var message = ref page[i];
                 var saved = SavedMessage.Of(
                     page.First + (uint)i,
                     message,
@@ -148,11 +147,6 @@ internal static class QueueSnapshot
             }
         }
     }
-
-    /// <summary>A page and the index of its first message; -1 if there is none.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static (MessagePage? Page, int First) Open(FrozenState state, int number) =>
-        number == 0 ? (null, -1) : (state.Messages[number], state.Messages[number]!.FindFrom(0));
 
     private static void SaveKeys(ref SnapshotWriter writer, FrozenState state)
     {

@@ -16,6 +16,7 @@ internal sealed class SessionTable
 
     private readonly Dictionary<ulong, CommandSession> _byId = [];
     private readonly Arena _replies = new();
+    private readonly PageOwner _owner = new();
     private CommandSession? _oldest;
     private CommandSession? _newest;
     private ulong _hashSum;
@@ -103,6 +104,11 @@ internal sealed class SessionTable
     {
         var place = (int)(sequence % QueueLimits.SessionWindow);
         Invariant.Check(session.Sequences[place] < sequence);
+        if (_owner.IsShared(session.Epoch))
+        {
+            (session.Sequences, session.Replies, session.Epoch) = ([.. session.Sequences], [.. session.Replies], _owner.Epoch);
+        }
+
         _replies.Free(session.Replies[place]);
         session.Sequences[place] = sequence;
         session.Replies[place] = _replies.Store(reply);
@@ -115,10 +121,18 @@ internal sealed class SessionTable
     }
 
     /// <summary>Returns a copy that any thread can read until <see cref="Release"/>. There can be one copy at a time.</summary>
-    public FrozenSessions Freeze() => new(this, _replies.Freeze());
+    public FrozenSessions Freeze()
+    {
+        _owner.Freeze();
+        return new(this, _replies.Freeze());
+    }
 
     /// <summary>Ends the use of the frozen copy.</summary>
-    public void Release() => _replies.Release();
+    public void Release()
+    {
+        _owner.Release();
+        _replies.Release();
+    }
 
     /// <inheritdoc cref="Arena.Trim"/>
     public void Trim() => _replies.Trim();

@@ -16,7 +16,8 @@ internal sealed class Timeline
     private const ulong SpanMilliseconds = 1000;
     private const ulong AgeParts = 100;
 
-    private readonly List<Span> _spans = [];
+    private List<Span> _spans = [];
+    private bool _isShared;
 
     /// <summary>The sum of the hashes of all spans but the last one, which still changes.</summary>
     private ulong _hashSum;
@@ -30,10 +31,18 @@ internal sealed class Timeline
     /// <summary>When the first span ended; 0 if there is none.</summary>
     public ulong FirstEnd => _spans.Count == 0 ? 0 : _spans[0].Last;
 
+    /// <summary>Returns the current spans in a list that never changes.</summary>
+    public IReadOnlyList<Span> Freeze()
+    {
+        _isShared = true;
+        return _spans;
+    }
+
     /// <summary>Notes the time of a new message.</summary>
     public void Add(ulong time, ulong offset)
     {
         Invariant.Check(_spans.Count == 0 || time >= _spans[^1].Last);
+        Own();
         if (_spans.Count > 0 && time - _spans[^1].First < SpanMilliseconds)
         {
             _spans[^1] = _spans[^1] with { Last = time };
@@ -54,6 +63,7 @@ internal sealed class Timeline
         }
 
         Invariant.Check(_spans.Count < SpansMax && span.First <= span.Last);
+        Own();
         _spans.Add(span);
     }
 
@@ -69,6 +79,7 @@ internal sealed class Timeline
 
         if (passed > 0)
         {
+            Own();
             _spans.RemoveRange(0, passed);
         }
     }
@@ -90,6 +101,14 @@ internal sealed class Timeline
         }
 
         return next;
+    }
+
+    private void Own()
+    {
+        if (_isShared)
+        {
+            (_spans, _isShared) = ([.. _spans], false);
+        }
     }
 
     /// <summary>Joins spans that are old enough.</summary>

@@ -82,7 +82,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             OperationKind.Enqueue => _transaction.CheckEnqueue(operation.Queue, operation.HasKey, operation.Key, operation.Message),
             OperationKind.Ack => _transaction.CheckAck(operation.Queue, operation.Token),
             OperationKind.Nack => _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds),
-            OperationKind.Extend => operation.Milliseconds == 0
+            OperationKind.Extend => operation.Milliseconds is 0 or > QueueLimits.DelayMillisecondsMax
                 ? QueueStatus.Malformed
                 : _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds),
             OperationKind.Revive => _transaction.CheckDead(operation.Queue, operation.Token.Offset, leaves: false),

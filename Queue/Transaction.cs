@@ -84,7 +84,7 @@ internal sealed class Transaction(QueueState state)
 
     /// <summary>Checks a nack or an extension, with its delay or visibility.</summary>
     public QueueStatus CheckKeep(QueueId id, LeaseToken token, ulong milliseconds) =>
-        milliseconds > QueueLimits.DelayMillisecondsMax ? QueueStatus.Malformed : CheckLease(id, token, leaves: false);
+        milliseconds > QueueLimits.TimeToLiveMillisecondsMax ? QueueStatus.Malformed : CheckLease(id, token, leaves: false);
 
     /// <summary>Checks a revival or a drop.</summary>
     public QueueStatus CheckDead(QueueId id, ulong offset, bool leaves)

@@ -208,6 +208,9 @@ struct Operation {
       offset @6 :UInt64;
       lease @7 :UInt32;
       delay @8 :UInt32;
+      delayHigh @27 :UInt32;
+      # The upper 32 bits of the delay.
+
       givesBack @9 :Bool;
       # The lease does not count as an attempt.
     }

@@ -233,7 +233,7 @@ public static class QueueCodec
                 var nack = wire.InitNack();
                 nack.Offset = operation.Token.Offset;
                 nack.Lease = operation.Token.Lease;
-                nack.Delay = (uint)operation.Milliseconds;
+                (nack.Delay, nack.DelayHigh) = ((uint)operation.Milliseconds, (uint)(operation.Milliseconds >> 32));
                 nack.GivesBack = operation.GivesBack;
                 break;
             case OperationKind.Extend:

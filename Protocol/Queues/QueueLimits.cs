@@ -124,8 +124,7 @@ public static class QueueLimits
     public const int ScanBytesMax = 2 << 20;
 
     /// <summary>
-    /// Milliseconds of a lease, or of the delay of a returned message: one day. Longer ones are rejected as malformed. A lease can be
-    /// extended.
+    /// Milliseconds of a lease, or of the pause of a lane: one day. Longer ones are rejected as malformed. A lease can be extended.
     /// </summary>
     public const ulong DelayMillisecondsMax = 24UL * 60 * 60 * 1000;
 

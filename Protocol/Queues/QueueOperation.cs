@@ -98,7 +98,7 @@ public readonly record struct QueueOperation
         };
 
     /// <summary>Ends a lease early. The message is ready again after the delay.</summary>
-    public static QueueOperation Nack(QueueId queue, LeaseToken token, uint delayMilliseconds = 0, bool givesBack = false) =>
+    public static QueueOperation Nack(QueueId queue, LeaseToken token, ulong delayMilliseconds = 0, bool givesBack = false) =>
         new()
         {
             Kind = OperationKind.Nack,

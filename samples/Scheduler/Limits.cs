@@ -41,8 +41,11 @@ internal static class Limits
     /// <summary>Runs whose output is kept with the task: the latest ones. All runs are counted.</summary>
     public const int RunsKept = 4;
 
-    /// <summary>Seconds from submission to the last run: the longest delay of a message.</summary>
-    public const int ScheduleSecondsMax = 24 * 60 * 60;
+    /// <summary>Seconds from submission to the last run: ten years. A later one is refused as a mistake.</summary>
+    public const int ScheduleSecondsMax = 3_650 * 24 * 60 * 60;
+
+    /// <summary>Seconds of one run: a day, because it holds a worker. A longer one is refused.</summary>
+    public const int DurationSecondsMax = 24 * 60 * 60;
 
     /// <summary>Seconds of one run, so that a program that hangs frees its worker.</summary>
     public const int TimeoutSecondsMax = 600;
@@ -65,7 +68,7 @@ internal static class Limits
         const int TicketBytesMax = 256;
         Core.Invariant.Check(ProgramBytesMax + RecordBytesMax + (RepeatsMax * TicketBytesMax) < QueueLimits.CommandBytesMax);
         Core.Invariant.Check(PieceBytes <= QueueLimits.ValueBytesMax);
-        Core.Invariant.Check((ulong)ScheduleSecondsMax * 1000 <= QueueLimits.DelayMillisecondsMax);
+        Core.Invariant.Check((ulong)ScheduleSecondsMax * 1000 <= QueueLimits.TimeToLiveMillisecondsMax);
         Core.Invariant.Check(WorkersMax <= Host.Services.Processes.ProcessOptions.Default.SessionCountMax);
     }
 }

@@ -53,7 +53,7 @@ internal static class Submission
             Call = form.ContainsKey("difficulty")
                 ? new TaskCall(Number(form, "input", 0, 0, int.MaxValue), Number(form, "difficulty", 0, 0, int.MaxValue))
                 : null,
-            Duration = Number(form, "duration", 0, 0, Limits.ScheduleSecondsMax),
+            Duration = Number(form, "duration", 0, 0, Limits.DurationSecondsMax),
             Program = Cid.Of(program).ToString(),
             Submitted = now,
         };

@@ -10,6 +10,32 @@ namespace Wetware.Queue.Tests;
 public sealed class CaptureTests
 {
     [Fact]
+    public void It_copies_no_more_of_a_large_state_than_of_a_small_one()
+    {
+        var replica = new Replica();
+        var (queue, payload, keys) = (replica.Queue("growing", new QueueOptions(Dedupe: true)), new byte[8], 0);
+        var small = CopiedAfter(commands: 1);
+        Assert.InRange(CopiedAfter(commands: 100), 0, small + 1_000);
+
+        long CopiedAfter(int commands)
+        {
+            for (var i = 0; i < commands; i++, replica.Now += 1_000)
+            {
+                replica.Do(
+                    QueueCommand.Transact([
+                        .. Enumerable.Range(0, 500).Select(_ => QueueOperation.Enqueue(queue, BitConverter.GetBytes(keys++), payload)),
+                    ])
+                );
+            }
+
+            replica.Machine.Capture().Release();
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            replica.Machine.Capture().Release();
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    [Fact]
     public async Task It_can_be_written_on_another_thread_while_the_machine_is_busy()
     {
         const int waiting = 20_000;

@@ -10,6 +10,21 @@ public sealed class LeaseTests : IDisposable
     public void Dispose() => _queue.Machine.Dispose();
 
     [Fact]
+    public void A_returned_message_can_wait_for_a_year()
+    {
+        const ulong year = 365UL * 24 * 60 * 60 * 1000;
+        var replica = new Replica();
+        var queue = replica.Queue("late");
+        replica.Do(QueueCommand.Transact(QueueOperation.Enqueue(queue, new byte[1])));
+        replica.Do(QueueCommand.Transact(QueueOperation.Nack(queue, replica.Lease(queue)[0].Token, year)));
+        replica.Reincarnate();
+        replica.Now += year - 1;
+        Assert.Empty(replica.Lease(queue));
+        replica.Now++;
+        Assert.Single(replica.Lease(queue));
+    }
+
+    [Fact]
     public void An_expired_lease_goes_to_the_next_worker_and_the_first_token_is_worth_nothing()
     {
         var jobs = _queue.Queue("jobs");

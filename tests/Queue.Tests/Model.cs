@@ -29,9 +29,12 @@ internal partial class Model
         Advance(time);
         _queues.ForEach(queue => queue.ForgetKeys(Clock));
         var reply = Answer(command, session, sequence);
-        foreach (var queue in _queues.Where(queue => queue.Options.DropsOldest))
+        foreach (var queue in _queues)
         {
-            while ((ulong)queue.Messages.Count > queue.MessagesMax || queue.Bytes > queue.BytesMax)
+            while (
+                (queue.Options.DropsOldest && ((ulong)queue.Messages.Count > queue.MessagesMax || queue.Bytes > queue.BytesMax))
+                || (queue is { Options.RetentionMilliseconds: > 0, Messages: [var oldest, ..] } && queue.IsTooOld(oldest, Clock))
+            )
             {
                 queue.Dropped++;
                 Remove(queue, queue.Messages[0]);
@@ -345,6 +348,7 @@ internal partial class Model
         queue.Keys.Add(key ?? "");
         var message = NewMessage(queue, operation);
         queue.NextOffset++;
+        queue.Times.Add(Clock);
         queue.Messages.Add(message);
         queue.Grew = true;
         Admit(queue, message, operation.Milliseconds);

@@ -29,6 +29,16 @@ internal sealed class ModelQueue
         }
     }
 
+    /// <summary>The time of publication for each offset.</summary>
+    public List<ulong> Times { get; private init; } = [];
+
+    /// <summary>The messages of one second are kept as long as the last of them.</summary>
+    public bool IsTooOld(ModelMessage message, ulong clock)
+    {
+        var second = Times.Take((int)message.Offset + 1).Aggregate((start, time) => time - start < 1_000 ? start : time);
+        return Times.FindLast(time => time < second + 1_000) + Options.RetentionMilliseconds <= clock;
+    }
+
     public ulong NextOffset { get; set; }
 
     public ulong NextOrder { get; set; } = 1;
@@ -97,6 +107,7 @@ internal sealed class ModelQueue
             Options = Options,
             Number = Number,
             Messages = Messages.ConvertAll(m => m.Copy()),
+            Times = [.. Times],
             Keys = [.. Keys],
             OldKeys = [.. OldKeys],
             KeysSince = KeysSince,

@@ -67,6 +67,7 @@ internal partial class Model
             Priority = message.Priority,
             Group = message.Group,
         };
+        other.Times.Add(Clock);
         other.Messages.Add(moved);
         Admit(other, moved, 0);
         queue.Messages.Remove(message);

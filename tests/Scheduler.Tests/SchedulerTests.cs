@@ -71,7 +71,7 @@ public sealed class SchedulerTests : IDisposable
             ("repeats", "0"),
             ("repeats", "x"),
             ("start", "-1"),
-            ("start", "86401"),
+            ("start", "315360001"),
             ("timeout", "601"),
             ("difficulty", "hard"),
             ("description", new string('x', 1025)),
@@ -82,7 +82,7 @@ public sealed class SchedulerTests : IDisposable
             await AssertErrorAsync(HttpStatusCode.BadRequest, answer);
         }
 
-        using var beyond = await SubmitAsync(scheduler, ("repeats", "1000"), ("delay", "1000"));
+        using var beyond = await SubmitAsync(scheduler, ("repeats", "1000"), ("delay", "1000000"));
         await AssertErrorAsync(HttpStatusCode.BadRequest, beyond);
         using var input = await SubmitAsync(scheduler, ("input", new string('x', Limits.InputBytesMax + 1)));
         await AssertErrorAsync(HttpStatusCode.RequestEntityTooLarge, input);

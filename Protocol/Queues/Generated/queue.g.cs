@@ -1606,6 +1606,7 @@ internal static class Operation
             _raw.SetBool(80, false);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt32(3, 0);
+            _raw.SetUInt32(6, 0);
             _raw.SetUInt64(2, 0);
             return new(_raw);
         }
@@ -2002,6 +2003,9 @@ internal static class Operation
             /// <summary>The field delay.</summary>
             public uint Delay => _raw.GetUInt32(3);
 
+            /// <summary>The upper 32 bits of the delay.</summary>
+            public uint DelayHigh => _raw.GetUInt32(6);
+
             /// <summary>The lease does not count as an attempt.</summary>
             public bool GivesBack => _raw.GetBool(80);
 
@@ -2040,6 +2044,13 @@ internal static class Operation
             {
                 get => _raw.GetUInt32(3);
                 set => _raw.SetUInt32(3, value);
+            }
+
+            /// <summary>The upper 32 bits of the delay.</summary>
+            public uint DelayHigh
+            {
+                get => _raw.GetUInt32(6);
+                set => _raw.SetUInt32(6, value);
             }
 
             /// <summary>The lease does not count as an attempt.</summary>

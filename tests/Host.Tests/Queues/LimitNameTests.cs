@@ -27,8 +27,8 @@ public sealed class LimitNameTests(QueueNode shared) : IClassFixture<QueueNode>
         await queue.PublishAsync(new byte[1], default, Limit);
         await foreach (var lease in queue.ConsumeAsync(cancellationToken: Limit))
         {
-            await ThrowsAsync("DelayMillisecondsMax = 86400000", () =>
-                lease.NackAsync(TimeSpan.FromDays(1) + TimeSpan.FromMilliseconds(0.5), Limit).AsTask()
+            await ThrowsAsync("TimeToLiveMillisecondsMax = 3153600000000", () =>
+                lease.NackAsync(TimeSpan.FromDays(36_500) + TimeSpan.FromMilliseconds(0.5), Limit).AsTask()
             );
             await lease.AckAsync(Limit);
             break;

@@ -19,7 +19,10 @@ internal sealed class QueuePrograms(Func<Model> model) : ModelMachine<ReplicaPai
             "keyed",
             new QueueOptions(Dedupe: true, AcceptedMax: 12, AttemptsMax: 2) { DeadLetters = "ring", DedupeMilliseconds = 900 }
         ),
-        QueueCommand.CreateQueue("small", new QueueOptions(MessagesMax: 4, AttemptsMax: 3) { BytesMax = 6_000 }),
+        QueueCommand.CreateQueue(
+            "small",
+            new QueueOptions(MessagesMax: 4, AttemptsMax: 3) { BytesMax = 6_000, RetentionMilliseconds = 3_000 }
+        ),
         QueueCommand.CreateQueue(
             "ring",
             new QueueOptions(MessagesMax: 5, AttemptsMax: 1)
@@ -110,6 +113,12 @@ internal sealed class QueuePrograms(Func<Model> model) : ModelMachine<ReplicaPai
 
     public override Arbitrary<Setup<ReplicaPair, QueueWorld>> Setup => Arb.From(Gen.Constant(StateMachine.Setup(NewReplicas, NewWorld)));
 
+    /// <summary>The requests with which a program starts.</summary>
+    public static IEnumerable<Request> Opening => s_queues.Select(create => new Plain(create));
+
+    /// <summary>A <see cref="Request"/> or a <see cref="Read"/>.</summary>
+    public static Gen<object> Calls => Gen.Frequency((2, s_request.Select(object (one) => one)), (1, Read.Any.Select(object (one) => one)));
+
     /// <summary>The commands of a program as bytes, with their times.</summary>
     public static Gen<(ulong Time, byte[] Bytes)[]> Commands =>
         StateMachine
@@ -140,6 +149,7 @@ internal sealed class QueuePrograms(Func<Model> model) : ModelMachine<ReplicaPai
                 from session in Gen.Frequency((6, Gen.Constant(0)), (4, Gen.Choose(0, world.Sessions.Count)))
                 select (Operation<ReplicaPair, QueueWorld>)new Send(request, session)
             ),
+            (10, Read.Any.Select(read => (Operation<ReplicaPair, QueueWorld>)read)),
             (4, Gen.Choose(0, 20).Select(back => (Operation<ReplicaPair, QueueWorld>)new Retry(back))),
             (20, s_pause.Select(pause => (Operation<ReplicaPair, QueueWorld>)new Wait(pause))),
             (1, Gen.Elements<Operation<ReplicaPair, QueueWorld>>(new Restart(), new Send(new Plain(QueueCommand.CloseSession), 1))),
