@@ -53,6 +53,8 @@ internal sealed class Operations
             StopLeaderAsync,
             StopToDeathAsync,
             WipeAsync,
+            DamageAsync,
+            DamageAsync,
             PutBackAsync,
             PutBackAsync,
             CloneAsync,
@@ -67,13 +69,13 @@ internal sealed class Operations
     }
 
     /// <returns>The number of operations.</returns>
-    public async Task<int> RunAsync(TimeSpan time)
+    public async Task<int> RunAsync(TimeSpan time, bool isOnlyDamage = false)
     {
-        var count = 0;
+        var (count, kinds) = (0, isOnlyDamage ? [DamageAsync] : _kinds);
         while (_clock.Elapsed < time)
         {
             await Task.Delay((int)_random.Below(PauseMillisecondsMax), _end).ConfigureAwait(false);
-            await _kinds[(int)_random.Below((ulong)_kinds.Length)]().ConfigureAwait(false);
+            await kinds[(int)_random.Below((ulong)kinds.Length)]().ConfigureAwait(false);
             var done = _clock.Elapsed;
             await _gaps.ProgressAsync(s_progress, _end).ConfigureAwait(false);
             var progress = _clock.Elapsed - done;
@@ -151,6 +153,15 @@ internal sealed class Operations
         machine.Kill();
         machine.Wipe();
         await AwayAsync().ConfigureAwait(false);
+        _cluster.Start(machine);
+    }
+
+    private async Task DamageAsync()
+    {
+        var machine = Choose();
+        machine.Kill();
+        Say($"damage the disk of {machine.Number}: {DiskDamage.Apply(machine.Data, ref _random)}", "a disk damaged");
+        await AwayOrProgressAsync().ConfigureAwait(false);
         _cluster.Start(machine);
     }
 

@@ -6,8 +6,8 @@ using Wetware.Tooling;
 namespace Wetware.Fuzz.Processes;
 
 /// <summary>
-/// A cluster of real nodes (<c>ww start</c>). An operator kills, pauses, wipes, restores, replaces, disconnects and fills machines, while
-/// clients publish, lease and ack. No client may lose a message, receive one twice, or wait longer than its timeout.
+/// A cluster of real nodes (<c>ww start</c>). An operator kills, pauses, wipes, damages, restores, replaces, disconnects and fills
+/// machines, while clients publish, lease and ack. No client may lose a message, receive one twice, or wait longer than its timeout.
 /// </summary>
 internal static class OperatorFuzz
 {
@@ -15,11 +15,13 @@ internal static class OperatorFuzz
     {
         var (seed, minutes) = (new SeedOption(), new MinutesOption(10));
         var groups = Groups();
+        var damage = new Option<bool>("--damage") { Description = "Only damages disks, one machine at a time." };
         var command = new Command("operator", "Real nodes, whose machines fail and are replaced while clients publish, lease and ack.")
         {
             seed,
             minutes,
             groups,
+            damage,
             CrawlChaos.Command(ReportAsync),
             Story(
                 "growth",
@@ -34,7 +36,9 @@ internal static class OperatorFuzz
                 static (stories, members) => stories.ReplaceAllAsync(members)
             ),
         };
-        command.SetAction((parsed, stop) => RunAsync(seed.Of(parsed), parsed.GetValue(minutes), parsed.GetValue(groups), stop));
+        command.SetAction(
+            (parsed, stop) => RunAsync(seed.Of(parsed), parsed.GetValue(minutes), parsed.GetValue(groups), parsed.GetValue(damage), stop)
+        );
         return command;
     }
 
@@ -68,7 +72,7 @@ internal static class OperatorFuzz
         return command;
     }
 
-    private static async Task<int> RunAsync(ulong seed, double minutes, int groups, CancellationToken stop)
+    private static async Task<int> RunAsync(ulong seed, double minutes, int groups, bool isOnlyDamage, CancellationToken stop)
     {
         var random = new Prng(seed);
         var machines = random.Between(3, 5);
@@ -84,11 +88,15 @@ internal static class OperatorFuzz
         using var cluster = new Cluster(options);
         return await ReportAsync(
                 cluster,
-                string.Create(CultureInfo.InvariantCulture, $"--seed {seed} --minutes {minutes} --groups {groups}"),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"--seed {seed} --minutes {minutes} --groups {groups}{(isOnlyDamage ? " --damage" : "")}"
+                ),
                 () =>
                     new Load(cluster, random) { Groups = groups }.RunAsync(
                         machines,
-                        (gaps, end) => new Operations(cluster, gaps, random.Next(), end).RunAsync(TimeSpan.FromMinutes(minutes)),
+                        (gaps, end) =>
+                            new Operations(cluster, gaps, random.Next(), end).RunAsync(TimeSpan.FromMinutes(minutes), isOnlyDamage),
                         stop
                     )
             )

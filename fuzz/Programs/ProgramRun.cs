@@ -40,7 +40,8 @@ internal static class ProgramRun
         return Conclude(trouble, result, workload.Operations, new QueueMonitor().Check(workload.Operations), timeline);
     }
 
-    private static string? Live(ulong seed, int clients, IWorkload workload)
+    /// <summary>For a workload that checks its own answers.</summary>
+    public static string? Live(ulong seed, int clients, IWorkload workload)
     {
         // So many faults that some dozen calls meet many of them.
         var random = new Prng(seed);
