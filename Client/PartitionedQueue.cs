@@ -50,6 +50,7 @@ public sealed class PartitionedQueue
     /// <summary>
     /// Leases the messages of this consumer's share of the partitions, until the token is cancelled. The shares change when a consumer
     /// starts or stops, or was silent for <see cref="ConsumeOptions.Visibility"/>. Leases stay valid when their partition moves.
+    /// Partitions without a quorum are tried again, as long as another one of the share has one.
     /// </summary>
     /// <inheritdoc cref="MessageQueue.ConsumeAsync"/>
     public IAsyncEnumerable<Lease> ConsumeAsync(ConsumeOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -57,7 +58,7 @@ public sealed class PartitionedQueue
             ? only.ConsumeAsync(options, cancellationToken)
             : ShareAsync(options ?? ConsumeOptions.Default, cancellationToken);
 
-    /// <summary>Leases from each partition in turn until the share changes. It cancels no lease: that would cost an attempt.</summary>
+    /// <summary>Leases from each partition in turn until the share changes.</summary>
     private static async IAsyncEnumerable<Lease> LeaseAsync(
         MessageQueue[] share,
         Task changed,
@@ -65,18 +66,23 @@ public sealed class PartitionedQueue
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        using var rests = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var (ready, waiting) = (Array.ConvertAll(share, static _ => Task.CompletedTask), new Queue<Lease>());
+        var feeds = Array.ConvertAll(share, partition => new PartitionFeed(partition, options, cancellationToken));
         try
         {
-            while (await Task.WhenAny([changed, .. ready]).WaitAsync(cancellationToken).ConfigureAwait(false) != changed)
+            while (
+                await Task.WhenAny([changed, .. feeds.Select(static feed => feed.Due)]).WaitAsync(cancellationToken).ConfigureAwait(false)
+                != changed
+            )
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                foreach (var i in Enumerable.Range(0, share.Length).Where(i => ready[i].IsCompleted && !changed.IsCompleted))
+                foreach (var feed in feeds.Where(feed => feed.Due.IsCompleted && !changed.IsCompleted))
                 {
-                    await ready[i].ConfigureAwait(false);
-                    await share[i].LeaseAsync(waiting, options, cancellationToken).ConfigureAwait(false);
-                    ready[i] = waiting.Count > 0 ? Task.CompletedTask : share[i].RestAsync(rests.Token).AsTask();
+                    var waiting = await feed.TurnAsync().ConfigureAwait(false);
+                    if (Array.TrueForAll(feeds, static one => one.Outage is not null))
+                    {
+                        throw feed.Outage!;
+                    }
+
                     while (waiting.TryDequeue(out var lease))
                     {
                         if (!lease.Lost.IsCancellationRequested)
@@ -89,12 +95,7 @@ public sealed class PartitionedQueue
         }
         finally
         {
-            await rests.CancelAsync().ConfigureAwait(false);
-            await Task.WhenAll(ready).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            foreach (var lease in waiting)
-            {
-                await lease.ReleaseAsync().ConfigureAwait(false);
-            }
+            await Task.WhenAll(feeds.Select(static feed => feed.DisposeAsync().AsTask())).ConfigureAwait(false);
         }
     }
 

@@ -36,7 +36,11 @@ public sealed class QueueClient
         ArgumentException.ThrowIfNullOrEmpty(name);
         QueueFailures.RequireName(name);
         var (command, placement) = (QueueCommand.CreateQueue(name, options), _placement);
-        var reply = placement == default ? await Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false) : null;
+        // A queue is created beside the one for its dead letters, wherever that is.
+        var reply =
+            placement == default && options.DeadLetters.Length == 0
+                ? await Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)
+                : null;
         if (reply is null or { Status: QueueStatus.QueueElsewhere })
         {
             reply = await Commands.CreateAsync(command, placement, cancellationToken).ConfigureAwait(false);
@@ -93,6 +97,16 @@ public sealed class QueueClient
         PeerText.Require("the number of partitions", partitions, ExceededLimit.Of(PartitionedQueue.PartitionsMax));
         var names = PartitionNames.Of(name, partitions);
         QueueFailures.RequireName(names[^1]);
+        if (
+            partitions > 1
+            && _placement.Group == default
+            && await TryFindAllAsync(name, names, cancellationToken).ConfigureAwait(false) is { } whole
+            && whole.Partitions.All(one => one.Options == options)
+        )
+        {
+            return whole;
+        }
+
         var queues = new List<MessageQueue>();
         foreach (var partition in names)
         {
@@ -115,8 +129,7 @@ public sealed class QueueClient
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var count = await CountPartitionsAsync(name, cancellationToken).ConfigureAwait(false);
-        var found = PartitionNames.Of(name, Math.Max(1, count)).Select(partition => FindAsync(partition, cancellationToken));
-        return new PartitionedQueue(new KeyClient(Commands), name, await Task.WhenAll(found).ConfigureAwait(false));
+        return await FindAllAsync(name, PartitionNames.Of(name, Math.Max(1, count)), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The options and counts of an existing queue.</summary>
@@ -131,7 +144,7 @@ public sealed class QueueClient
         while (
             answer.Status == QueueStatus.QueueUnknown
             && (await Commands.LocateAsync(name, cancellationToken).ConfigureAwait(false)).Find(home => home.Name == name)
-                is (not null, var group)
+                is (not null, { Group: var group })
             && group != asked
         )
         {
@@ -147,7 +160,9 @@ public sealed class QueueClient
     /// <exception cref="WetwareException">No quorum answered.</exception>
     public async Task<IReadOnlyList<QueueInfo>> ListAsync(CancellationToken cancellationToken = default)
     {
-        var homes = (await Commands.LocateAsync("", cancellationToken).ConfigureAwait(false)).ToHashSet();
+        var homes = (await Commands.LocateAsync("", cancellationToken).ConfigureAwait(false))
+            .Select(static home => (home.Name, home.Id.Group))
+            .ToHashSet();
         var groups = homes.Select(static home => home.Group).Append(GroupInfo.First).Distinct().Order();
         var answers = await Task.WhenAll(groups.Select(group => Commands.QueryAsync(QueueQuery.Queues.In(group), cancellationToken)))
             .ConfigureAwait(false);
@@ -170,6 +185,21 @@ public sealed class QueueClient
     {
         var queue = await DescribeAsync(name, cancellationToken).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(await Commands.DeleteAsync(queue.Id, cancellationToken).ConfigureAwait(false), name);
+        try
+        {
+            var keys = new KeyClient(Commands).In(Commands.Moves.Follow(queue.Id).Group);
+            await foreach (var key in keys.ListAsync(ReaderKeys.Prefix(name), cancellationToken).ConfigureAwait(false))
+            {
+                if (ReaderKeys.Decode(queue.Id, key.Value.Span) is not null)
+                {
+                    await keys.DeleteAsync(key.Key, key.Revision, cancellationToken).ConfigureAwait(false);
+                }
+            }
+        }
+        catch (WetwareException failure) when (failure.Reason is FailureReason.Denied or FailureReason.Conflict)
+        {
+            // The positions of its readers stay. They mean nothing to a new queue with its name.
+        }
     }
 
     /// <summary>Opens a reader of a queue, whose position the cluster remembers.</summary>
@@ -195,6 +225,66 @@ public sealed class QueueClient
 
     /// <summary>Starts a transaction whose keys are those of a placement group, such as <see cref="MessageQueue.Group"/>.</summary>
     public QueueTransaction Transaction(GroupId group) => new(Commands, group);
+
+    /// <summary>Like <see cref="FindPartitionedAsync"/>, with the partitions that an incomplete creation or deletion has left.</summary>
+    internal async Task<PartitionedQueue> FindRemainsAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await FindPartitionedAsync(name, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.NotFound)
+        {
+            var left =
+                from queue in await ListAsync(cancellationToken).ConfigureAwait(false)
+                where PartitionNames.QueueOf(queue.Name) == name
+                select new MessageQueue(Commands, queue.Name, queue.Id, queue.Options);
+            return left.Take(PartitionedQueue.PartitionsMax).ToArray() is [_, ..] some
+                ? new(new(Commands), name, some)
+                : throw QueueFailures.Explain(QueueStatus.QueueUnknown, name);
+        }
+    }
+
+    /// <summary>Finds partitions. For one that does not answer, the directory has the number, and another one the options.</summary>
+    private async Task<PartitionedQueue> FindAllAsync(string name, string[] names, CancellationToken stop)
+    {
+        var asked = Array.ConvertAll(names, partition => FindAsync(partition, stop));
+        await ((Task)Task.WhenAll(asked).WaitAsync(PartitionFeed.Patience, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (
+            asked.Any(IsSilent)
+            && await Task.WhenEach(asked).FirstOrDefaultAsync(static one => one.IsCompletedSuccessfully, stop).ConfigureAwait(false)
+                is { } first
+        )
+        {
+            var options = (await first.ConfigureAwait(false)).Options;
+            foreach (var (partition, id) in await Commands.LocateAsync(name, stop).ConfigureAwait(false))
+            {
+                if (Array.IndexOf(names, partition) is >= 0 and var i && id.Value > 0 && IsSilent(asked[i]))
+                {
+                    asked[i] = Task.FromResult(new MessageQueue(Commands, partition, id, options));
+                }
+            }
+        }
+
+        return new PartitionedQueue(new KeyClient(Commands), name, await Task.WhenAll(asked).ConfigureAwait(false));
+
+        static bool IsSilent(Task one) => !one.IsCompleted || one.Exception?.InnerException is WetwareException { IsTransient: true };
+    }
+
+    /// <summary>Returns null unless the queue has exactly these partitions.</summary>
+    private async Task<PartitionedQueue?> TryFindAllAsync(string name, string[] names, CancellationToken stop)
+    {
+        try
+        {
+            return await CountPartitionsAsync(name, stop).ConfigureAwait(false) == names.Length
+                ? await FindAllAsync(name, names, stop).ConfigureAwait(false)
+                : null;
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.NotFound)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Asks only the first group, so that a group without a quorum stops no queue of another one.</summary>
     private async Task<int> CountPartitionsAsync(string name, CancellationToken cancellationToken)

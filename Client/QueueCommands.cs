@@ -147,19 +147,19 @@ public sealed class QueueCommands : IQueueCommands
     }
 
     /// <summary>The queues outside the first group whose names have a prefix, the oldest first.</summary>
-    internal Task<List<(string Name, GroupId Group)>> LocateAsync(string prefix, CancellationToken cancellationToken)
+    internal Task<List<(string Name, QueueId Id)>> LocateAsync(string prefix, CancellationToken cancellationToken)
     {
         return RpcFailures.TranslateAsync(() => _source.AskAsync(AskAsync, cancellationToken), cancellationToken);
 
-        async Task<List<(string Name, GroupId Group)>> AskAsync(HeldServices services)
+        async Task<List<(string Name, QueueId Id)>> AskAsync(HeldServices services)
         {
-            var homes = new List<(string Name, GroupId Group)>();
+            var homes = new List<(string Name, QueueId Id)>();
             try
             {
                 using var answer = services.Queue.Locate(prefix, cancellationToken);
                 foreach (var home in (await answer.ConfigureAwait(false)).Homes)
                 {
-                    homes.Add((home.Name.ToString(), new GroupId(home.Group)));
+                    homes.Add((home.Name.ToString(), new QueueId(home.Queue) { Group = new(home.Group) }));
                 }
             }
             catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
@@ -194,11 +194,12 @@ public sealed class QueueCommands : IQueueCommands
             AllInProgress = _inProgress,
         };
 
-    private async ValueTask<QueueReply> SendAsync(QueueCommand command, CancellationToken cancellationToken)
+    private async ValueTask<QueueReply> SendAsync(QueueCommand given, CancellationToken cancellationToken)
     {
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
-            command = Moves.Follow(command);
+            var command = Moves.Follow(given);
+            command = command.IsAcross ? await Moves.GatherAsync(given, cancellationToken).ConfigureAwait(false) : command;
             var reply = await SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
             if (
                 reply.Status is not (QueueStatus.QueueMoving or QueueStatus.QueueUnknown)

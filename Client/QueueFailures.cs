@@ -89,7 +89,7 @@ internal static class QueueFailures
         }
     }
 
-    /// <summary>Converts a delay or a visibility to milliseconds.</summary>
+    /// <summary>Converts a visibility to milliseconds.</summary>
     /// <exception cref="WetwareException">It exceeds the limit.</exception>
     public static uint Milliseconds(TimeSpan time, string what)
     {

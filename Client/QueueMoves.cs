@@ -55,6 +55,33 @@ internal sealed class QueueMoves(ISessionSource source)
         return status == QueueStatus.QueueMoving || queues.Any(_next.ContainsKey);
     }
 
+    /// <summary>Looks for the leases of a transaction that seem to be in several groups. Some may be from before a split.</summary>
+    /// <param name="command">The transaction, as its caller has made it.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="WetwareException">A split has separated them.</exception>
+    public async ValueTask<QueueCommand> GatherAsync(QueueCommand command, CancellationToken cancellationToken)
+    {
+        var followed = Follow(command);
+        while (HomesOf(followed) is [var one, var other, ..])
+        {
+            QueueId[] queues = [.. followed.Operations.Select(static operation => operation.Queue)];
+            if (!await LearnAsync(QueueStatus.QueueUnknown, queues, 0, cancellationToken).ConfigureAwait(false))
+            {
+                return HomesOf(command).Length > 1
+                    ? followed
+                    : throw new WetwareException(
+                        FailureReason.Conflict,
+                        $"a split has moved a queue of the transaction, so its leases and keys are now in groups {one} and {other}; "
+                            + "nothing was changed, and keys do not move with a queue"
+                    );
+            }
+
+            followed = Follow(command);
+        }
+
+        return followed;
+    }
+
     /// <summary>Whether a queue is in a group, or has come from there.</summary>
     public async Task<bool> WasInAsync(GroupId group, QueueId queue, CancellationToken cancellationToken)
     {
@@ -68,6 +95,9 @@ internal sealed class QueueMoves(ISessionSource source)
 
         return Follow(former) == Follow(queue);
     }
+
+    private static GroupId[] HomesOf(QueueCommand command) =>
+        [.. command.Operations.Where(static one => one.Kind != OperationKind.Enqueue).Select(static one => one.Queue.Group).Distinct()];
 
     private static QueueId Follow(Dictionary<QueueId, GroupId> next, QueueId queue)
     {

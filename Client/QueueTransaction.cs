@@ -168,12 +168,10 @@ public sealed class QueueTransaction
 
     private void Throw(QueueStatus status, int failed)
     {
-        if (status is QueueStatus.QueueMessagesFull or QueueStatus.QueueBytesFull && QueueCommand.Transact(_operations).IsAcross)
+        // The machine checks the room after all operations, so its reply names none of them.
+        if (status is QueueStatus.QueueMessagesFull or QueueStatus.QueueBytesFull or QueueStatus.QueueKeysFull or QueueStatus.QueueSpanFull)
         {
-            throw new WetwareException(
-                FailureReason.Exhausted,
-                "a queue of the transaction is full, or the outbox for one in another group; see 'ww queue ls' and 'ww group ls'"
-            );
+            throw ExplainFull(status);
         }
 
         if (_queues[failed] is { } queue)
@@ -185,6 +183,33 @@ public sealed class QueueTransaction
         throw status == QueueStatus.QueueUnknown ? new WetwareException(FailureReason.NotFound, $"the queue of '{key}' was deleted")
         : status == QueueStatus.KeyChanged ? new WetwareException(FailureReason.Conflict, $"key '{key}' has another revision than expected")
         : QueueFailures.Explain(status, key);
+    }
+
+    /// <summary>Names the queues that the transaction can have filled, with their limits.</summary>
+    private WetwareException ExplainFull(QueueStatus status)
+    {
+        var home = _commands.Moves.Follow(QueueCommand.Transact(_operations)).Group;
+        var targets = _queues.Where((_, i) => _operations[i].Kind == OperationKind.Enqueue).OfType<MessageQueue>();
+        var causes = targets.DistinctBy(static queue => queue.Id).Where(CanFill).Select(Explain).ToArray();
+        return causes switch
+        {
+            [] => QueueFailures.Explain(QueueStatus.Full, "the transaction"),
+            [var only] => only,
+            _ => new(FailureReason.Exhausted, string.Join(", or ", causes.Select(static cause => cause.Message))),
+        };
+
+        bool CanFill(MessageQueue queue) =>
+            queue.Group != home
+            || (status, queue.Options)
+                is not ((QueueStatus.QueueMessagesFull, { MessagesMax: 0 }) or (QueueStatus.QueueBytesFull, { BytesMax: 0 }));
+
+        WetwareException Explain(MessageQueue queue) =>
+            queue.Group == home
+                ? QueueFailures.Explain(status, queue.Name, queue.Options)
+                : new(
+                    FailureReason.Exhausted,
+                    $"the outbox of group {home} for queue '{queue.Name}' is full (1,048,576 messages or 1 GiB)"
+                );
     }
 
     private async ValueTask<QueueReply> ExecuteAsync(CancellationToken cancellationToken)

@@ -44,6 +44,9 @@ internal static class GrantText
     /// <summary>Changes members and the policy, and copies the state.</summary>
     public const string Change = "change";
 
+    /// <summary>The quota for messages. It grants nothing.</summary>
+    public const string QueueQuota = ServiceNames.Queues + ".bytes-max";
+
     private static readonly Dictionary<string, string[]> s_actions = new(StringComparer.Ordinal)
     {
         [ServiceNames.Queues] = [Publish, Consume, Manage, Read, Write],
@@ -92,6 +95,16 @@ internal static class GrantText
         Require(!name[..^1].Contains('*', StringComparison.Ordinal), $"'{text}': a star can only be the last character");
         return (service, new NameScope(action is null ? actions! : [action], Canonical(service, name, text)), null);
     }
+
+    /// <summary>Parses the bytes of a quota; null if the text is about something else.</summary>
+    /// <exception cref="WetwareOptionsException">Its value is invalid.</exception>
+    public static long? ParseQuota(string text) =>
+        Split(text, '=') is not (QueueQuota, var value) ? null
+        : SettingText.Parse(typeof(long), value ?? "") is long bytes and >= 0 ? bytes
+        : throw new WetwareOptionsException($"'{text}': the quota needs a size, such as 10GiB");
+
+    /// <summary>The text of a quota.</summary>
+    public static string DescribeQuota(long bytes) => $"{QueueQuota}={SettingText.Format(bytes, isSize: true)}";
 
     /// <summary>Refuses a name that only nodes use. No grant includes these.</summary>
     /// <exception cref="WetwareException">The name is reserved.</exception>

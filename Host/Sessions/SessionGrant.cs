@@ -20,13 +20,15 @@ public sealed class SessionGrant
         bool isAllBut,
         IEnumerable<string> names,
         ImmutableSortedDictionary<string, NameScope>? scopes = null,
-        ProgramLimits? programs = null
+        ProgramLimits? programs = null,
+        long? queueBytesMax = null
     )
     {
         _isAllBut = isAllBut;
         _names = names.ToImmutableSortedSet(StringComparer.Ordinal);
         _scopes = scopes ?? ImmutableSortedDictionary.Create<string, NameScope>(StringComparer.Ordinal);
         Programs = programs ?? ProgramLimits.None;
+        QueueBytesMax = queueBytesMax;
         Invariant.Check(_scopes.Keys.All(Includes));
     }
 
@@ -41,6 +43,9 @@ public sealed class SessionGrant
 
     /// <summary>The limits for programs.</summary>
     internal ProgramLimits Programs { get; }
+
+    /// <summary>Bytes in all queues to which it can publish, beyond which it cannot; null for no quota.</summary>
+    internal long? QueueBytesMax { get; }
 
     /// <summary>Some services.</summary>
     /// <param name="services">The names of the services: those in <see cref="ServiceNames"/>, or of the application's own services.</param>
@@ -62,6 +67,11 @@ public sealed class SessionGrant
 
     private static SessionGrant From(string text)
     {
+        if (GrantText.ParseQuota(text) is { } bytes)
+        {
+            return new(isAllBut: false, [], queueBytesMax: bytes);
+        }
+
         var (service, names, programs) = GrantText.Parse(text);
         var granted = service == GrantText.All ? All : Of(service).Within(programs ?? ProgramLimits.None);
         return names is null ? granted : granted.Within(service, names);
@@ -77,7 +87,8 @@ public sealed class SessionGrant
             _isAllBut,
             _isAllBut ? _names.Union(services) : _names.Except(services),
             _scopes.RemoveRange(services),
-            Programs
+            Programs,
+            QueueBytesMax
         );
         Invariant.Check(!services.Any(less.Includes));
         return less;
@@ -92,10 +103,11 @@ public sealed class SessionGrant
         Includes(service) && (!_scopes.TryGetValue(service, out var scope) || scope.LeadsTo(action, path));
 
     /// <summary>Limits a service to some names.</summary>
-    internal SessionGrant Within(string service, NameScope scope) => new(_isAllBut, _names, _scopes.SetItem(service, scope), Programs);
+    internal SessionGrant Within(string service, NameScope scope) =>
+        new(_isAllBut, _names, _scopes.SetItem(service, scope), Programs, QueueBytesMax);
 
     /// <summary>Limits the programs.</summary>
-    internal SessionGrant Within(ProgramLimits programs) => new(_isAllBut, _names, _scopes, programs);
+    internal SessionGrant Within(ProgramLimits programs) => new(_isAllBut, _names, _scopes, programs, QueueBytesMax);
 
     /// <summary>Everything that one of two grants allows.</summary>
     internal SessionGrant Or(SessionGrant other)
@@ -122,7 +134,9 @@ public sealed class SessionGrant
             !Includes(ServiceNames.Processes) ? other.Programs
             : !other.Includes(ServiceNames.Processes) ? Programs
             : Programs.Or(other.Programs);
-        return new SessionGrant(_isAllBut || other._isAllBut, names, scopes.ToImmutable(), programs);
+        // A grant that names no quota does not lift that of the other.
+        var quota = new[] { QueueBytesMax, other.QueueBytesMax }.Max();
+        return new SessionGrant(_isAllBut || other._isAllBut, names, scopes.ToImmutable(), programs, quota);
     }
 
     /// <summary>Whether another grant includes at least a part of each of these services.</summary>
@@ -134,7 +148,8 @@ public sealed class SessionGrant
         && _names.SetEquals(other._names)
         && _scopes.Keys.SequenceEqual(other._scopes.Keys)
         && Describe(_scopes.Keys).SequenceEqual(other.Describe(_scopes.Keys))
-        && Programs == other.Programs;
+        && Programs == other.Programs
+        && QueueBytesMax == other.QueueBytesMax;
 
     /// <summary>The granted services with their limits, one per line, in the form of policies.</summary>
     /// <param name="services">The services of the node.</param>
@@ -148,7 +163,10 @@ public sealed class SessionGrant
                         _scopes.TryGetValue(service, out var scope) ? scope.Describe()
                         : service == ServiceNames.Processes ? Programs.Describe()
                         : [];
-                    return limits.Select(limit => $"{service}.{limit}").DefaultIfEmpty(service);
+                    var lines = limits.Select(limit => $"{service}.{limit}").DefaultIfEmpty(service);
+                    return service == ServiceNames.Queues && QueueBytesMax is { } bytes
+                        ? lines.Append(GrantText.DescribeQuota(bytes))
+                        : lines;
                 }),
         ];
 

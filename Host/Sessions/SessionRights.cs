@@ -56,6 +56,9 @@ internal sealed class SessionRights
     /// <summary>The limits for programs.</summary>
     public ProgramLimits Programs { get; }
 
+    /// <inheritdoc cref="SessionGrant.QueueBytesMax"/>
+    public long? QueueBytesMax => new[] { _grant.QueueBytesMax, _part.QueueBytesMax }.Min();
+
     /// <summary>How long the rights are valid. Their parts share it.</summary>
     public RightsLife Life { get; }
 
@@ -92,6 +95,10 @@ internal sealed class SessionRights
     /// <summary>Whether an action with a name of a service is allowed, for example publishing to a queue.</summary>
     public bool Allows(string service, string action, string name) =>
         Allows(_grant, service, action, name) && Allows(_part, service, action, name);
+
+    /// <summary>Whether a queue counts towards the quota. A session cannot leave queues out by restricting itself.</summary>
+    public bool PaysFor(string queue) =>
+        !queue.StartsWith(GrantText.Reserved, StringComparison.Ordinal) && Allows(_grant, ServiceNames.Queues, GrantText.Publish, queue);
 
     /// <summary>Whether an action is allowed with a path of a service, or with one below it.</summary>
     public bool LeadsTo(string service, string action, string path) =>

@@ -84,7 +84,11 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
     /// <exception cref="WetwareException">The groups or the queues do not suit, or a group has no quorum.</exception>
     public async Task<string[]> SplitAsync(GroupId source, GroupId target, string[] names, int replicas, bool isDry, CancellationToken stop)
     {
-        Require(source.Value > 0 && source.Value < target.Value, $"there is no group {source}; 'ww group ls' lists them");
+        if (source.Value == 0 || source.Value >= target.Value)
+        {
+            throw new WetwareException(FailureReason.NotFound, $"there is no group {source}; 'ww group ls' lists them");
+        }
+
         Require(target.Value <= GroupInfo.GroupsMax, $"a cluster has at most {GroupInfo.GroupsMax} groups");
         Require(replicas is 3 or 5, "a group has 3 or 5 replicas");
         var running = await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false);

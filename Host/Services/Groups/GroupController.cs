@@ -80,7 +80,7 @@ internal sealed class GroupController(
             Log.GroupsWait(logger, waiting.Length, waiting[0].First.Id.Value, waiting[0].Second.Note);
         }
 
-        _progressAt = isLate || waiting.Length == 0 || settled.Count > 0 ? TimeProvider.System.GetTimestamp() : _progressAt;
+        _progressAt = isLate || !_hasWaited || waiting.Length == 0 || settled.Count > 0 ? TimeProvider.System.GetTimestamp() : _progressAt;
         _hasWaited = waiting.Length > 0;
         return changes.Count + settled.Count + waiting.Length > 0;
     }

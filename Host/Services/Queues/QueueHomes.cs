@@ -121,13 +121,71 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
     /// <exception cref="WetwareException">It would create a queue whose dead letters cannot move.</exception>
     public async Task RequireDeadLettersInFirstAsync(CheckedCommand create, CancellationToken stop)
     {
-        if (
-            await keys.GetAsync(Prefix + create.DeadLetters).ConfigureAwait(false) is not null
-            && await FindAsync(create.Opened!, stop).ConfigureAwait(false) is null
-        )
+        if (await FindAsync(create.Opened!, stop).ConfigureAwait(false) is null)
         {
             _ = await ChooseAsync(create, GroupInfo.First, [], stop).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Checks the deletion of a queue outside the first group. A new one with its name could be in another group.</summary>
+    /// <exception cref="WetwareException">It takes the dead letters of another queue.</exception>
+    public async Task RequireNoDeadLettersForAsync(string name, GroupId group, CancellationToken stop)
+    {
+        var all = (await queues.AskAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false)).Queues;
+        if (all.Any(queue => queue.Options.DeadLetters == name && queue.Name != name) && !IsInCircle(name, all))
+        {
+            throw new WetwareException(
+                FailureReason.Conflict,
+                $"queue '{name}' takes the dead letters of other queues in group {group}; purge it, or delete those first"
+            );
+        }
+    }
+
+    /// <summary>Whether the dead letters of a queue come back to it. Then none of these queues could be deleted first.</summary>
+    private static bool IsInCircle(string name, IReadOnlyList<QueueInfo> all)
+    {
+        var (next, at) = (all.ToDictionary(static queue => queue.Name, static queue => queue.Options.DeadLetters), name);
+        while (next.Remove(at, out var after))
+        {
+            at = after;
+        }
+
+        return at == name;
+    }
+
+    /// <summary>The group of the queues with which a new one exchanges dead letters, or else the wanted one.</summary>
+    private static GroupId? BesideDeadLetters(CheckedCommand create, GroupId? wanted, List<QueueInfo> all, SplitPlan? split)
+    {
+        var tied = all.Where(queue => queue.Name == create.DeadLetters || queue.Options.DeadLetters == create.Opened)
+            .Select(static queue => queue.Id)
+            .ToList();
+        if (split is not null && split.Queues.Select(split.Before).Intersect(tied).Any())
+        {
+            throw new WetwareException(FailureReason.Unavailable, "a split is moving the queue for its dead letters; see 'ww group ls'");
+        }
+
+        // A queue for dead letters that does not exist yet will be in the first group.
+        var isMissing = create.DeadLetters.Length > 0 && !all.Exists(queue => queue.Name == create.DeadLetters);
+        if (
+            create.DeadLetters == create.Opened
+            || (isMissing && all.Exists(queue => Client.PartitionNames.QueueOf(queue.Name) == create.DeadLetters))
+        )
+        {
+            throw new WetwareException(FailureReason.Invalid, "the queue for dead letters must be another one, without partitions");
+        }
+
+        foreach (var home in tied.Select(static queue => queue.Group).Concat(isMissing ? [GroupInfo.First] : []))
+        {
+            wanted =
+                (wanted ?? home) == home
+                    ? home
+                    : throw new WetwareException(
+                        FailureReason.Invalid,
+                        $"dead letters stay in their group, so queue '{create.Opened}' must be in group {home}, not {wanted}"
+                    );
+        }
+
+        return wanted;
     }
 
     private async Task<bool> ExistsAsync(QueueQuery query, CancellationToken stop) =>
@@ -137,26 +195,16 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
 
     private async Task<GroupId> ChooseAsync(CheckedCommand create, GroupId? wanted, HashSet<GroupId> failed, CancellationToken stop)
     {
-        if (create.DeadLetters.Length > 0)
-        {
-            var home = await FindAsync(create.DeadLetters, stop).ConfigureAwait(false) ?? GroupInfo.First;
-            wanted =
-                (wanted ?? home) == home
-                    ? home
-                    : throw new WetwareException(
-                        FailureReason.Invalid,
-                        $"dead letters stay in their group, and group {wanted} has no queue '{create.DeadLetters}'; put both in one"
-                    );
-        }
-
+        var split = await SplitPlan.ReadAsync(queues, stop).ConfigureAwait(false);
+        var all = await ListAllAsync(stop).ConfigureAwait(false);
+        wanted = BesideDeadLetters(create, wanted, all, split);
         // The queues of a split keep their numbers, so the new group must not give them to others.
-        var filling = (await SplitPlan.ReadAsync(queues, stop).ConfigureAwait(false))?.Target;
+        var filling = split?.Target;
         if (wanted is not null && wanted == filling)
         {
             throw new WetwareException(FailureReason.Unavailable, $"a split is filling group {wanted}; see 'ww group ls'");
         }
 
-        var all = await ListAllAsync(stop).ConfigureAwait(false);
         var (homes, stem) = (all.ToLookup(static queue => queue.Id.Group), create.Opened![..(create.Opened!.LastIndexOf('#') + 1)]);
         // Partitions of one queue keep away from each other.
         var group = wanted

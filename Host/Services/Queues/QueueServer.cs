@@ -51,10 +51,11 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
 
     public async ValueTask CreateAsync(CallContext<QueueService.CreateParams.Reader, QueueService.CreateResults.Builder> call)
     {
-        GroupId? wanted = call.Params.Spreads ? null : GroupOf(call.Params.Group);
+        var (spreads, asked) = (call.Params.Spreads, call.Params.Group);
         var command = await gate.CheckAsync(GroupInfo.First, Copy(call.Params.Command.Span)).ConfigureAwait(false);
         var name = command.Opened ?? throw new WetwareException(FailureReason.Invalid, "the command creates no queue");
         QueueFailures.RequireName(name);
+        GroupId? wanted = spreads || (asked == 0 && command.DeadLetters.Length > 0) ? null : GroupOf(asked);
         using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
         var (group, reply) = await homes.CreateAsync(command, wanted, call.Cancellation).ConfigureAwait(false);
         gate.Learn(name, group, reply);
@@ -74,7 +75,7 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
         {
             var wire = list[i];
             wire.SetName(known[i].Name);
-            wire.Group = known[i].Id.Group.Value;
+            (wire.Queue, wire.Group) = (known[i].Id.Value, known[i].Id.Group.Value);
         }
     }
 
@@ -206,6 +207,7 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
             else if (command.Deleted is { } queue && group != GroupInfo.First)
             {
                 deleted = await gate.NameAsync(queue).ConfigureAwait(false);
+                await homes.RequireNoDeadLettersForAsync(deleted, group, stop).ConfigureAwait(false);
             }
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)

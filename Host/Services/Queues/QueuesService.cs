@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Host.Consensus;
@@ -16,6 +17,7 @@ internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, ILogg
     );
     private readonly QueueNames _placed = new(() => homes.ListAsync(), () => QueueMove.ListAsync(queues, CancellationToken.None));
     private readonly Outboxes _outboxes = new(queues, logger);
+    private readonly ConditionalWeakTable<RightsLife, TenantUsage> _usages = [];
 
     /// <summary>Returns what any member has no more memory for.</summary>
     public Func<MemoryAlarms> Alarms { get; init; } = static () => MemoryAlarms.None;
@@ -24,7 +26,10 @@ internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, ILogg
 
     public IServiceSession Open(SessionOpening session)
     {
-        var server = new QueueServer(queues, homes, _outboxes, new QueueGate(_names, _placed, session.Rights, Alarms), session.Rights);
+        var guarded = session.Rights is { QueueBytesMax: { } quota } rights
+            ? new QuotaGuard(queues, _usages.GetValue(rights.Life, _ => new(queues, homes, rights.PaysFor)), quota)
+            : queues;
+        var server = new QueueServer(guarded, homes, _outboxes, new QueueGate(_names, _placed, session.Rights, Alarms), session.Rights);
         var queue = session.Rights.Serve<QueueService.Client>(server);
         return new Lent(wire => wire.SetQueue(queue), queue);
     }

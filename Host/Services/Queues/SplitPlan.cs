@@ -75,6 +75,11 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
         }
 
         var moving = names.Count > 0 ? [.. names.SelectMany(name => byName[name]).Distinct()] : Halve(sets);
+        if (moving.Select(MissingIn).FirstOrDefault(static name => name is not null) is { } missing)
+        {
+            throw new WetwareException(FailureReason.NotFound, $"queue '{missing}' for dead letters must move too; create it first");
+        }
+
         return moving.Count > 0
             ? [.. moving.SelectMany(static set => set).OrderBy(static queue => queue.Id.Value)]
             : throw new WetwareException(
@@ -97,6 +102,10 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
         return [QueueOperation.Expect(Key, 0), QueueOperation.Put(Key, value), QueueOperation.Put(Copying, new byte[1])];
     }
 
+    /// <summary>A queue for dead letters that does not exist; null if there is none.</summary>
+    private static string? MissingIn(List<QueueInfo> set) =>
+        set.Select(static queue => queue.Options.DeadLetters).Except(["", .. set.Select(static queue => queue.Name)]).FirstOrDefault();
+
     /// <summary>The heaviest set stays, and each further one goes to the lighter side. Bytes, traffic and number count equally.</summary>
     private static List<List<QueueInfo>> Halve(List<List<QueueInfo>> sets)
     {
@@ -112,7 +121,7 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
 
         return moving;
 
-        static bool Stays(List<QueueInfo> set) => set.Exists(static queue => queue.IsUsedWithKeys);
+        static bool Stays(List<QueueInfo> set) => set.Exists(static queue => queue.IsUsedWithKeys) || MissingIn(set) is not null;
 
         double Weight(List<QueueInfo> set) =>
             set.Sum(queue => (queue.Stats.Bytes / bytes) + (queue.Stats.Accepted / accepted) + (1.0 / all.Length));

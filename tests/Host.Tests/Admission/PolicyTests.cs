@@ -20,6 +20,9 @@ public sealed class PolicyTests : IDisposable
         pubsub = { subscribe = ["news/*"] }
         anchors = { read = ["/jobs/*"], write = ["/jobs/done/*"] }
         registry = { provide = "shop", find = "*" }
+
+        [role.shop]
+        queues = { publish = "shop/*", consume = "shop/*", bytes-max = "10KiB" }
         """;
 
     private readonly ClosedCluster _cluster = new();
@@ -27,6 +30,35 @@ public sealed class PolicyTests : IDisposable
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     public void Dispose() => _cluster.Dispose();
+
+    [Fact]
+    public async Task The_clients_of_a_tenant_share_its_quota_in_all_groups()
+    {
+        await using var node = await _cluster.StartAsync("one", PolicyFile());
+        await node.WhenReadyAsync(Limit);
+        await node.Session.Groups.GrowAsync(2, 3, TimeSpan.FromMinutes(1), Limit);
+        await node.Session.Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("shop/far", default, Limit);
+        await node.Session.Queues.OpenAsync("shop/near", default, Limit);
+        await (await node.Session.Queues.OpenAsync("other", default, Limit)).PublishAsync(new byte[20_000], default, Limit);
+
+        await using var first = await ClosedCluster.ConnectAsync(node, _cluster.Identity("first", "shop").File);
+        Assert.Contains("queues.bytes-max=10KiB", first.Session.Account.Grants);
+        await DeniedAsync(() => first.Session.Queues.FindAsync("other", Limit));
+        var (far, payload) = (await first.Session.Queues.FindAsync("shop/far", Limit), new byte[6_000]);
+        await far.PublishAsync(payload, default, Limit);
+
+        await using var second = await ClosedCluster.ConnectAsync(node, _cluster.Identity("second", "shop").File);
+        var near = await second.Session.Queues.FindAsync("shop/near", Limit);
+        foreach (var queue in new[] { far, near })
+        {
+            var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => queue.PublishAsync(payload, default, Limit).AsTask());
+            Assert.Equal(FailureReason.Exhausted, refusal.Reason);
+            Assert.Contains("(queues.bytes-max=10KiB)", refusal.Message, StringComparison.Ordinal);
+        }
+
+        await (await far.ConsumeAsync(null, Limit).FirstAsync(Limit)).AckAsync(Limit);
+        await near.PublishAsync(payload, default, Limit);
+    }
 
     [Fact]
     public async Task A_client_can_do_exactly_what_its_sections_grant()

@@ -31,7 +31,9 @@ public sealed class GroupTests
         Assert.Equal([1UL, 2, 3], parts.Partitions.Select(static part => part.Group.Value).Order().ToArray());
         Assert.Equal(3, (await queues.FindPartitionedAsync("parts", Limit)).Partitions.Count);
         await FailsAsync(FailureReason.NotFound, () => OpenAsync(session, "lost", 4));
-        await FailsAsync(FailureReason.Invalid, () => queues.OpenAsync("dying", new() { DeadLetters = "one" }, Limit));
+        await FailsAsync(FailureReason.Invalid, () =>
+            queues.Placed(QueuePlacement.In(new(1))).OpenAsync("dying", new() { DeadLetters = "one" }, Limit)
+        );
 
         await using var client = await WetwareClient.ConnectAsync(
             [cluster.Nodes[0].Addresses[0].ToString()],
@@ -206,6 +208,49 @@ public sealed class GroupTests
 
         await queues.Transaction().Delete("k").Publish(dead, new byte[QueueLimits.PayloadBytesMax]).CommitAsync(Limit);
         Assert.Equal(QueueLimits.PayloadBytesMax, (await TakeAsync(session, "dead", 1)).Length);
+    }
+
+    [Fact]
+    public async Task Leases_from_before_and_after_a_split_share_a_transaction_but_keys_stay()
+    {
+        await using var cluster = await StartAsync(1);
+        var (session, queues) = (cluster.Nodes[0].Session, cluster.Nodes[0].Session.Queues);
+        var jobs = await OpenAsync(session, "jobs", 1);
+        await queues.Transaction().Publish(jobs, default).Publish(jobs, default).Publish(jobs, default).CommitAsync(Limit);
+        var (early, keyed) = (await LeaseAsync(), await LeaseAsync());
+        var withKey = queues.Transaction(jobs.Group).Ack(keyed).Put("last", default);
+        await SplitAsync(session, 1, new() { Queues = ["jobs"] });
+        await queues.Transaction().Ack(early).Ack(await LeaseAsync()).CommitAsync(Limit);
+        await FailsAsync(FailureReason.Conflict, () => withKey.CommitAsync(Limit).AsTask());
+        await keyed.AckAsync(Limit);
+
+        // Dead letters never have to leave their group.
+        Assert.Equal(jobs.Group, (await queues.OpenAsync("late", new() { DeadLetters = "jobs" }, Limit)).Group);
+        await FailsAsync(FailureReason.Conflict, () => queues.DeleteAsync("jobs", Limit));
+        var small = await queues.OpenAsync("small", new(MessagesMax: 1) { DeadLetters = "absent" }, Limit);
+        await FailsAsync(FailureReason.NotFound, () => SplitAsync(session, 1, new() { Queues = ["small"] }));
+        var absent = await queues.Placed(QueuePlacement.Spread).OpenAsync("absent", default, Limit);
+        Assert.Equal(small.Group, absent.Group);
+
+        var tooMany = queues.Transaction().Publish(absent, default).Publish(small, default).Publish(small, default);
+        var full = await Assert.ThrowsAnyAsync<WetwareException>(() => tooMany.CommitAsync(Limit).AsTask());
+        Assert.StartsWith("queue 'small'", full.Message, StringComparison.Ordinal);
+
+        async Task<Lease> LeaseAsync() =>
+            await (await queues.FindAsync("jobs", Limit)).ConsumeAsync(new() { Prefetch = 1 }, Limit).FirstAsync(Limit);
+    }
+
+    [Fact]
+    public async Task A_partition_that_does_not_answer_holds_up_no_other()
+    {
+        await using var cluster = await StartAsync(1);
+        var queues = cluster.Nodes[0].Session.Queues.Placed(QueuePlacement.Spread);
+        var parts = (await queues.OpenPartitionedAsync("parts", 2, default, Limit)).Partitions;
+        await parts[1].PublishAsync(default, default, Limit);
+        cluster.Nodes[0].Consensus.Loop.Find(parts[0].Group)!.Supersede("it has diverged");
+        var again = await queues.OpenPartitionedAsync("parts", 2, default, Limit);
+        Assert.Equal(parts.Select(static part => part.Id), again.Partitions.Select(static part => part.Id));
+        await (await again.ConsumeAsync(null, Limit).FirstAsync(Limit)).AckAsync(Limit);
     }
 
     private static async Task<IReadOnlyList<string>> SplitAsync(WetwareSession session, ulong group, SplitOptions options) =>

@@ -1,0 +1,79 @@
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>The leases of one consumer from one partition. A partition without a quorum must not hold up the others.</summary>
+internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions options, CancellationToken stop) : IAsyncDisposable
+{
+    /// <summary>How long other partitions wait for a lease. Then it continues in the background.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    private readonly CancellationTokenSource _rest = CancellationTokenSource.CreateLinkedTokenSource(stop);
+    private readonly Queue<Lease> _leased = new();
+
+    /// <summary>Completes when the partition should get a turn.</summary>
+    public Task Due { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Why its group has not answered for long; null if it does.</summary>
+    public WetwareException? Outage { get; private set; }
+
+    /// <summary>Leases the messages that are ready.</summary>
+    /// <returns>The leases. Those that the caller does not take out are given back in the end.</returns>
+    public async Task<Queue<Lease>> TurnAsync()
+    {
+        try
+        {
+            await Due.ConfigureAwait(false);
+        }
+        catch (WetwareException failure)
+            when (failure.Reason
+                    is FailureReason.Unavailable
+                        or FailureReason.OutcomeUnknown
+                        or FailureReason.TimedOut
+                        or FailureReason.Storage
+            )
+        {
+            (Outage, Due) = (failure, LeaseAsync(after: Patience));
+            return [];
+        }
+
+        Outage = null;
+        if (_leased.Count == 0)
+        {
+            Due = LeaseAsync(after: TimeSpan.Zero);
+            await Due.WaitAsync(Patience, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!Due.IsCompletedSuccessfully)
+            {
+                return [];
+            }
+        }
+
+        Due = _leased.Count > 0 ? Task.CompletedTask : partition.RestAsync(_rest.Token).AsTask();
+        return _leased;
+    }
+
+    /// <summary>It cancels no lease, because that would cost an attempt. A late one is given back when it arrives.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _rest.CancelAsync().ConfigureAwait(false);
+        await Due.WaitAsync(Patience, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var releasing = ReleaseAsync();
+        await (Due.IsCompleted ? releasing : Task.CompletedTask).ConfigureAwait(false);
+    }
+
+    private async Task LeaseAsync(TimeSpan after)
+    {
+        await Task.Delay(after, _rest.Token).ConfigureAwait(false);
+        await partition.LeaseAsync(_leased, options, stop).ConfigureAwait(false);
+    }
+
+    private async Task ReleaseAsync()
+    {
+        await Due.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _rest.Dispose();
+        foreach (var lease in _leased)
+        {
+            await lease.ReleaseAsync().ConfigureAwait(false);
+        }
+    }
+}
