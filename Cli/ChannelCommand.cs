@@ -131,10 +131,9 @@ internal static class ChannelCommand
             yield break;
         }
 
-        using var input = new StreamReader(StandardInput.Open(), Encoding.UTF8);
-        while (await input.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
+        await foreach (var line in InputLines.ReadAsync(cancellationToken).SelectMany(static arrived => arrived).ConfigureAwait(false))
         {
-            yield return Encoding.UTF8.GetBytes(line);
+            yield return line;
         }
     }
 
@@ -242,7 +241,7 @@ internal static class ChannelCommand
             kind == AnchorKind.Capability ? null
             : hex ? Convert.ToHexStringLower(item.Data.Span)
             : Encoding.UTF8.GetString(item.Data.Span);
-        Console.WriteLine(json ? JsonSerializer.Serialize(new { kind = kind.ToString(), value = text }) : text ?? $"<{kind}>");
+        ProgramOutput.WriteLine(json ? JsonSerializer.Serialize(new { kind = kind.ToString(), value = text }) : text ?? $"<{kind}>");
     }
 
     private static void NotNegative(System.CommandLine.Parsing.CommandResult result, string name, long value)

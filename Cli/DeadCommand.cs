@@ -28,10 +28,10 @@ internal static class DeadCommand
         var count = QueuePeekCommand.Count("Print at most this many messages. [default: all]");
         var (hex, json) = (QueuePeekCommand.Hex(), SharedOptions.Json());
         var command = new Command("ls", "Print the dead messages of a queue.") { queue, count, hex, json };
-        return QueuesCommand.WithQueue(command, queue, async (parsed, queues, found, timeout, stop) =>
+        return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             var text = new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
-            var dead = Answers.WithinAsync(timeout, limit => found.ScanAsync(0, deadOnly: true, limit), stop);
+            var dead = QueuePeekCommand.ScanAsync(found, default, deadOnly: true, timeout, stop);
             await QueuePeekCommand.PrintAsync(dead, parsed.GetValue(count), text).ConfigureAwait(false);
         });
     }
@@ -45,11 +45,16 @@ internal static class DeadCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         var command = new Command(name, description) { queue, offsets };
-        return QueuesCommand.WithQueue(command, queue, async (parsed, queues, found, timeout, stop) =>
+        return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
-            var named = parsed.GetValue(offsets)!;
-            var all = named.Length > 0 ? named.ToAsyncEnumerable() : Answers.WithinAsync(timeout, limit => DeadAsync(found, limit), stop);
-            Console.WriteLine($"{done}: {await ChangeAsync(queues, found, all, change, stop).ConfigureAwait(false)} messages");
+            var (named, count) = (parsed.GetValue(offsets)!, 0L);
+            foreach (var one in named.Length > 0 ? [QueuesCommand.Only(found)] : found.Partitions)
+            {
+                var all = named.Length > 0 ? named.ToAsyncEnumerable() : Answers.WithinAsync(timeout, limit => DeadAsync(one, limit), stop);
+                count += await ChangeAsync(queues, one, all, change, stop).ConfigureAwait(false);
+            }
+
+            Console.WriteLine($"{done}: {count} messages");
         });
     }
 

@@ -116,7 +116,11 @@ internal static class GroupCommand
         {
             if (parsed.GetValue(group) is not { } source)
             {
+                var wasSplitting = (await client.Session.Groups.ListAsync(stop).ConfigureAwait(false)).Any(static one =>
+                    one.SplitFrom is not null
+                );
                 await client.Session.Groups.CancelSplitAsync(stop).ConfigureAwait(false);
+                Console.WriteLine(wasSplitting ? "the split is cancelled" : "no split is in progress");
                 return;
             }
 

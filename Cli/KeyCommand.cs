@@ -119,7 +119,7 @@ internal static class KeyCommand
         {
             await foreach (var change in keys.WatchAsync(parsed.GetValue(prefix)!, parsed.GetValue(from), stop).ConfigureAwait(false))
             {
-                Console.WriteLine(parsed.GetValue(json) ? Json(change) : Text(change));
+                ProgramOutput.WriteLine(parsed.GetValue(json) ? Json(change) : Text(change));
             }
         });
     }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Wetware.Cli;
 
@@ -10,6 +11,8 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
 {
     private const int BrokenPipe = 32;
     private const int BrokenPipeExit = 141;
+
+    private static readonly ProgramOutput s_output = new();
 
     public override bool CanRead => false;
 
@@ -27,18 +30,17 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
 
     private Stream Fallback => field ??= isError ? Console.OpenStandardError() : Console.OpenStandardOutput();
 
+    /// <summary>Prints a line of a command that has no end of its own.</summary>
+    public static void WriteLine(string line) => s_output.Write(Encoding.UTF8.GetBytes(line + Environment.NewLine));
+
+    /// <summary>Prints a line. Returns false if the pipe has no reader any more.</summary>
+    public static bool TryWriteLine(string line) => s_output.TryWrite(Encoding.UTF8.GetBytes(line + Environment.NewLine));
+
     public override void Write(ReadOnlySpan<byte> buffer)
     {
-        var written = OperatingSystem.IsWindows() ? 0 : (int)WriteFile(isError ? 2 : 1, buffer, buffer.Length);
-        if (written < 0 && Marshal.GetLastPInvokeError() == BrokenPipe)
+        if (!TryWrite(buffer))
         {
             Environment.Exit(BrokenPipeExit);
-        }
-
-        if (written < buffer.Length)
-        {
-            // The console repeats, waits and reports errors.
-            Fallback.Write(buffer[Math.Max(written, 0)..]);
         }
     }
 
@@ -56,6 +58,29 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
     public override void SetLength(long value) => throw new NotSupportedException();
+
+    private bool TryWrite(ReadOnlySpan<byte> buffer)
+    {
+        while (!buffer.IsEmpty)
+        {
+            var written = OperatingSystem.IsWindows() ? 0 : (int)WriteFile(isError ? 2 : 1, buffer, buffer.Length);
+            if (written < 0 && Marshal.GetLastPInvokeError() == BrokenPipe)
+            {
+                return false;
+            }
+
+            if (written <= 0)
+            {
+                // The console repeats, waits and reports errors.
+                Fallback.Write(buffer);
+                break;
+            }
+
+            buffer = buffer[written..];
+        }
+
+        return true;
+    }
 
     [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

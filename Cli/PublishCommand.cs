@@ -51,10 +51,9 @@ internal static class PublishCommand
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         if (lines)
         {
-            using var input = new StreamReader(StandardInput.Open(), Encoding.UTF8);
-            while (await input.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
+            await foreach (var line in InputLines.ReadAsync(cancellationToken).SelectMany(static arrived => arrived).ConfigureAwait(false))
             {
-                await PublishAsync(connector, client, topic, Encoding.UTF8.GetBytes(line), cancellationToken).ConfigureAwait(false);
+                await PublishAsync(connector, client, topic, line, cancellationToken).ConfigureAwait(false);
             }
 
             return ExitCode.Success;

@@ -6,6 +6,9 @@ namespace Wetware.Cli;
 /// <summary><c>ww queue sub</c>: prints messages and acks them.</summary>
 internal static class QueueConsumeCommand
 {
+    /// <summary>Messages that are leased at a time, and acks in progress.</summary>
+    private const int Batch = 64;
+
     public static Command Create()
     {
         var queue = QueuesCommand.Queue();
@@ -24,32 +27,59 @@ internal static class QueueConsumeCommand
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             var text = new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
-            await ConsumeAsync(found, parsed.GetValue(count), text, stop).ConfigureAwait(false);
+            var all = parsed.GetValue(count) is > 0 and var some ? some : ulong.MaxValue;
+            // The last batch is smaller, because a message that is given back loses its place.
+            foreach (var part in new[] { all - (all % Batch), all % Batch }.Where(static part => part > 0))
+            {
+                await ConsumeAsync(found, part, text, stop).ConfigureAwait(false);
+            }
         });
     }
 
     private static async Task ConsumeAsync(PartitionedQueue queue, ulong countMax, MessageText text, CancellationToken cancellationToken)
     {
-        var options = ConsumeOptions.Default;
-        if (countMax is > 0 and < 8)
+        var options = new ConsumeOptions { Prefetch = (int)Math.Min(countMax, Batch) };
+        var (acks, count) = (new Queue<Task>(), 0UL);
+        try
         {
-            // Other consumers do not have to wait for messages that this one will not print.
-            options = options with { Prefetch = (int)countMax };
+            await foreach (var lease in queue.ConsumeAsync(options, cancellationToken).ConfigureAwait(false))
+            {
+                await PrintAsync(lease, text).ConfigureAwait(false);
+                // An interruption must not leave a printed message in the queue.
+                acks.Enqueue(lease.AckAsync(CancellationToken.None).AsTask());
+                while (acks.TryPeek(out var oldest) && (oldest.IsCompleted || acks.Count > Batch))
+                {
+                    await acks.Dequeue().ConfigureAwait(false);
+                }
+
+                if (++count == countMax)
+                {
+                    return;
+                }
+            }
         }
-
-        var count = 0UL;
-        await foreach (var lease in queue.ConsumeAsync(options, cancellationToken).ConfigureAwait(false))
+        finally
         {
-            await using (lease.ConfigureAwait(false))
-            {
-                Console.WriteLine(text.Line(lease));
-                await lease.AckAsync(cancellationToken).ConfigureAwait(false);
-            }
+            await Task.WhenAll(acks).ConfigureAwait(false);
+        }
+    }
 
-            if (++count == countMax)
+    /// <summary>Prints a message, or gives it back.</summary>
+    private static async Task PrintAsync(Lease lease, MessageText text)
+    {
+        try
+        {
+            if (!ProgramOutput.TryWriteLine(text.Line(lease)))
             {
-                return;
+                throw new CommandException(
+                    "the output was closed. Messages that were still in the pipe are acked; --count takes an exact number"
+                );
             }
+        }
+        catch
+        {
+            await lease.ReleaseAsync().ConfigureAwait(false);
+            throw;
         }
     }
 }

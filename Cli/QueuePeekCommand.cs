@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Wetware.Client;
 using Wetware.Protocol.Queues;
 
@@ -43,10 +44,17 @@ internal static class QueuePeekCommand
             hex,
             json,
         };
-        return QueuesCommand.WithQueue(command, queue, async (parsed, queues, found, timeout, stop) =>
+        return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, all, timeout, stop) =>
         {
             var text = new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
             var start = parsed.GetValue(since) is { } time ? QueuePosition.Since(time) : QueuePosition.At(parsed.GetValue(from));
+            if (!parsed.GetValue(follow) && parsed.GetValue(group) is null && parsed.GetValue(from) == 0)
+            {
+                await PrintAsync(ScanAsync(all, start, deadOnly: false, timeout, stop), parsed.GetValue(count), text).ConfigureAwait(false);
+                return;
+            }
+
+            var found = QueuesCommand.Only(all);
             var reader = parsed.GetValue(group) is { } name
                 ? await queues.OpenReaderAsync(found, name, start, stop).ConfigureAwait(false)
                 : null;
@@ -62,6 +70,29 @@ internal static class QueuePeekCommand
 
     internal static Option<ulong> Count(string description) => new("--count", "-n") { Description = description, HelpName = "messages" };
 
+    /// <summary>Reads one partition after another.</summary>
+    internal static async IAsyncEnumerable<ScannedMessage> ScanAsync(
+        PartitionedQueue queue,
+        QueuePosition start,
+        bool deadOnly,
+        TimeSpan timeout,
+        [EnumeratorCancellation] CancellationToken stop
+    )
+    {
+        foreach (var partition in queue.Partitions)
+        {
+            var first = await partition.OffsetOfAsync(start, stop).ConfigureAwait(false);
+            await foreach (
+                var message in Answers
+                    .WithinAsync(timeout, limit => partition.ScanAsync(first, deadOnly, limit), stop)
+                    .ConfigureAwait(false)
+            )
+            {
+                yield return message;
+            }
+        }
+    }
+
     /// <summary>Prints messages, and commits the position after them.</summary>
     internal static async Task PrintAsync(
         IAsyncEnumerable<ScannedMessage> messages,
@@ -75,7 +106,11 @@ internal static class QueuePeekCommand
         {
             await foreach (var message in messages.ConfigureAwait(false))
             {
-                Console.WriteLine(text.Line(message));
+                if (!ProgramOutput.TryWriteLine(text.Line(message)))
+                {
+                    return;
+                }
+
                 next = message.Offset + 1;
                 if (++count == countMax)
                 {

@@ -1,20 +1,12 @@
 using System.CommandLine;
 using System.Text;
 using Wetware.Client;
-using Wetware.Core;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli;
 
 /// <summary><c>ww queue pub</c>: publishes messages.</summary>
 internal static class QueuePublishCommand
 {
-    /// <summary>Payload bytes of a transaction, after which the largest message still fits in its command.</summary>
-    private const int BatchBytesMax = (QueueLimits.CommandBytesMax - QueueLimits.PayloadBytesMax) / 2;
-
-    /// <summary>Messages of a transaction.</summary>
-    private const int BatchCountMax = 1024;
-
     public static Command Create()
     {
         var queue = QueuesCommand.Queue();
@@ -55,7 +47,8 @@ internal static class QueuePublishCommand
             }
             else
             {
-                await PublishLinesAsync(queues, found, options, stop).ConfigureAwait(false);
+                var (duplicates, refused) = await new LinePublisher(queues, found, options, stop).RunAsync().ConfigureAwait(false);
+                Report(duplicates, refused);
             }
         });
     }
@@ -72,58 +65,6 @@ internal static class QueuePublishCommand
     {
         var result = await queue.PublishAsync(payload, options, cancellationToken).ConfigureAwait(false);
         Report(result.Outcome == PublishOutcome.Duplicate ? 1 : 0, result.Outcome == PublishOutcome.LimitReached ? 1 : 0);
-    }
-
-    /// <summary>
-    /// Publishes each line. Lines that have already arrived share a transaction. So a file is fast, and a typed line is published at once.
-    /// </summary>
-    private static async Task PublishLinesAsync(
-        QueueClient queues,
-        PartitionedQueue queue,
-        PublishOptions options,
-        CancellationToken cancellationToken
-    )
-    {
-        using var input = new StreamReader(StandardInput.Open(), Encoding.UTF8);
-        var (duplicates, refused, number) = (0L, 0L, 0L);
-        CommandException? wrong = null;
-        var next = input.ReadLineAsync(cancellationToken).AsTask();
-        while (await next.ConfigureAwait(false) is { } line)
-        {
-            var (batch, count, bytes) = (queues.Transaction(), 0, 0);
-            while (line is not null)
-            {
-                number++;
-                var payload = Encoding.UTF8.GetBytes(line);
-                try
-                {
-                    var own = queue.Partitions[0].Options.Dedupe ? options with { Key = payload } : options;
-                    batch.Publish(queue.Choose(own), payload, own);
-                }
-                catch (WetwareException invalid)
-                {
-                    wrong = new CommandException($"line {number}: {invalid.Message}. The {number - 1} lines before it were published");
-                    break;
-                }
-
-                bytes += payload.Length;
-                next = input.ReadLineAsync(cancellationToken).AsTask();
-                line = ++count < BatchCountMax && bytes < BatchBytesMax && next.IsCompletedSuccessfully ? next.Result : null;
-            }
-
-            foreach (var result in await batch.CommitAsync(cancellationToken).ConfigureAwait(false))
-            {
-                duplicates += result.Outcome == PublishOutcome.Duplicate ? 1 : 0;
-                refused += result.Outcome == PublishOutcome.LimitReached ? 1 : 0;
-            }
-
-            if (wrong is not null)
-            {
-                throw wrong;
-            }
-        }
-
-        Report(duplicates, refused);
     }
 
     /// <exception cref="CommandException">Some messages were refused.</exception>

@@ -27,22 +27,17 @@ internal static class QueuesCommand
 
     internal static Argument<string> Queue() => new("queue") { Description = "The name of the queue. 'ww queue ls' lists them." };
 
+    /// <summary>The only partition of a queue, for work with offsets.</summary>
+    /// <exception cref="CommandException">It has several.</exception>
+    internal static MessageQueue Only(PartitionedQueue queue) =>
+        queue.Partitions is [var only]
+            ? only
+            : throw new CommandException($"queue '{queue.Name}' has partitions; name one of them, such as '{queue.Partitions[0].Name}'");
+
     /// <summary>Adds the options for a connection, and runs a command with the queue that its argument names.</summary>
     /// <param name="command">The command.</param>
     /// <param name="queue">The argument with the name of the queue.</param>
     /// <param name="run">Its work. The duration limits each answer of the node.</param>
-    internal static Command WithQueue(
-        Command command,
-        Argument<string> queue,
-        Func<ParseResult, QueueClient, MessageQueue, TimeSpan, CancellationToken, Task> run
-    ) =>
-        WithPartitions(command, queue, (parsed, queues, found, timeout, stop) =>
-            found.Partitions is [var only]
-                ? run(parsed, queues, only, timeout, stop)
-                : throw new CommandException($"queue '{found.Name}' has partitions; name one of them, such as '{found.Partitions[0].Name}'")
-        );
-
-    /// <summary>Like <see cref="WithQueue"/>, for a queue with any number of partitions.</summary>
     internal static Command WithPartitions(
         Command command,
         Argument<string> queue,
@@ -109,12 +104,15 @@ internal static class QueuesCommand
                 return;
             }
 
-            Console.WriteLine($"{"READY", 9} {"DELAYED", 9} {"LEASED", 9} {"DEAD", 9} {"OLDEST", 9}  QUEUE");
-            foreach (var queue in all)
+            var hasGroups = all.Any(static queue => queue.Id.Group.Value > 1);
+            Console.WriteLine($"{"READY", 9} {"DELAYED", 9} {"LEASED", 9} {"DEAD", 9} {"OLDEST", 9}{(hasGroups ? "  GROUP" : "")}  QUEUE");
+            // The partitions of a queue are listed together, in the order of their numbers.
+            var families = all.GroupBy(static queue => queue.Name.Split('#')[0], StringComparer.Ordinal);
+            foreach (var queue in families.SelectMany(static family => family.OrderBy(static one => (one.Name.Length, one.Name))))
             {
-                var stats = queue.Stats;
+                var (stats, name) = (queue.Stats, hasGroups ? $"{queue.Id.Group.Value, 5}  {queue.Name}" : queue.Name);
                 Console.WriteLine(
-                    $"{stats.Ready, 9} {stats.Delayed, 9} {stats.Leased, 9} {stats.Dead, 9} {QueueText.Oldest(stats), 9}  {queue.Name}"
+                    $"{stats.Ready, 9} {stats.Delayed, 9} {stats.Leased, 9} {stats.Dead, 9} {QueueText.Oldest(stats), 9}  {name}"
                 );
             }
         });
@@ -152,8 +150,10 @@ internal static class QueuesCommand
     {
         var (queue, yes) = (Queue(), Yes());
         var command = new Command("rm", "Delete a queue with its messages and keys.") { queue, yes };
-        return WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
+        return WithQueues(command, async (parsed, queues, timeout, stop) =>
         {
+            var name = parsed.GetValue(queue)!;
+            var found = await Answers.WithinAsync(timeout, limit => queues.FindRemainsAsync(name, limit), stop).ConfigureAwait(false);
             await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false);
             await Task.WhenAll(found.Partitions.Select(partition => queues.DeleteAsync(partition.Name, stop))).ConfigureAwait(false);
         });

@@ -4,7 +4,7 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Cli;
 
-/// <summary>Decides whether a node should get requests. Probes over HTTP and on the command line give the same answer.</summary>
+/// <summary>Decides whether a node should get requests.</summary>
 internal static class Readiness
 {
     /// <summary>How the reason starts if the node knows no leader.</summary>
@@ -14,7 +14,27 @@ internal static class Readiness
     private const ulong UnappliedEntriesMax = 50_000;
 
     /// <summary>Returns why a node with these groups is not ready; null if it is.</summary>
-    public static string? WhyNot(IEnumerable<GroupStatus> groups) => groups.Select(WhyNot).FirstOrDefault(static why => why is not null);
+    public static string? WhyNot(IEnumerable<GroupStatus> groups) =>
+        groups
+            .Select(static group =>
+                WhyNot(group) is var why && why is not null && group.Group != GroupInfo.First ? $"{why} (group {group.Group})" : why
+            )
+            .FirstOrDefault(static why => why is not null);
+
+    /// <summary>
+    /// Creates the check for a load balancer. Once the node was ready, only the first group counts: another node could not serve a group
+    /// without a quorum either. A node that starts waits for all its groups, so that a rolling restart takes no quorum away.
+    /// </summary>
+    public static Func<IEnumerable<GroupStatus>, string?> NewProbe()
+    {
+        var wasReady = false;
+        return groups =>
+        {
+            var why = WhyNot(wasReady ? groups.Take(1) : groups);
+            wasReady |= why is null;
+            return why;
+        };
+    }
 
     public static bool LacksLeader(IEnumerable<GroupStatus> groups) => groups.Any(static group => group.Leader == NodeId.None);
 

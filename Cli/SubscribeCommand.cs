@@ -72,7 +72,7 @@ internal static class SubscribeCommand
                 }
 
                 var text = hex ? Convert.ToHexStringLower(message.Data.Span) : Encoding.UTF8.GetString(message.Data.Span);
-                Console.WriteLine(
+                ProgramOutput.WriteLine(
                     json
                         ? JsonSerializer.Serialize(
                             new

@@ -28,8 +28,9 @@ internal static class PublicRoutes
             }
         );
         Get("/healthz", static () => Results.Text("ok\n"));
+        var whyNotReady = Readiness.NewProbe();
         Get("/readyz", () =>
-            (tenure.Node is { } node ? Readiness.WhyNot(node.Groups) : "the node starts or stops") is { } why
+            (tenure.Node is { } node ? whyNotReady(node.Groups) : "the node starts or stops") is { } why
                 ? Results.Text(why + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
                 : Results.Text("ready\n")
         );

@@ -24,5 +24,19 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
         (await RunAsync("queue", "pub", "jobs", "three")).Refused(4, "there is no queue 'jobs'");
     }
 
+    [Fact]
+    public async Task Piped_lines_keep_their_bytes_and_a_closed_pipe_takes_no_message()
+    {
+        (await RunAsync("queue", "create", "piped", "--attempts", "1")).Succeeded();
+        (await InShellAsync("""printf 'a\377\r\nb\rc' | "$@" """, "pub")).Succeeded();
+        // The loop ends when the pipe has no reader.
+        var closed = await InShellAsync("""{ (while echo; do :; done) 2>/dev/null; "$@"; } | true""", "sub");
+        Assert.Contains("the output was closed", closed.Error, StringComparison.Ordinal);
+        Assert.Equal(["61ff", "620d63"], (await RunAsync("queue", "sub", "piped", "--hex", "--count", "2")).Succeeded().OutputLines);
+
+        Task<Ended> InShellAsync(string script, string verb) =>
+            Ww.RunUnderAsync(["sh", "-c", script, "sh"], "queue", verb, "piped", "--join", live.Nodes[0].Address);
+    }
+
     private Task<Ended> RunAsync(params string[] arguments) => Ww.RunAsync([.. arguments, "--join", live.Nodes[0].Address]);
 }
