@@ -33,6 +33,7 @@ internal static class BrokerBench
         ("etcd", "etcd", EtcdBroker.StartAsync),
         ("nats", "nats-server", NatsBroker.StartAsync),
         ("rabbitmq", "/usr/lib/rabbitmq/bin/rabbitmq-server", RabbitBroker.StartAsync),
+        ("redis", "redis-server", RedisBroker.StartAsync),
     ];
 
     public static Command Command()
@@ -47,7 +48,7 @@ internal static class BrokerBench
         var seconds = new CountOption("--seconds", 5, "The duration of each load, after a warm-up of a quarter of it.", min: 1);
         var only = new Option<string[]>("--load") { Description = "Runs only the loads whose name contains this text, such as 'keys'." };
         var smoke = new SmokeOption();
-        var command = new Command("broker", "Published messages and keys: three nodes, compared with etcd, NATS and RabbitMQ.")
+        var command = new Command("broker", "Published messages and keys: three nodes, compared with etcd, NATS, RabbitMQ and Redis.")
         {
             chosen,
             rounds,

@@ -18,12 +18,34 @@ internal static class CheckerBench
     // The linearizable ones among the 52 published histories, according to their publishers.
     private static readonly int[] s_linearizable = [2, 5, 7, 18, 25, 31, 38, 45, 48, 49, 51];
 
-    public static Command Command() =>
-        SmokeOption.Command(
+    public static Command Command()
+    {
+        var command = SmokeOption.Command(
             "checker",
             "Linearizability: register histories by search, a queue history by the monitor, a certificate.",
             Run
         );
+        var file = new Argument<FileInfo>("file")
+        {
+            Description = "A history in porcupine's format, such as its c50-ok.txt.",
+        }.AcceptExistingOnly();
+        var history = new Command("history", "Judges a history of keys and values.") { file };
+        history.SetAction(parsed => Judge(parsed.GetValue(file)!));
+        command.Subcommands.Add(history);
+        return command;
+    }
+
+    private static void Judge(FileInfo file)
+    {
+        using var text = file.OpenText();
+        var (history, checker) = (KeyValueLog.Read(text), new Checker<string, KeyValueCall>(new KeyValueModel()));
+        foreach (var run in new[] { "with the JIT", "again" })
+        {
+            var clock = Stopwatch.StartNew();
+            var verdict = checker.Check(history.Operations, TimeSpan.FromMinutes(1)).Verdict;
+            Row($"{file.Name}, {run}: {verdict}", "100 ms", $"{clock.Elapsed.TotalMilliseconds:0.0} ms");
+        }
+    }
 
     private static int Run(bool isSmoke)
     {

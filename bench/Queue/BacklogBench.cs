@@ -34,7 +34,7 @@ internal sealed class BacklogBench(int messages, CancellationToken stop) : IDisp
     {
         var messages = new CountOption("--messages", 1_000_000, $"Messages of {PayloadBytes} bytes.", min: Tenths * Callers * Batch);
         var nodes = new CountOption("--nodes", 3, "Nodes, each of which stores all messages.", min: 1);
-        var joins = new Option<bool>("--join") { Description = "Lets one more node join the full cluster." };
+        var joins = new Option<bool>("--join") { Description = "Lets one more node join the full cluster, and stops it then." };
         var command = new Command("backlog", "A queue that does not fit in memory: memory, rates, restart and disk.")
         {
             messages,
@@ -136,6 +136,11 @@ internal sealed class BacklogBench(int messages, CancellationToken stop) : IDisp
             await AddAsync();
             Print($"join: {(double)_seen.Length * PayloadBytes / (1 << 20) / watch.Elapsed.TotalSeconds:0} MiB/s");
             Report("joined");
+            // Its next snapshot would need room for another copy of the messages.
+            _nodes[^1].Dispose();
+            Directory.Delete(_places[^1].Folder, recursive: true);
+            _nodes.RemoveAt(_nodes.Count - 1);
+            _places.RemoveAt(_places.Count - 1);
         }
     }
 
@@ -144,7 +149,13 @@ internal sealed class BacklogBench(int messages, CancellationToken stop) : IDisp
         await using var client = await ConnectAsync();
         var queue = await client.Session.Queues.OpenAsync("backlog", cancellationToken: stop);
         var watch = Stopwatch.StartNew();
-        var counts = await Task.WhenAll(Enumerable.Range(0, Callers).Select(_ => ConsumeAsync(client, queue.Id)));
+        var consuming = Task.WhenAll(Enumerable.Range(0, Callers).Select(_ => ConsumeAsync(client, queue.Id)));
+        while (await Task.WhenAny(consuming, Task.Delay(TimeSpan.FromSeconds(20), stop)) != consuming)
+        {
+            Report($"{(await queue.StatsAsync(stop)).Acked} acked after {(int)watch.Elapsed.TotalSeconds} s");
+        }
+
+        var counts = await consuming;
         Print($"lease and ack: {_seen.Length / watch.Elapsed.TotalSeconds:0} messages/s");
         Report("drained");
         const long emptyBytes = 160 << 20;

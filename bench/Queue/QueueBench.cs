@@ -24,6 +24,7 @@ internal static class QueueBench
             Run
         );
         command.Subcommands.Add(BacklogBench.Command());
+        command.Subcommands.Add(CaptureBench.Command());
         return command;
     }
 
