@@ -39,11 +39,13 @@ internal static class BlobCommand
                 await using var content = parsed.GetValue(file) is { Length: > 0 } path and not "-"
                     ? File.OpenRead(path)
                     : StandardInput.Open();
-                var cid = await client.Session.Blobs.PutAsync(
+                using var progress = new ProgressLine();
+                var cid = await Reporting(client, progress, "sent").PutAsync(
                     content,
                     parsed.GetValue(hash) == "blake3" ? ContentHash.Blake3 : ContentHash.Sha256,
                     stop
                 );
+                progress.Clear();
                 if (parsed.GetValue(replicas) != 0)
                 {
                     await PinAsync(client, cid, parsed.GetValue(replicas), stop);
@@ -62,11 +64,19 @@ internal static class BlobCommand
             Description = "Write this file. After an interruption, only the missing parts are fetched. [default: standard output]",
             HelpName = "file",
         };
-        return ConnectOptions.Connected(new Command("get", "Fetch and verify a blob.") { id, output }, (parsed, client, _, stop) =>
-            parsed.GetValue(output) is { Length: > 0 } path
-                ? client.Session.Blobs.DownloadAsync(parsed.GetValue(id), path, stop)
-                : client.Session.Blobs.GetAsync(parsed.GetValue(id), Console.OpenStandardOutput(), stop)
-        );
+        return ConnectOptions.Connected(new Command("get", "Fetch and verify a blob.") { id, output }, async (parsed, client, _, stop) =>
+        {
+            using var progress = new ProgressLine();
+            var blobs = Reporting(client, progress, "received");
+            if (parsed.GetValue(output) is { Length: > 0 } path)
+            {
+                await blobs.DownloadAsync(parsed.GetValue(id), path, stop);
+                return;
+            }
+
+            // On a terminal, the progress would erase lines of the content.
+            await (Console.IsOutputRedirected ? blobs : client.Session.Blobs).GetAsync(parsed.GetValue(id), Console.OpenStandardOutput(), stop);
+        });
     }
 
     private static Command List()
@@ -111,6 +121,14 @@ internal static class BlobCommand
                 await Console.Error.WriteLineAsync($"ww: {parsed.GetValue(id)} was not pinned; any cached copies are deleted");
             }
         });
+    }
+
+    private static BlobClient Reporting(WetwareClient client, ProgressLine progress, string what)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        return client.Session.Blobs.WithProgress(
+            (done, total) => progress.Show(what, done, total, TimeProvider.System.GetElapsedTime(started))
+        );
     }
 
     private static async Task PinAsync(WetwareClient client, Cid cid, int replicas, CancellationToken stop)

@@ -38,6 +38,14 @@ internal static class ProgramRun
             Console.WriteLine(outcome.Results);
         }
 
-        return (int)(outcome.ExitCode & CodeMask);
+        var code = (int)(outcome.ExitCode & CodeMask);
+        if (code == 0 && outcome.ExitCode != 0)
+        {
+            // A shell sees only the lowest byte, and would take this failure for a success.
+            Console.Error.WriteLine($"ww: {name} exited with {outcome.ExitCode}, which is reported as {CodeMask}");
+            return CodeMask;
+        }
+
+        return code;
     }
 }

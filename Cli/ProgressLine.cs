@@ -26,15 +26,16 @@ internal sealed class ProgressLine : IDisposable
         Show(string.Join('\n', CrawlText.Hosts(status).Prepend(line)), elapsed);
     }
 
-    /// <summary>Shows the progress of work on bytes, once it has taken some time.</summary>
+    /// <summary>Shows the progress of work on bytes, once it has taken some time. A total of 0 is unknown.</summary>
     public void Show(string what, long done, long total, TimeSpan elapsed)
     {
         if (elapsed > s_short)
         {
+            var whole = total > 0 ? $"of {total >> 20} MiB  {100.0 * done / total:0} %" : "MiB";
             Show(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{elapsed.TotalSeconds, 6:0.0} s  {what}  {done >> 20} of {total >> 20} MiB  {100 * done / Math.Max(1, total)} %"
+                    $"{elapsed.TotalSeconds, 6:0.0} s  {what}  {done >> 20} {whole}"
                 ),
                 elapsed
             );

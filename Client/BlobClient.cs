@@ -13,16 +13,25 @@ namespace Wetware.Client;
 public sealed class BlobClient
 {
     private readonly ISessionSource _source;
+    private readonly Action<long, long>? _progress;
 
-    internal BlobClient(ISessionSource source) => _source = source;
+    internal BlobClient(ISessionSource source, Action<long, long>? progress = null) => (_source, _progress) = (source, progress);
+
+    /// <summary>Returns a client whose transfers report their progress.</summary>
+    /// <param name="progress">Called for each block in order, with the bytes so far and their total; 0 if that is unknown.</param>
+    public BlobClient WithProgress(Action<long, long> progress) => new(_source, progress);
 
     /// <summary>Adds content to the cache of the node, and returns its id. Only <see cref="PinAsync"/> makes it stay.</summary>
     public async Task<Cid> PutAsync(Stream content, ContentHash hash = ContentHash.Sha256, CancellationToken cancellationToken = default)
     {
+        var (sent, total) = (0L, content.CanSeek ? content.Length - content.Position : 0);
         return (await BlobTree.WriteAsync(content, hash, PutBlockAsync, cancellationToken).ConfigureAwait(false)).Cid;
 
-        Task PutBlockAsync(Cid cid, byte[] block) =>
-            AskAsync(
+        Task PutBlockAsync(Cid cid, byte[] block)
+        {
+            sent += cid.IsTree ? 0 : block.Length;
+            _progress?.Invoke(sent, total);
+            return AskAsync(
                 async blobs =>
                 {
                     using var answer = blobs.Put(cid.Span, block, cancellationToken);
@@ -31,11 +40,12 @@ public sealed class BlobClient
                 },
                 cancellationToken
             );
+        }
     }
 
     /// <summary>Writes the content of a blob to a stream.</summary>
     public Task GetAsync(Cid blob, Stream destination, CancellationToken cancellationToken = default) =>
-        BlobTree.ReadAsync(blob, (cid, _, _) => BlockAsync(cid, blob, cancellationToken), destination, cancellationToken);
+        BlobTree.ReadAsync(blob, (cid, _, _) => BlockAsync(cid, blob, cancellationToken), destination, _progress, cancellationToken);
 
     /// <summary>Makes a file equal to a blob. Blocks that the file already has, as after an interruption, are not fetched.</summary>
     public async Task DownloadAsync(Cid blob, string path, CancellationToken cancellationToken = default)
@@ -43,7 +53,7 @@ public sealed class BlobClient
         var top = await BlockAsync(blob, blob, cancellationToken).ConfigureAwait(false);
         using var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read, bufferSize: 0);
         var handle = file.CanSeek && file.Length > 0 ? file.SafeFileHandle : null;
-        await BlobTree.ReadAsync(blob, FindAsync, file, cancellationToken).ConfigureAwait(false);
+        await BlobTree.ReadAsync(blob, FindAsync, file, _progress, cancellationToken).ConfigureAwait(false);
         if (handle is not null)
         {
             file.SetLength(file.Position);

@@ -5,7 +5,7 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasmtime;
 
 /// <summary>How many memories and tables a module defines. Wasmtime limits each alone, so a store's limit is divided among them.</summary>
-internal readonly record struct Outline(int Memories, int Tables, bool HasObjects, bool HasExceptions)
+internal readonly record struct Outline(int Memories, int Tables, bool HasHeap)
 {
     private const byte ArrayType = 0x5e;
     private const byte StructType = 0x5f;
@@ -46,8 +46,7 @@ internal readonly record struct Outline(int Memories, int Tables, bool HasObject
             outline = new Outline(
                 id == 5 ? count : outline.Memories,
                 id == 4 ? count : outline.Tables,
-                outline.HasObjects || allocates,
-                outline.HasExceptions || id == 13
+                outline.HasHeap || allocates || (id == 13 && count > 0)
             );
             for (var body = 0; id == 10 && body < count; body++)
             {
@@ -61,7 +60,7 @@ internal readonly record struct Outline(int Memories, int Tables, bool HasObject
     /// <summary>The memory mappings of an instance.</summary>
     public int Mappings(bool usesImages) =>
         (Math.Max(Memories, 1) * (MappingBudget.PerMemory + (usesImages ? MappingBudget.PerImage : 0)))
-        + (HasObjects || HasExceptions ? MappingBudget.PerMemory : 0);
+        + (HasHeap ? MappingBudget.PerMemory : 0);
 
     private static int Count(ref ByteReader section, string name, int most) =>
         section.U32() is var count && count <= most ? (int)count : throw section.Limit(name, most);

@@ -39,7 +39,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
     public WasmtimeInstance(Store store, EngineSettings settings, Outline outline, Signatures signatures, List<HostFunction> imports)
     {
         (Store, _settings, _signatures, _imports) = (store, settings, signatures, imports);
-        var (engine, memories) = (settings.Engine, Math.Max(outline.Memories + (outline.HasObjects ? 1 : 0), 1));
+        var (engine, memories) = (settings.Engine, Math.Max(outline.Memories + (outline.HasHeap ? 1 : 0), 1));
         var mappings = outline.Mappings(settings.UsesImages);
         MappingBudget.Process.Take(mappings);
         _native = Own(StoreApi.New(engine, 0, 0), mappings);

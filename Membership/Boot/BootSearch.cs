@@ -6,6 +6,9 @@ public abstract class BootSearch
     /// <summary>How long one pass over all peers in reach takes, in milliseconds.</summary>
     public abstract ulong PassMs { get; }
 
+    /// <summary>Whether a crawl has asked each of its addresses once.</summary>
+    public bool HasAskedAll { get; protected set; }
+
     /// <summary>Whether a peer was found.</summary>
     public bool IsDone { get; private set; }
 

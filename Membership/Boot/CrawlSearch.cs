@@ -62,6 +62,7 @@ internal sealed class CrawlSearch : BootSearch
             return true;
         }
 
+        HasAskedAll = true;
         _nextPassAt = now + _pause;
         _pause = Math.Min(_pause * 2, _pauseMsMax);
         Begin();

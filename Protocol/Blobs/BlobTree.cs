@@ -57,22 +57,27 @@ internal static class BlobTree
     /// Returns the verified block of an id. It also learns where the block's content starts, and its size if known.
     /// </param>
     /// <param name="destination">Receives the content in order. For <see cref="Stream.Null"/>, a repeated part is read once.</param>
+    /// <param name="progress">Learns the bytes that are written, and the size of the blob.</param>
     /// <param name="cancellationToken">Cancels the writes.</param>
     public static async Task ReadAsync(
         Cid root,
         Func<Cid, long, long?, Task<byte[]>> get,
         Stream destination,
+        Action<long, long>? progress,
         CancellationToken cancellationToken
     )
     {
         var seen = new HashSet<(Cid, long, int)>();
-        await CopyAsync(root, await get(root, 0, null).ConfigureAwait(false), 0, 0).ConfigureAwait(false);
+        var top = await get(root, 0, null).ConfigureAwait(false);
+        var size = TreeBlock.SizeOf(root, top);
+        await CopyAsync(root, top, 0, 0).ConfigureAwait(false);
 
         async Task CopyAsync(Cid cid, byte[] block, long offset, int depth)
         {
             if (!cid.IsTree)
             {
                 await destination.WriteAsync(block, cancellationToken).ConfigureAwait(false);
+                progress?.Invoke(offset + block.Length, size);
                 return;
             }
 

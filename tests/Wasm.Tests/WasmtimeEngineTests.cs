@@ -28,6 +28,7 @@ public sealed class WasmtimeEngineTests() : EngineContract(new WasmtimeEngine())
     {
         var limits = new StoreOptions { MemoryPagesMax = 16 };
         Assert.Throws<LinkException>(() => Start("(type (struct)) (memory 9)", limits: limits));
+        Assert.Throws<LinkException>(() => Start("(tag) (memory 9)", limits: limits));
         Assert.Throws<LinkException>(() => Start("(memory 9) (memory 9)", limits: limits));
         Assert.Throws<LinkException>(() => Start("""(type $s (struct)) (import "h" "f" (func (param (ref $s))))"""));
         Assert.Throws<ModuleException>(() => Start("(memory 1 1 shared)"));

@@ -2,6 +2,8 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Membership;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
@@ -12,9 +14,12 @@ public static class BootWatch
     /// <summary>The number of packets that wait for a slow reader. Then the oldest are dropped.</summary>
     private const int PacketsMax = 1_024;
 
+    /// <summary>Milliseconds between two bursts of questions to a network.</summary>
+    private const int TickMs = 50;
+
     /// <summary>Yields every boot packet in a multicast group or for the port of a crawl, until it is cancelled.</summary>
     /// <param name="target">Where, such as <see cref="BootTarget.Default"/>.</param>
-    /// <param name="asker">Asks a group once at the start, so that the running nodes of its cluster answer; null to send nothing.</param>
+    /// <param name="asker">Asks once at the start, so that the running nodes of its cluster answer; null to send nothing.</param>
     /// <param name="cancellationToken">Ends the sequence.</param>
     /// <exception cref="WetwareOptionsException">The target has no packets to receive.</exception>
     /// <exception cref="WetwareException">The socket cannot be opened.</exception>
@@ -30,24 +35,26 @@ public static class BootWatch
         );
         using var socket = BootSocket.Open(parsed, answers: true);
         using var codec = new BootCodec();
-        var receiving = socket.ReceiveAsync(datagram => packets.Writer.TryWrite(datagram), cancellationToken);
         using var key = asker?.LoadKey();
-        if (key is not null && socket.Group is { } group)
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var asking = key is null ? Task.CompletedTask : AskAsync(parsed, socket, key, asker!.Namespace, over.Token);
+        var receiving = socket.ReceiveAsync(datagram => packets.Writer.TryWrite(datagram), over.Token);
+        try
         {
-            using var questions = new BootResponder(key, now: 0);
-            socket.Send(questions.Ask(BootPacketKind.Survey, asker!.Namespace, distance: byte.MaxValue), group);
-        }
-
-        await foreach (var datagram in packets.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
-        {
-            codec.TryOpen(datagram.Bytes, out var packet, out var fault);
-            if (packet is not { Kind: BootPacketKind.Survey } || packet.Peer != key?.Peer)
+            await foreach (var datagram in packets.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
             {
-                yield return new BootSighting(packet, fault, datagram.Bytes.Length, datagram.From);
+                codec.TryOpen(datagram.Bytes, out var packet, out var fault);
+                if (packet is null or { Kind: BootPacketKind.Response } || packet.Peer != key?.Peer)
+                {
+                    yield return new BootSighting(packet, fault, datagram.Bytes.Length, datagram.From);
+                }
             }
         }
-
-        await receiving.ConfigureAwait(false);
+        finally
+        {
+            await over.CancelAsync().ConfigureAwait(false);
+            await Task.WhenAll(asking, receiving).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     /// <summary>Parses the place of packets.</summary>
@@ -57,4 +64,38 @@ public static class BootWatch
         : parsed.Kind is BootKind.Static or BootKind.Port
             ? throw new WetwareOptionsException($"'{target}' is the address of a peer; use a multicast group or the port of a crawl")
         : parsed;
+
+    /// <summary>Asks a group, or each address of a network at the pace of a node.</summary>
+    private static Task AskAsync(BootTarget target, BootSocket socket, PeerKey key, string ns, CancellationToken cancellationToken)
+    {
+        using var questions = new BootResponder(key, now: 0);
+        if (socket.Group is { } group)
+        {
+            socket.Send(questions.Ask(BootPacketKind.Survey, ns, distance: byte.MaxValue), group);
+            return Task.CompletedTask;
+        }
+
+        try
+        {
+            var search = BootSearch.Create(target, seed: 0, now: 0, pauseMsMax: ulong.MaxValue)!;
+            return CrawlAsync(search, questions.Ask(BootPacketKind.Request, ns, distance: 0));
+        }
+        catch (MembershipException failure)
+        {
+            throw new WetwareOptionsException($"'{target.Address}': {failure.Message}");
+        }
+
+        async Task CrawlAsync(BootSearch search, byte[] request)
+        {
+            for (ulong now = 0; !search.HasAskedAll; now += TickMs)
+            {
+                while (search.TryAsk(now, out var question))
+                {
+                    socket.Send(request, question.To);
+                }
+
+                await Task.Delay(TickMs, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
 }

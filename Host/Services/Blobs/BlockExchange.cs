@@ -33,7 +33,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
         TreeBlock.SizeOf(root, await GetAsync(root, root, cancellationToken).ConfigureAwait(false));
 
     public Task CopyAsync(Cid root, Stream destination, CancellationToken cancellationToken) =>
-        BlobTree.ReadAsync(root, (cid, _, _) => GetAsync(cid, root, cancellationToken), destination, cancellationToken);
+        BlobTree.ReadAsync(root, (cid, _, _) => GetAsync(cid, root, cancellationToken), destination, progress: null, cancellationToken);
 
     /// <exception cref="WetwareException">The blob is not found, or has more than <paramref name="bytesMax"/> bytes.</exception>
     public async Task<byte[]> ReadAllAsync(Cid root, long bytesMax, CancellationToken cancellationToken)

@@ -27,6 +27,7 @@ public sealed class RomTests : IDisposable
             (await Ww.RunAsync("run", "--env", "MOOD=fine", worker, "--", "args", "a", "-b")).Succeeded().OutputLines
         );
         Assert.Equal(42, (await Ww.RunAsync("run", "--engine", "managed", worker, "exit", "42")).Code);
+        Assert.Equal(255, (await Ww.RunAsync("run", "--engine", "managed", worker, "exit", "256")).Code);
         (await Ww.RunAsync("run", "--engine", "v8", worker)).Refused(2, "there is no engine 'v8'; use wasmtime or managed");
         (await Ww.RunAsync("run", worker, "trap")).Refused(134, "the program trapped: unreachable");
         (await Ww.RunAsync("run", _folder.File("absent.wasm"))).Refused(4, "absent.wasm does not exist");

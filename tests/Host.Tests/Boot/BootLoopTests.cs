@@ -41,13 +41,16 @@ public sealed class BootLoopTests : IDisposable
         Assert.InRange(watch.Current.Bytes, 150, Wetware.Membership.Limits.BootDatagramBytesMax);
     }
 
-    [Fact]
-    public async Task A_watcher_that_asks_sees_a_running_node()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_watcher_that_asks_sees_a_running_node(bool isNetwork)
     {
-        await using var answering = Start(PeerKey.Create(), "ww", answers: true, Group);
+        var target = isNetwork ? $"/ip4/127.0.0.0/udp/{_port}/cidr/29" : Group;
+        await using var answering = Start(PeerKey.Create(), "ww", answers: true, target);
         answering.Advertise([s_address]);
         var seen = BootWatch
-            .WatchAsync(Group, s_client, Limit)
+            .WatchAsync(target, s_client, Limit)
             .AnyAsync(sighting => sighting.Packet?.Kind == BootPacketKind.Response, Limit);
         Assert.True(await seen.AsTask().WaitAsync(TimeSpan.FromMinutes(1), Limit));
     }

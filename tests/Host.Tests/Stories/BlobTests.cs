@@ -17,14 +17,20 @@ public class BlobTests
     {
         await using var cluster = await LocalCluster.StartAsync(3, othersVote: false);
         var (session, program) = (cluster.Nodes[0].Session, Roms.Padded(Roms.Worker, (3 * Block) + 5));
-        var cid = await session.Blobs.PutAsync(new MemoryStream(program), ContentHash.Blake3);
+        var reports = new List<(long Done, long Total)>();
+        var blobs = session.Blobs.WithProgress((done, total) => reports.Add((done, total)));
+        var cid = await blobs.PutAsync(new MemoryStream(program), ContentHash.Blake3);
         Assert.Equal(2, await session.Blobs.PinAsync(cid, 2));
         Assert.Equal([new BlobInfo(cid, program.Length, 2)], await session.Blobs.ListAsync());
 
         var file = Path.Combine(cluster.Folder, "download");
         await File.WriteAllBytesAsync(file, [.. program[..(Block + 9)], .. Random(4 * Block)]);
         await File.WriteAllTextAsync(Path.Combine(cluster.Folder, "0", "blobs", $"{cid}"), "damaged");
-        await session.Blobs.DownloadAsync(cid, file);
+        Assert.Equal((program.Length, program.Length), reports[^1]);
+        var sent = reports.Distinct().ToList();
+        reports.Clear();
+        await blobs.DownloadAsync(cid, file);
+        Assert.Equal(sent, reports);
         Assert.Equal(program, await File.ReadAllBytesAsync(file));
 
         var (lost, left) = Holds(1) ? (1, 2) : (2, 1);
@@ -86,10 +92,10 @@ public class BlobTests
             default
         );
         using var back = new MemoryStream(bytes);
-        await BlobTree.ReadAsync(root.Cid, (cid, _, _) => Task.FromResult(blocks[cid]), back, default);
+        await BlobTree.ReadAsync(root.Cid, (cid, _, _) => Task.FromResult(blocks[cid]), back, null, default);
         Assert.Equal((id, bytes), ($"{root.Cid}", back.Length));
         var reads = new List<Cid>();
-        await BlobTree.ReadAsync(root.Cid, CountAsync, Stream.Null, default);
+        await BlobTree.ReadAsync(root.Cid, CountAsync, Stream.Null, null, default);
         Assert.Equal(blocks.Count, reads.Count);
 
         Task<byte[]> CountAsync(Cid cid, long offset, long? size)
@@ -106,7 +112,7 @@ public class BlobTests
     {
         var tree = TreeBlock.Encode([.. Enumerable.Repeat(new BlobLink(Cid.Of([1]), size, size), links)]);
         await Assert.ThrowsAsync<WetwareException>(() =>
-            BlobTree.ReadAsync(Cid.Of(tree, isTree: true), (cid, _, _) => Task.FromResult(cid.IsTree ? tree : [1]), Stream.Null, default)
+            BlobTree.ReadAsync(Cid.Of(tree, isTree: true), (cid, _, _) => Task.FromResult(cid.IsTree ? tree : [1]), Stream.Null, null, default)
         );
         Assert.All(Enumerable.Range(0, tree.Length), length =>
             Assert.Throws<WetwareException>(() => TreeBlock.Decode(tree.AsSpan(0, length)))
