@@ -40,11 +40,8 @@ internal static class BlobCommand
                     ? File.OpenRead(path)
                     : StandardInput.Open();
                 using var progress = new ProgressLine();
-                var cid = await Reporting(client, progress, "sent").PutAsync(
-                    content,
-                    parsed.GetValue(hash) == "blake3" ? ContentHash.Blake3 : ContentHash.Sha256,
-                    stop
-                );
+                var cid = await Reporting(client, progress, "sent")
+                    .PutAsync(content, parsed.GetValue(hash) == "blake3" ? ContentHash.Blake3 : ContentHash.Sha256, stop);
                 progress.Clear();
                 if (parsed.GetValue(replicas) != 0)
                 {
@@ -75,7 +72,11 @@ internal static class BlobCommand
             }
 
             // On a terminal, the progress would erase lines of the content.
-            await (Console.IsOutputRedirected ? blobs : client.Session.Blobs).GetAsync(parsed.GetValue(id), Console.OpenStandardOutput(), stop);
+            await (Console.IsOutputRedirected ? blobs : client.Session.Blobs).GetAsync(
+                parsed.GetValue(id),
+                Console.OpenStandardOutput(),
+                stop
+            );
         });
     }
 

@@ -32,13 +32,7 @@ internal sealed class ProgressLine : IDisposable
         if (elapsed > s_short)
         {
             var whole = total > 0 ? $"of {total >> 20} MiB  {100.0 * done / total:0} %" : "MiB";
-            Show(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{elapsed.TotalSeconds, 6:0.0} s  {what}  {done >> 20} {whole}"
-                ),
-                elapsed
-            );
+            Show(string.Create(CultureInfo.InvariantCulture, $"{elapsed.TotalSeconds, 6:0.0} s  {what}  {done >> 20} {whole}"), elapsed);
         }
     }
 

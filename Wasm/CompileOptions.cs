@@ -27,7 +27,8 @@ public sealed record CompileOptions
 
     /// <summary>
     /// Whether the managed engine first compiles a function without optimisation, and again when it is hot. A program then starts sooner,
-    /// but its first calls need more stack, and the code stays until the process ends.
+    /// but its first calls need more stack, and the code stays until the process ends. Also large functions wait for their
+    /// first call, where no stop reaches the guest. So this is for a process with one program.
     /// </summary>
     public bool Tiered { get; init; }
 

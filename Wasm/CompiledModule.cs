@@ -12,9 +12,6 @@ namespace Wetware.Wasm;
 /// </summary>
 public sealed class CompiledModule : IModule
 {
-    // A preparation cannot be stopped within a function, so it leaves larger ones to their first call.
-    private const int PreparedIlBytesMax = 512 << 10;
-
     private readonly ModuleCode _code;
     private readonly Lazy<MemoryImage?> _image;
 
@@ -65,16 +62,21 @@ public sealed class CompiledModule : IModule
         var code = ModuleCompiler.Compile(definition, options, deadline);
 
         // Machine code is about four times the size of WebAssembly code, and the emitter's metadata has about the same size.
-        return new CompiledModule(definition, code, options) { SizeBytes = (bytes.Length * 9L) + (definition.Functions.Count * 1024L) };
+        var size = Math.Max(bytes.Length * 9L, code.IlBytes * 3);
+        return new CompiledModule(definition, code, options) { SizeBytes = size + (definition.Functions.Count * 1024L) };
     }
 
-    /// <summary>Decodes and validates a module without compiling it.</summary>
+    /// <summary>Decodes and validates a module without compiling it, and returns the types of its exported functions.</summary>
     /// <exception cref="ModuleException">The module is refused.</exception>
-    public static void Validate(ReadOnlyMemory<byte> bytes, ModuleLimits? limits = null)
+    public static IReadOnlyDictionary<string, FunctionType> Validate(ReadOnlyMemory<byte> bytes, ModuleLimits? limits = null)
     {
         limits ??= ModuleLimits.Default;
         limits.Validate();
-        ModuleValidator.Validate(ModuleDecoder.Decode(bytes, limits), limits, new Deadline(limits.CompileTimeMax));
+        var definition = ModuleDecoder.Decode(bytes, limits);
+        ModuleValidator.Validate(definition, limits, new Deadline(limits.CompileTimeMax));
+        return definition
+            .Exports.Where(static export => export.Kind == ExternKind.Function)
+            .ToDictionary(static export => export.Name, export => definition.TypeOf(export.Index), StringComparer.Ordinal);
     }
 
     /// <summary>Makes the JIT compile the functions now, instead of at their first calls. Instances can run meanwhile.</summary>
@@ -85,10 +87,7 @@ public sealed class CompiledModule : IModule
         foreach (var method in _code.Type.GetMethods().Where(static method => method.IsStatic))
         {
             deadline.Check(0);
-            if (method.GetMethodBody()!.GetILAsByteArray()!.Length <= PreparedIlBytesMax)
-            {
-                RuntimeHelpers.PrepareMethod(method.MethodHandle);
-            }
+            RuntimeHelpers.PrepareMethod(method.MethodHandle);
         }
     }
 

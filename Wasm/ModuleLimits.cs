@@ -17,6 +17,9 @@ public sealed record ModuleLimits
     /// <summary>Values of an exception in the managed engine. They are on the heap, and each local can keep an exception.</summary>
     internal const int TagParametersMax = 16;
 
+    /// <summary>Locals of all functions. Four bytes can declare 50,000, and large programs have less than a million.</summary>
+    internal const int ModuleLocalsMax = 16_000_000;
+
     /// <summary>The default limits.</summary>
     public static ModuleLimits Default { get; } = new();
 
@@ -70,10 +73,10 @@ public sealed record ModuleLimits
     /// <summary>Targets of one br_table.</summary>
     public int BranchTargetsMax { get; init; } = 65_536;
 
-    /// <summary>Processor time to compile one module. The JIT of the managed engine runs later, when a function is first called.</summary>
+    /// <summary>Processor time to compile one module. The managed engine compiles small functions later, at their first calls.</summary>
     public TimeSpan CompileTimeMax { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Bytes of memory of a compiler that has a process of its own. Beyond them, the process is killed.</summary>
+    /// <summary>Bytes of memory to compile one module. Wasmtime's compiler is killed there. The managed engine estimates them.</summary>
     public long CompileBytesMax { get; init; } = 2L << 30;
 
     /// <summary>Tells the decoder <see cref="CompileOptions.Version3"/>.</summary>

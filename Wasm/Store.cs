@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using Wetware.Core;
 using Wetware.Wasm.Platform;
 using Wetware.Wasm.Runtime;
@@ -14,7 +15,7 @@ public sealed unsafe class Store : IDisposable
     private const int ResultSlots = 16;
 
     // A call whose stack position differs from the last one's by more than this many bytes gets a new limit.
-    private const int DriftBytes = 16 << 10;
+    private const int DriftBytes = 2 << 10;
 
     private readonly Lock _lock = new();
     private readonly List<InstanceContext> _contexts = [];
@@ -24,6 +25,13 @@ public sealed unsafe class Store : IDisposable
     private readonly ITimer? _timer;
     private byte[] _results = GC.AllocateArray<byte>(ResultSlots * Global.SlotBytes, pinned: true);
     private object?[] _referenceResults = new object?[ResultSlots];
+    private StackShare? _share;
+
+    // Why the frames of a stopped guest are returning. Its caller gets it.
+    private Exception? _halt;
+
+    // Invariant: _floor <= _limit. Below the limit, a guest needs a larger share. Below the floor, it traps.
+    private nuint _floor;
     private nuint _limit;
     private nuint _limitTop;
     private int _interrupt;
@@ -63,6 +71,8 @@ public sealed unsafe class Store : IDisposable
     public int ChildProcessId { get; internal set; }
 
     internal Fuel Fuel { get; }
+
+    internal bool IsHalted => _halt is not null;
 
     /// <summary>Why the guests must stop; null if they may run.</summary>
     internal TrapKind? StopReason => Volatile.Read(ref _interrupt) is var reason and not 0 ? (TrapKind)(reason - 1) : null;
@@ -152,34 +162,87 @@ public sealed unsafe class Store : IDisposable
         _depth++;
     }
 
-    /// <summary>Bytes of stack that the running guests use. For a host function.</summary>
-    internal long StackUsed()
+    /// <summary>Lets the running guest use its stack down to an address. Returns false if that is beyond its own limit.</summary>
+    internal bool TryGrowStack(nuint address)
     {
-        byte here;
-        return _depth == 0 ? 0 : (long)_limitTop - (long)&here;
+        if (address >= _floor)
+        {
+            FitStack(address);
+        }
+
+        return address >= _floor;
     }
 
-    internal void Leave() => _depth--;
+    /// <summary>Gives back the share of the stack from which the guest has returned. For a host function that may wait.</summary>
+    internal void ShrinkStack()
+    {
+        byte here;
+        if (_share is { Bytes: > 0 } && (nuint)(&here) > _limit + StackShare.StepBytes)
+        {
+            FitStack((nuint)(&here));
+        }
+    }
 
-    /// <summary>The trap for a guest that was stopped while it waited for a host function.</summary>
-    internal TrapException StoppedTrap()
+    internal void Leave()
+    {
+        if (--_depth == 0 && _share is { Bytes: > 0 })
+        {
+            FitStack(_limitTop);
+        }
+    }
+
+    /// <summary>Notes why a stopped guest returns. Afterwards, each of its callers sees the stop, because the lock was free.</summary>
+    internal void Halt(Exception reason)
+    {
+        lock (_lock)
+        {
+            Invariant.Check(_interrupt != 0);
+            _halt ??= reason;
+        }
+    }
+
+    /// <summary>Called when a managed guest has returned. The results of a halted one mean nothing.</summary>
+    internal void ThrowIfHalted()
+    {
+        if (_halt is { } reason)
+        {
+            _halt = null;
+            ExceptionDispatchInfo.Throw(reason);
+        }
+    }
+
+    /// <summary>The trap for a stopped guest. By default, it was waiting for a host function.</summary>
+    internal TrapException StoppedTrap(int function = -1, string name = "the program", int offset = 0)
     {
         Invariant.Check(_interrupt != 0);
-        return new TrapException(StopReason!.Value, -1, "the program", 0);
+        var what = StopReason == TrapKind.CallStackExhausted ? "the deepest of too many call stacks on the managed engine" : null;
+        return new TrapException(StopReason!.Value, function, name, offset, what: what);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void Move(int thread, nuint top)
     {
         Invariant.Check(_depth == 0);
+        (_thread, _limitTop, _floor) = (thread, top, GuestThread.Limit(Options.StackBytes));
+        SetLimit(0);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void FitStack(nuint address)
+    {
+        _share ??= new StackShare(Options.StackBytes, () => Stop(TrapKind.CallStackExhausted));
+        _share.Fit((long)_limitTop - (long)address);
+        SetLimit(_share.Bytes);
+    }
+
+    private void SetLimit(long sharedBytes)
+    {
         lock (_lock)
         {
-            _thread = thread;
-            _limitTop = top;
-            _limit = GuestThread.Limit(Options.StackBytes);
-            if (_interrupt == 0)
+            _limit = Math.Max(_floor, _limitTop - StackShare.FreeBytes - (nuint)sharedBytes);
+            foreach (var context in _contexts)
             {
-                _contexts.ForEach(context => context.StackLimit = _limit);
+                context.StackLimit = _interrupt == 0 ? _limit : nuint.MaxValue;
             }
         }
     }
@@ -195,6 +258,7 @@ public sealed unsafe class Store : IDisposable
 
     private void Share(InstanceContext context)
     {
+        context.Store = this;
         context.Results = (byte*)Unsafe.AsPointer(ref _results[0]);
         context.ReferenceResults = _referenceResults;
     }
@@ -208,7 +272,7 @@ public sealed unsafe class Store : IDisposable
                 return;
             }
 
-            Invariant.Check(reason is TrapKind.Interrupted or TrapKind.TimeExhausted);
+            Invariant.Check(reason is TrapKind.Interrupted or TrapKind.TimeExhausted or TrapKind.CallStackExhausted);
             _interrupt = (int)reason + 1;
             foreach (var context in _contexts)
             {

@@ -31,6 +31,7 @@ internal static class SegmentSections
             throw section.Malformed("function and code section have inconsistent lengths");
         }
 
+        var allLocals = 0;
         for (var i = 0; i < count; i++)
         {
             var size = section.U32();
@@ -45,6 +46,12 @@ internal static class SegmentSections
                     ? module.Types[(int)type].Parameters.Length
                     : 0;
             var locals = Locals(ref body, limits, parameters);
+            allLocals += locals.Length;
+            if (allLocals > ModuleLimits.ModuleLocalsMax)
+            {
+                throw body.Limit(nameof(ModuleLimits.ModuleLocalsMax), ModuleLimits.ModuleLocalsMax);
+            }
+
             module.Bodies.Add(new FunctionBody(locals, bytes.Slice(body.Offset, body.Remaining), body.Offset));
         }
     }

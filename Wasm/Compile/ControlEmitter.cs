@@ -272,6 +272,8 @@ internal sealed class ControlEmitter(
 
     private void BranchWithCopies(Block block)
     {
+        // One instruction can have thousands of these.
+        frame.CheckSize();
         if (IsReturn(block))
         {
             calls.ReturnCopy();

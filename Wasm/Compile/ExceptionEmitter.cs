@@ -6,7 +6,14 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>Emits throws and handlers. A handler is ordinary code that compares tags and branches (decision 0419).</summary>
-internal sealed class ExceptionEmitter(ModuleDefinition module, FunctionFrame frame, OperandStack stack, MemoryEmitter memory, int function)
+internal sealed class ExceptionEmitter(
+    ModuleDefinition module,
+    FunctionFrame frame,
+    OperandStack stack,
+    MemoryEmitter memory,
+    StopEmitter stops,
+    int function
+)
 {
     private readonly Stack<Label> _handlers = [];
 
@@ -23,6 +30,7 @@ internal sealed class ExceptionEmitter(ModuleDefinition module, FunctionFrame fr
         var (body, handler, height) = (Il.DefineLabel(), Il.DefineLabel(), stack.Count);
         Il.Emit(OpCodes.Br, body);
         Il.MarkLabel(handler);
+        stops.CheckStop();
         memory.AfterCall();
         foreach (var clause in catches)
         {

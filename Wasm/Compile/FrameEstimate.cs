@@ -45,25 +45,13 @@ internal static class FrameEstimate
         int offset
     )
     {
-        var enough = il.DefineLabel();
-        var probe = il.DeclareLocal(typeof(byte));
-        il.Emit(OpCodes.Ldloca, probe);
-        il.Emit(OpCodes.Conv_U);
+        var (stops, bytes) = (new StopEmitter(new FunctionFrame(il, type, []), function), il.DeclareLocal(typeof(int)));
         il.Emit(OpCodes.Ldsflda, home.DefineField("frame" + inner.Name, typeof(int), FieldAttributes.Static));
         il.Emit(OpCodes.Ldftn, EmitEntry(home, type, inner));
         il.Emit(OpCodes.Ldc_I4, frame);
         il.Emit(OpCodes.Call, typeof(FrameMeter).GetMethod(nameof(FrameMeter.Bytes))!);
-        il.Emit(OpCodes.Sub);
-        il.Emit(OpCodes.Ldarg_0);
-        il.Emit(OpCodes.Volatile);
-        il.Emit(OpCodes.Ldfld, typeof(InstanceContext).GetField(nameof(InstanceContext.StackLimit))!);
-        il.Emit(OpCodes.Bge_Un, enough);
-        il.Emit(OpCodes.Ldarg_0);
-        il.Emit(OpCodes.Ldc_I4, function);
-        il.Emit(OpCodes.Ldc_I4, offset);
-        il.Emit(OpCodes.Call, typeof(Trap).GetMethod(nameof(Trap.Stopped))!);
-        il.Emit(OpCodes.Throw);
-        il.MarkLabel(enough);
+        il.Emit(OpCodes.Stloc, bytes);
+        stops.CheckStack(offset, bytes);
         for (var i = 0; i <= type.Parameters.Length; i++)
         {
             il.Emit(OpCodes.Ldarg, i);
@@ -72,6 +60,7 @@ internal static class FrameEstimate
         il.Emit(OpCodes.Tailcall);
         il.Emit(OpCodes.Call, inner);
         il.Emit(OpCodes.Ret);
+        stops.Finish(type, offset);
     }
 
     /// <summary>Emits a method that calls <paramref name="inner"/> with zeros, for <see cref="FrameMeter"/>.</summary>

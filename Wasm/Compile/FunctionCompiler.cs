@@ -1,5 +1,6 @@
 using System.Reflection.Emit;
 using Wetware.Wasm.Binary;
+using Wetware.Wasm.Validation;
 
 namespace Wetware.Wasm.Compile;
 
@@ -7,7 +8,14 @@ namespace Wetware.Wasm.Compile;
 /// Compiles functions one after another. It reads their instructions and passes each to the emitter for its kind. Unreachable code is
 /// skipped.
 /// </summary>
-internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions options, MethodBuilder[] methods, CatchStubs stubs)
+internal sealed class FunctionCompiler(
+    ModuleDefinition module,
+    CompileOptions options,
+    MethodBuilder[] methods,
+    CatchStubs stubs,
+    JitBudget budget,
+    Deadline deadline
+)
 {
     // RyuJIT compiles larger methods without optimisation (its DEFAULT_MIN_OPTS limits for code size and block count).
     private const int OptimisedIlBytesMax = 60_000;
@@ -27,7 +35,7 @@ internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions o
         var definition = module.Bodies[body];
         var index = module.ImportedFunctions + body;
         var type = module.TypeOf((uint)index);
-        var frame = new FunctionFrame(il, type, definition.Locals);
+        var frame = new FunctionFrame(il, type, definition.Locals) { CheckSize = () => budget.Check(il.ILOffset, definition.Offset) };
         var facts = FunctionFacts.Of(definition, options);
         var emitter = new FunctionEmitter(module, _facts, facts, methods, stubs, frame, index, type);
         method.InitLocals = definition.Locals.Length > ZeroedLocalsMax;
@@ -38,18 +46,13 @@ internal sealed class FunctionCompiler(ModuleDefinition module, CompileOptions o
 
         emitter.Begin(definition.Offset, isLarge || definition.Code.Length > UncheckedCodeBytesMax);
         var reader = new InstructionReader(new ByteReader(definition.Code.Span, definition.Offset), options.Limits);
-        var stops = facts.Calls ? new StopPoints(definition.Code.Span, definition.Offset).Find() : [];
         while (!reader.AtEnd)
         {
             var next = reader.Next();
-            if (stops.TryPeek(out var stop) && stop <= next.Offset)
-            {
-                stops.Dequeue();
-                emitter.CheckStop();
-            }
-
+            deadline.Advance(next.Offset);
             var isFused = next.Opcode is >= Op.I32LtS and <= Op.I32GeU && reader.Rest.Peek() == Op.Select;
             emitter.Step(isFused ? reader.Next() with { Second = (uint)next.Opcode } : next);
+            frame.CheckSize();
         }
 
         emitter.Finish(definition.Offset);

@@ -40,15 +40,20 @@ internal sealed class FunctionEmitter
         _calls = new CallEmitter(module, methods, stubs, frame, _stack, _memory, function, type);
         _plain = new PlainEmitter(module, frame, _stack, _memory, function);
         _stops = new StopEmitter(frame, function);
-        _exceptions = new ExceptionEmitter(module, frame, _stack, _memory, function);
+        _exceptions = new ExceptionEmitter(module, frame, _stack, _memory, _stops, function);
         _control = new ControlEmitter(module, frame, _stack, _memory, _calls, _stops, _exceptions);
     }
 
     public void Begin(int offset, bool isLong)
     {
-        if (isLong || _facts.Calls || _facts.Loops)
+        if (_facts.Calls)
         {
-            _stops.CheckStack();
+            _stops.CheckStack(offset);
+        }
+        else if (isLong || _facts.Loops)
+        {
+            // The last frame fits into the head-room.
+            _stops.CheckStop();
         }
 
         _frame.ReadyZeros(_facts.HiddenZeros);
@@ -79,22 +84,10 @@ internal sealed class FunctionEmitter
         }
     }
 
-    /// <summary>Emits the check at one of the <see cref="StopPoints"/>.</summary>
-    public void CheckStop()
-    {
-        if (_control.IsReachable)
-        {
-            _stack.Slots.SpillAll();
-            var next = _frame.Il.DefineLabel();
-            _stops.Repeat(next);
-            _frame.Il.MarkLabel(next);
-        }
-    }
-
     public void Finish(int offset)
     {
         Invariant.Check(_control.IsFinished);
-        _stops.Finish(offset);
+        _stops.Finish(_type, offset);
     }
 
     private void Emit(in Instruction instruction)
@@ -103,6 +96,11 @@ internal sealed class FunctionEmitter
         {
             case Op.Call or Op.CallIndirect:
                 _calls.Call(instruction, _exceptions.Handler);
+                CheckStop();
+                break;
+            case Op.MemoryGrow or (>= Op.MemoryInit and <= Op.TableFill):
+                _plain.Emit(instruction);
+                CheckStop();
                 break;
             case <= Op.ReturnCallIndirect or Op.TryTable:
                 _control.Emit(instruction);
@@ -114,6 +112,12 @@ internal sealed class FunctionEmitter
                 _plain.Emit(instruction);
                 break;
         }
+    }
+
+    private void CheckStop()
+    {
+        _stack.Slots.SpillFrom(0);
+        _stops.CheckStop();
     }
 
     private void Variable(in Instruction instruction)

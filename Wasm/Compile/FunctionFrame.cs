@@ -40,6 +40,9 @@ internal sealed class FunctionFrame
 
     public ILGenerator Il { get; }
 
+    /// <summary>Refuses the module if its code has become too large.</summary>
+    public Action CheckSize { get; init; } = static () => { };
+
     public ValType[] LocalTypes { get; }
 
     public void LoadLocal(int index)

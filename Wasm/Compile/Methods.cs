@@ -10,7 +10,8 @@ internal static class Methods
     public static readonly MethodInfo Shuffle = Of(typeof(Runtime.Simd.SimdLanes), nameof(Runtime.Simd.SimdLanes.Shuffle));
     public static readonly MethodInfo OpaqueSingle = Of(typeof(Floats), nameof(Floats.Opaque), typeof(int));
     public static readonly MethodInfo OpaqueDouble = Of(typeof(Floats), nameof(Floats.Opaque), typeof(long));
-    public static readonly MethodInfo Stopped = Of(typeof(Trap), nameof(Trap.Stopped));
+    public static readonly MethodInfo Deepen = Of(typeof(Trap), nameof(Trap.Deepen));
+    public static readonly MethodInfo Halt = Of(typeof(Trap), nameof(Trap.Halt));
     public static readonly MethodInfo Unreachable = Of(typeof(Trap), nameof(Trap.Unreachable));
     public static readonly MethodInfo Burn = Of(typeof(Arithmetic), nameof(Arithmetic.Burn));
     public static readonly MethodInfo Callee = Of(typeof(Arithmetic), nameof(Arithmetic.Callee));

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
 using Wetware.Wasm.Binary;
 using Wetware.Wasm.Runtime;
 using Wetware.Wasm.Validation;
@@ -17,11 +18,14 @@ internal sealed class ModuleCompiler
     private readonly CompileOptions _options;
     private readonly TypeBuilder _type;
     private readonly MethodBuilder[] _methods;
+    private readonly JitBudget _budget;
+    private readonly List<(MethodBuilder Method, int Offset)> _costly = [];
 
     private ModuleCompiler(ModuleDefinition module, CompileOptions options)
     {
         _module = module;
         _options = options;
+        _budget = new JitBudget(options.Limits.CompileBytesMax);
         _type = StubAssembly
             .NewModule("Wetware.Wasm.Guest", options.Tiered ? AssemblyBuilderAccess.Run : AssemblyBuilderAccess.RunAndCollect)
             .DefineType("Guest", TypeAttributes.Public | TypeAttributes.Sealed | TypeAttributes.Abstract);
@@ -36,11 +40,14 @@ internal sealed class ModuleCompiler
     {
         for (var i = _module.ImportedFunctions; i < _methods.Length; i++)
         {
+            // Many functions can share a type with a thousand parameters.
+            _budget.Add(1, _module.TypeOf((uint)i).Parameters.Length);
+            _budget.Check(0, _module.Bodies[i - _module.ImportedFunctions].Offset);
             _methods[i] = Define(string.Create(CultureInfo.InvariantCulture, $"{GuestTrace.MethodPrefix}{i}"), _module.TypeOf((uint)i));
         }
 
         var unoptimised = new List<int>();
-        var compiler = new FunctionCompiler(_module, _options, _methods, new CatchStubs(_type));
+        var compiler = new FunctionCompiler(_module, _options, _methods, new CatchStubs(_type), _budget, deadline);
         for (var i = 0; i < _module.Bodies.Count; i++)
         {
             deadline.Check(_module.Bodies[i].Offset);
@@ -59,7 +66,25 @@ internal sealed class ModuleCompiler
             results = Math.Max(results, type.Results.Length);
         }
 
-        return new ModuleCode(_type.CreateType(), _methods.Length, results, entries, invokers, unoptimised);
+        var code = _type.CreateType();
+        CompileCostly(code.Module, deadline);
+        return new ModuleCode(code, _methods.Length, results, entries, invokers, unoptimised) { IlBytes = _budget.IlBytes };
+    }
+
+    private void CompileCostly(Module home, Deadline deadline)
+    {
+        foreach (var (method, offset) in _costly)
+        {
+            deadline.Check(offset);
+            try
+            {
+                RuntimeHelpers.PrepareMethod(home.ResolveMethod(method.MetadataToken)!.MethodHandle);
+            }
+            catch (Exception refused) when (refused is InvalidProgramException or OutOfMemoryException)
+            {
+                throw new ModuleException(ModuleFault.LimitExceeded, offset, "a function is too complex for the JIT");
+            }
+        }
     }
 
     private MethodBuilder Define(string name, FunctionType type) =>
@@ -83,7 +108,13 @@ internal sealed class ModuleCompiler
             method = inner;
         }
 
-        return compiler.Compile(body, method, isLarge: frame > FrameEstimate.UncheckedBytesMax);
+        var isOptimised = compiler.Compile(body, method, isLarge: frame > FrameEstimate.UncheckedBytesMax);
+        if (!_budget.Add(method.GetILGenerator().ILOffset, _module.Bodies[body].Locals.Length) && !_options.Tiered)
+        {
+            _costly.Add((method, _module.Bodies[body].Offset));
+        }
+
+        return isOptimised;
     }
 
     private List<int> References()
@@ -142,6 +173,8 @@ internal sealed class ModuleCompiler
             {
                 var name = "invoke" + names.Count.ToString(CultureInfo.InvariantCulture);
                 InvokerEmitter.Emit(_type, name, type);
+                _budget.Add(1, type.Parameters.Length + type.Results.Length);
+                _budget.Check(0, 0);
                 names.Add(type, name);
             }
         }

@@ -4,7 +4,10 @@ using Wetware.Wasm.Runtime;
 
 namespace Wetware.Wasm.Compile;
 
-/// <summary>Emits the checks that end a guest when it is stopped or has used its stack, and the code at which they end it.</summary>
+/// <summary>
+/// Emits the checks that end a guest when it is stopped or has used its stack. A stopped function returns zeros. Each call is followed by a
+/// check, so no instruction sees them (decision 0424).
+/// </summary>
 internal sealed class StopEmitter(FunctionFrame frame, int function)
 {
     private static readonly FieldInfo StackLimit = typeof(InstanceContext).GetField(nameof(InstanceContext.StackLimit))!;
@@ -16,16 +19,36 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
     private ILGenerator Il => frame.Il;
 
     /// <summary>Emits the check at the start of a function. It also ends a stopped guest, whose stack limit has been raised.</summary>
-    public void CheckStack()
+    /// <param name="offset">Where the function starts.</param>
+    /// <param name="further">The bytes that must fit below the frame; null for none.</param>
+    public void CheckStack(int offset, LocalBuilder? further = null)
     {
-        var probe = Il.DeclareLocal(typeof(byte));
-        Il.Emit(OpCodes.Ldloca, probe);
-        Il.Emit(OpCodes.Conv_U);
-        frame.Context();
-        Il.Emit(OpCodes.Volatile);
-        Il.Emit(OpCodes.Ldfld, StackLimit);
-        Il.Emit(OpCodes.Blt_Un, _stopped);
-        _isUsed = true;
+        var (probe, enough) = (Il.DeclareLocal(typeof(byte)), Il.DefineLabel());
+        Address();
+        Load(StackLimit);
+        Il.Emit(OpCodes.Bge_Un, enough);
+        Address();
+        Call(Methods.Deepen, offset);
+        Il.Emit(OpCodes.Brfalse, _stopped);
+        Il.MarkLabel(enough);
+
+        void Address()
+        {
+            Il.Emit(OpCodes.Ldloca, probe);
+            Il.Emit(OpCodes.Conv_U);
+            if (further is not null)
+            {
+                Il.Emit(OpCodes.Ldloc, further);
+                Il.Emit(OpCodes.Sub);
+            }
+        }
+    }
+
+    /// <summary>Emits a check for a stop. The IL stack must be empty.</summary>
+    public void CheckStop()
+    {
+        Load(Interrupt);
+        Il.Emit(OpCodes.Brtrue, _stopped);
     }
 
     /// <summary>
@@ -34,29 +57,51 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
     /// </summary>
     public void Repeat(Label head)
     {
-        frame.Context();
-        Il.Emit(OpCodes.Volatile);
-        Il.Emit(OpCodes.Ldfld, Interrupt);
+        Load(Interrupt);
         Il.Emit(OpCodes.Brfalse, head);
         Il.Emit(OpCodes.Br, _stopped);
-        _isUsed = true;
     }
 
-    public void Finish(int offset)
+    public void Finish(FunctionType type, int offset)
     {
-        if (_isUsed)
+        if (!_isUsed)
         {
-            Il.MarkLabel(_stopped);
-            Throw(Methods.Stopped, offset);
+            return;
         }
+
+        Il.MarkLabel(_stopped);
+        Call(Methods.Halt, offset);
+
+        // The call must not become a jump, because it measures the frame.
+        Load(Interrupt);
+        Il.Emit(OpCodes.Pop);
+        if (type.Results is [var first, ..])
+        {
+            frame.Constant(new Operand(first, OperandKind.Constant));
+        }
+
+        Il.Emit(OpCodes.Ret);
     }
 
     public void Throw(MethodInfo method, int offset)
+    {
+        Call(method, offset);
+        Il.Emit(OpCodes.Throw);
+    }
+
+    private void Call(MethodInfo method, int offset)
     {
         frame.Context();
         frame.Int(function);
         frame.Int(offset);
         Il.Emit(OpCodes.Call, method);
-        Il.Emit(OpCodes.Throw);
+    }
+
+    private void Load(FieldInfo field)
+    {
+        frame.Context();
+        Il.Emit(OpCodes.Volatile);
+        Il.Emit(OpCodes.Ldfld, field);
+        _isUsed = true;
     }
 }

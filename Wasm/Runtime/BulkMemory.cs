@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Runtime;
 
-/// <summary>The memory.* instructions. Long copies are split into parts, so that an interrupted guest stops soon.</summary>
+/// <summary>The memory.* instructions. Long copies are split into parts, and a stopped guest leaves out the rest.</summary>
 internal static unsafe class BulkMemory
 {
     // At 5 GB/s, a part takes 1 ms. Stopping a guest may take 10 ms.
@@ -42,7 +42,10 @@ internal static unsafe class BulkMemory
             new Span<byte>(at, (int)PieceBytes).Fill((byte)value);
             at += PieceBytes;
             count -= PieceBytes;
-            Pause(context, function, offset);
+            if (Volatile.Read(ref context.Interrupt) != 0)
+            {
+                return;
+            }
         }
 
         new Span<byte>(at, (int)count).Fill((byte)value);
@@ -58,7 +61,10 @@ internal static unsafe class BulkMemory
             for (; count > PieceBytes; count -= PieceBytes, target += PieceBytes, source += PieceBytes)
             {
                 Buffer.MemoryCopy(source, target, PieceBytes, PieceBytes);
-                Pause(context, function, offset);
+                if (Volatile.Read(ref context.Interrupt) != 0)
+                {
+                    return;
+                }
             }
         }
         else
@@ -67,7 +73,10 @@ internal static unsafe class BulkMemory
             for (; count > PieceBytes; count -= PieceBytes)
             {
                 Buffer.MemoryCopy(source + count - PieceBytes, target + count - PieceBytes, PieceBytes, PieceBytes);
-                Pause(context, function, offset);
+                if (Volatile.Read(ref context.Interrupt) != 0)
+                {
+                    return;
+                }
             }
         }
 
@@ -79,12 +88,4 @@ internal static unsafe class BulkMemory
         context.Memories[memory] is var target && start + count <= (ulong)target.Length
             ? target.Base + start
             : throw Trap.Make(TrapKind.MemoryOutOfBounds, context, function, offset);
-
-    private static void Pause(InstanceContext context, int function, int offset)
-    {
-        if (Volatile.Read(ref context.Interrupt) != 0)
-        {
-            throw Trap.Stopped(context, function, offset);
-        }
-    }
 }

@@ -56,6 +56,7 @@ internal static class ExportStub
         il.BeginFinallyBlock();
         Store(il, nameof(Wasm.Store.Leave));
         il.EndExceptionBlock();
+        Store(il, nameof(Wasm.Store.ThrowIfHalted));
         if (returned is not null)
         {
             il.Emit(OpCodes.Ldloc, returned);

@@ -4,7 +4,7 @@ namespace Wetware.Wasm.Runtime;
 
 /// <summary>
 /// Measures the frame of a large function, whose estimate can be a thousand times too high. It enters the function on a thread with
-/// room for the estimate, as a stopped guest. The function traps before its first instruction, and the trap notes the depth of the stack.
+/// room for the estimate, as a stopped guest. The function returns before its first instruction, and notes the depth of the stack.
 /// The JIT compiles a guest's function only once, so the frame stays as measured.
 /// </summary>
 internal static unsafe class FrameMeter
@@ -28,15 +28,15 @@ internal static unsafe class FrameMeter
     private static int? Enter(nint entry)
     {
         byte here;
-        var context = new InstanceContext();
+        var context = new InstanceContext { Interrupt = 1 };
         try
         {
             ((delegate* <InstanceContext, void>)entry)(context);
-            return null;
+            return (int)((nuint)(&here) - context.StoppedAt);
         }
-        catch (Exception stopped) when (stopped is TrapException or InvalidProgramException or OutOfMemoryException)
+        catch (Exception refused) when (refused is InvalidProgramException or OutOfMemoryException)
         {
-            return stopped is TrapException ? (int)((nuint)(&here) - context.StoppedAt) : null;
+            return null;
         }
     }
 }

@@ -64,6 +64,12 @@ internal sealed class HostThunk
             typeof(HostFunctionException).GetMethod(nameof(HostFunctionException.Wrap), BindingFlags.Static | BindingFlags.NonPublic)!
         );
         il.Emit(OpCodes.Throw);
+        il.BeginExceptFilterBlock();
+        il.Emit(OpCodes.Ldarg_0);
+        il.Emit(OpCodes.Call, typeof(Trap).GetMethod(nameof(Trap.Defers))!);
+        il.BeginCatchBlock(null);
+        il.Emit(OpCodes.Ldarg_0);
+        il.Emit(OpCodes.Call, typeof(Trap).GetMethod(nameof(Trap.Defer))!);
         il.EndExceptionBlock();
         if (returned is not null)
         {

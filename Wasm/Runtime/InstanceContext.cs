@@ -75,6 +75,9 @@ internal unsafe class InstanceContext
     /// <summary>The instance of this context; null for a host function's.</summary>
     public Instance? Instance;
 
+    /// <summary>Null while a frame is measured.</summary>
+    public Store? Store;
+
     /// <summary>The depth of the stack when the guest was last stopped.</summary>
     public nuint StoppedAt;
 

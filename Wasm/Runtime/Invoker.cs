@@ -47,6 +47,7 @@ internal static class Invoker
             store.Leave();
         }
 
+        store.ThrowIfHalted();
         return results;
     }
 }

@@ -37,6 +37,9 @@ internal sealed unsafe class ModuleCode
     /// <summary>The largest number of results of a function type in the module.</summary>
     public int ResultsMax { get; }
 
+    /// <summary>The size of the functions in bytes of IL.</summary>
+    public long IlBytes { get; init; }
+
     /// <summary>Functions too large to be optimised.</summary>
     public List<int> Unoptimised { get; }
 

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// The methods that emitted code calls to trap. They take the running instance, the function's index and the instruction's offset. Each
-/// returns the exception. The caller throws it, so that the JIT knows the path as cold and saves no registers for it.
+/// The methods that emitted code calls to trap. They take the running instance, the function's index and the instruction's offset. Most
+/// return the exception. The caller throws it, so that the JIT knows the path as cold and saves no registers for it.
 /// </summary>
 internal static class Trap
 {
@@ -13,18 +13,30 @@ internal static class Trap
     public static Exception Unreachable(InstanceContext context, int function, int offset) =>
         Make(TrapKind.Unreachable, context, function, offset);
 
-    /// <summary>
-    /// Called when a function start exceeded the stack limit, or a loop found the interrupt flag. Returns the exception for the actual
-    /// reason.
-    /// </summary>
+    /// <summary>Called when a frame reaches below the stack limit. Returns false if the guest is stopped, and must return.</summary>
+    /// <exception cref="TrapException">The guest has used its whole stack.</exception>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static unsafe Exception Stopped(InstanceContext context, int function, int offset)
+    public static bool Deepen(nuint address, InstanceContext context, int function, int offset) =>
+        Volatile.Read(ref context.Interrupt) != 0 || context.Store!.TryGrowStack(address)
+            ? Volatile.Read(ref context.Interrupt) == 0
+            : throw Make(TrapKind.CallStackExhausted, context, function, offset);
+
+    /// <summary>Called by each frame of a stopped guest before it returns. An exception would take microseconds for each.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static unsafe void Halt(InstanceContext context, int function, int offset)
     {
         byte here;
         context.StoppedAt = (nuint)(&here);
-        var reason = Volatile.Read(ref context.Interrupt);
-        return Make(reason == 0 ? TrapKind.CallStackExhausted : (TrapKind)(reason - 1), context, function, offset);
+        if (context.Store is { IsHalted: false } store)
+        {
+            store.Halt(store.StoppedTrap(function, context.Instance!.Module.NameOf(function), offset));
+        }
     }
+
+    /// <summary>The filter around a host function. The exception of a stopped guest's call waits while its frames return.</summary>
+    public static bool Defers(object thrown, InstanceContext context) => thrown is Exception && context.Store?.StopReason is not null;
+
+    public static void Defer(object thrown, InstanceContext context) => context.Store!.Halt((Exception)thrown);
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static TrapException Make(TrapKind kind, InstanceContext? context, int function, int offset) =>

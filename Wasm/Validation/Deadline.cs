@@ -4,14 +4,28 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasm.Validation;
 
 /// <summary>Rejects a module whose compilation uses the processor for longer than <see cref="ModuleLimits.CompileTimeMax"/>.</summary>
-internal readonly struct Deadline(TimeSpan allowed, CancellationToken cancellationToken = default)
+internal sealed class Deadline(TimeSpan allowed, CancellationToken cancellationToken = default)
 {
+    // Bytes of code between two checks. The slowest take about 10 us each.
+    private const int StepBytes = 1 << 10;
+
     private readonly long _began = Stopwatch.GetTimestamp();
     private readonly TimeSpan _used = HostThread.ProcessorTime;
+    private int _checked;
+
+    /// <summary>Like <see cref="Check"/>, but cheap enough for each instruction.</summary>
+    public void Advance(int offset)
+    {
+        if (offset - _checked >= StepBytes)
+        {
+            Check(offset);
+        }
+    }
 
     /// <param name="offset">How far the compiler has come.</param>
     public void Check(int offset)
     {
+        _checked = offset;
         cancellationToken.ThrowIfCancellationRequested();
 
         // The wall clock is cheaper to read, and never behind.

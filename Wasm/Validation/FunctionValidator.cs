@@ -9,15 +9,17 @@ internal sealed class FunctionValidator
 {
     private readonly ModuleDefinition _module;
     private readonly ModuleLimits _limits;
+    private readonly Deadline _deadline;
     private readonly TypeStack _stack;
     private readonly InstructionValidator _rest;
     private ValType[] _locals = [];
     private FunctionType _type = new([], []);
 
-    public FunctionValidator(ModuleDefinition module, ModuleLimits limits)
+    public FunctionValidator(ModuleDefinition module, ModuleLimits limits, Deadline deadline)
     {
         _module = module;
         _limits = limits;
+        _deadline = deadline;
         _stack = new TypeStack(limits);
         _rest = new InstructionValidator(module, _stack);
     }
@@ -52,6 +54,7 @@ internal sealed class FunctionValidator
         {
             var instruction = reader.Next();
             _stack.Offset = instruction.Offset;
+            _deadline.Advance(instruction.Offset);
             Step(instruction);
         }
 

@@ -17,7 +17,7 @@ internal static class ModuleValidator
         Exports(module);
         Segments(module, limits.Version3 ? module.Globals.Count : module.ImportedGlobals);
         Start(module);
-        var functions = new FunctionValidator(module, limits);
+        var functions = new FunctionValidator(module, limits, deadline);
         for (var i = 0; i < module.Bodies.Count; i++)
         {
             deadline.Check(module.Bodies[i].Offset);

@@ -86,7 +86,7 @@ internal sealed class PollFunctions(DescriptorTable descriptors, Clocks clocks)
 
     private int Wait(IInstance guest, byte[] wanted, Span<byte> happened, SemaphoreSlim changed)
     {
-        using var deep = new DeepWait(guest);
+        guest.Store.ShrinkStack();
         var began = clocks.Time.GetTimestamp();
         var deadlines = Deadlines(wanted);
         while (true)

@@ -52,7 +52,7 @@ internal sealed class TransferFunctions(DescriptorTable descriptors)
             return Errno.Inval;
         }
 
-        using var deep = new DeepWait(guest);
+        guest.Store.ShrinkStack();
         var total = 0;
         for (var i = 0; i < count; i++)
         {

@@ -10,6 +10,12 @@ namespace Wetware.Bench.Wasm;
 /// <summary>Measures both ends of a life: a new instance, and the time from a kill to the report of the end.</summary>
 internal static class LifeBench
 {
+    // A program that calls itself 20,000 times, and then spins.
+    private static readonly byte[] s_deep = Convert.FromHexString(
+        "0061736d0100000001080260000060017f000303020001070a01065f73746172740000"
+            + "0a1f02080041a09c0110010b140020000440200041016b10010503400c000b0b0b"
+    );
+
     public static int Instances(bool smoke)
     {
         using var wasi = new WasiProcess(new WasiOptions());
@@ -56,7 +62,14 @@ internal static class LifeBench
             }
         );
         var failed = 0;
-        foreach (var (name, program) in new[] { ("spins", FairnessBench.Spin), ("waits", WaitingBench.Wait) })
+        foreach (
+            var (name, program) in new[]
+            {
+                ("spins", FairnessBench.Spin),
+                ("spins 20,000 calls deep", s_deep),
+                ("waits", WaitingBench.Wait),
+            }
+        )
         {
             var times = new double[count];
             for (var i = 0; i < count; i++)

@@ -77,7 +77,10 @@ internal static class Submission
         Require(task.Call is null || task.Arguments.Count == 0, "a task has either arg or difficulty");
         Require(
             task.Call is null
-                || (!IsComponent(program) && CompiledModule.Compile(program).TypeOf(TaskCall.Function) is { Parameters.Length: 2 }),
+                || (
+                    !IsComponent(program)
+                    && CompiledModule.Validate(program).GetValueOrDefault(TaskCall.Function) is { Parameters.Length: 2 }
+                ),
             "with difficulty, the module must export run(input, difficulty)"
         );
         RequireRoom(task.Input.Length <= Limits.InputBytesMax, $"input is at most {Limits.InputBytesMax} bytes");

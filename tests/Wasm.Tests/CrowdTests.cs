@@ -37,25 +37,44 @@ public class CrowdTests
     }
 
     [Fact]
-    public void Deep_stacks_of_the_managed_engine_wait_within_a_common_budget()
+    public void When_managed_guests_have_too_much_stack_the_deepest_ends_and_modest_ones_go_on()
     {
-        const string Text = """
-            (import "wasi_snapshot_preview1" "fd_write" (func (param i32 i32 i32 i32) (result i32))) (memory (export "memory") 1)
-            (func $go (export "go") (param i32) (result i32)
-              (if (result i32) (local.get 0)
-                (then (i32.clz (call $go (i32.sub (local.get 0) (i32.const 1)))))
-                (else (call 0 (i32.const 1) (i32.const 0) (i32.const 0) (i32.const 0)))))
-            """;
-        using var store = new Store();
-        using var wasi = new Wasi.WasiProcess(new());
-        var instance = CompiledModule.Compile(Wat.Bytes(Text)).Instantiate(store, wasi.Define(new Imports()));
-        using (new Wasi.DeepWait(stackBytes: 64 << 20))
-        {
-            instance.Call("go", Value.From(10));
-            Assert.Equal(TrapKind.CallStackExhausted, Guests.TrapOf(() => instance.Call("go", Value.From(2000))));
-        }
+        const int Count = 16;
+        var module = CompiledModule.Compile(Wat.Bytes(Guests.Descent("(call $host)")));
+        var ends = new TrapKind[Count];
+        var stores = Array.ConvertAll(ends, static _ => new Store());
+        var threads = Enumerable.Range(0, Count).Select(i => Descend(i, i is 0 or Count - 1 ? 1_000 : 15_000)).ToList();
+        Array.ForEach(stores, static store => store.Interrupt());
+        threads.ForEach(static thread => thread.Join());
+        Assert.Equal((TrapKind.Interrupted, TrapKind.Interrupted), (ends[0], ends[^1]));
+        Assert.InRange(ends.Count(static end => end == TrapKind.CallStackExhausted), 1, Count - 5);
 
-        instance.Call("go", Value.From(2000));
+        // They have given everything back.
+        var all = new Runtime.StackShare(0, static () => Assert.Fail("evicted"));
+        all.Fit(4 << 20);
+        all.Fit(0);
+
+        Thread Descend(int i, int depth)
+        {
+            var arrived = new TaskCompletionSource();
+            var instance = module.Instantiate(stores[i], new Imports().Function("h", "f", Wait));
+            var thread = GuestThread.Create(Run, StoreOptions.Default);
+            thread.Start();
+            arrived.Task.Wait();
+            return thread;
+
+            void Wait()
+            {
+                arrived.SetResult();
+                stores[i].Stopping.WaitHandle.WaitOne();
+            }
+
+            void Run()
+            {
+                ends[i] = Guests.TrapOf(() => instance.Call("go", Value.From(depth)));
+                arrived.TrySetResult();
+            }
+        }
     }
 
     private static int Mappings() => File.ReadLines("/proc/self/maps").Count();

@@ -59,6 +59,15 @@ internal static class Guests
         return module.ToArray();
     }
 
+    /// <summary>The text of a module whose go(n) runs some code n calls deep. On the way back, it sets its first byte.</summary>
+    public static string Descent(string bottom) =>
+        $"""
+            (import "h" "f" (func $host)) (memory (export "memory") 1) (tag $t) (table funcref (elem $host))
+            (func $go (export "go") (param i32)
+              (if (local.get 0) (then (call $go (i32.sub (local.get 0) (i32.const 1)))) (else {bottom}))
+              (i32.store8 (i32.const 0) (i32.const 1)))
+            """;
+
     public static Instance Instantiate(
         byte[] bytes,
         StoreOptions? options = null,

@@ -47,6 +47,27 @@ public class InterruptTests
         Assert.Equal(TrapKind.Interrupted, kind);
     }
 
+    [Theory]
+    [InlineData("(call $host)", false)]
+    [InlineData("(call $host)", true)]
+    [InlineData("(return_call $host)", true)]
+    [InlineData("(call_indirect (i32.const 0))", false)]
+    [InlineData("(block (try_table (catch_all 0) (call $host)))", true)]
+    public void A_stopped_guest_leaves_its_frames_without_an_effect_and_without_unwinding(string bottom, bool hostThrows)
+    {
+        var instance = Guests.Instantiate(Wat.Bytes(Guests.Descent(bottom)), imports: new Imports().Function("h", "f", Stop));
+        var end = Assert.ThrowsAny<Exception>(() => instance.Function<Action<int>>("go")!(1_000));
+        Assert.True(hostThrows ? end is OperationCanceledException : end is TrapException { Kind: TrapKind.Interrupted });
+        Assert.InRange(new StackTrace(end).FrameCount, 1, 50);
+        Assert.True(instance.TrySpan(0, 1, out var first) && first[0] == 0);
+
+        void Stop(IInstance guest)
+        {
+            guest.Store.Interrupt();
+            (hostThrows ? guest.Store.Stopping : default).ThrowIfCancellationRequested();
+        }
+    }
+
     [Fact]
     public void Code_is_unloaded_with_its_last_instance()
     {

@@ -72,8 +72,8 @@ public sealed record ProcessOptions
     [Setting("Processor time to compile one program.", Min = "100ms")]
     public TimeSpan CompileTimeMax { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>Bytes of memory to compile one program with Wasmtime. A small machine allows less.</summary>
-    [Setting("Memory to compile one program with Wasmtime. A small machine allows less.", Min = "128MiB")]
+    /// <summary>Bytes of memory to compile one program. A small machine allows less.</summary>
+    [Setting("Memory to compile one program. A small machine allows less.", Min = "128MiB")]
     public long CompileBytesMax { get; init; } = 2L << 30;
 
     /// <summary>Bytes of bytecode that the node caches. The least recently used bytecode is removed.</summary>

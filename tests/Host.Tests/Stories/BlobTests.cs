@@ -112,7 +112,13 @@ public class BlobTests
     {
         var tree = TreeBlock.Encode([.. Enumerable.Repeat(new BlobLink(Cid.Of([1]), size, size), links)]);
         await Assert.ThrowsAsync<WetwareException>(() =>
-            BlobTree.ReadAsync(Cid.Of(tree, isTree: true), (cid, _, _) => Task.FromResult(cid.IsTree ? tree : [1]), Stream.Null, null, default)
+            BlobTree.ReadAsync(
+                Cid.Of(tree, isTree: true),
+                (cid, _, _) => Task.FromResult(cid.IsTree ? tree : [1]),
+                Stream.Null,
+                null,
+                default
+            )
         );
         Assert.All(Enumerable.Range(0, tree.Length), length =>
             Assert.Throws<WetwareException>(() => TreeBlock.Decode(tree.AsSpan(0, length)))

@@ -1,10 +1,11 @@
 using Wetware.Core;
+using Wetware.Wasm.Binary;
 
-namespace Wetware.Wasm.Binary;
+namespace Wetware.Wasmtime;
 
 /// <summary>
-/// Finds where a function needs further checks for a stop. Engines check at entries and loops, but the way back from a deep recursion has
-/// neither. So this bounds each path from a call to the next check. It reads valid code of WebAssembly 3.0.
+/// Finds where a function needs further checks for a stop. Wasmtime checks at entries and loops, but the way back from a deep recursion
+/// has neither. So this bounds each path from a call to the next check. It reads valid code of WebAssembly 3.0.
 /// </summary>
 internal ref struct StopPoints(ReadOnlySpan<byte> code, int offset)
 {
@@ -54,7 +55,6 @@ internal ref struct StopPoints(ReadOnlySpan<byte> code, int offset)
                     Branch(Distance);
                 }
 
-                // The managed engine checks only when a loop repeats, so its start does not count as a check.
                 _labels.Add(opcode == Op.If ? _distance : Checked);
                 break;
             case Op.Else:
