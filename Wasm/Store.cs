@@ -35,6 +35,7 @@ public sealed unsafe class Store : IDisposable
     private nuint _limit;
     private nuint _limitTop;
     private int _interrupt;
+    private volatile bool _isPreempted;
     private int _thread;
     private int _depth;
 
@@ -69,6 +70,9 @@ public sealed unsafe class Store : IDisposable
 
     /// <summary>The id of the child process in which a component of the store runs now; 0 for none. Any thread can read it.</summary>
     public int ChildProcessId { get; internal set; }
+
+    /// <summary>Makes the guests of another engine call <see cref="Yield"/>.</summary>
+    internal Action? Preempting { get; set; }
 
     internal Fuel Fuel { get; }
 
@@ -121,8 +125,7 @@ public sealed unsafe class Store : IDisposable
             Invariant.Check(results <= _referenceResults.Length && results * Global.SlotBytes <= _results.Length);
             Share(context);
             context.Fuel = Fuel;
-            context.StackLimit = _interrupt == 0 ? _limit : nuint.MaxValue;
-            context.Interrupt = _interrupt;
+            Signal(context);
         }
     }
 
@@ -153,6 +156,8 @@ public sealed unsafe class Store : IDisposable
             {
                 Move(thread, top);
             }
+
+            Options.Turns?.Enter(this, isBusy: false);
         }
         else if (_thread != thread)
         {
@@ -160,6 +165,31 @@ public sealed unsafe class Store : IDisposable
         }
 
         _depth++;
+    }
+
+    /// <summary>Tells the guest whether it has lost its turn. Called under the lock of the turns.</summary>
+    internal void SetPreempted(bool isPreempted)
+    {
+        if (_isPreempted != isPreempted)
+        {
+            lock (_lock)
+            {
+                _isPreempted = isPreempted;
+                _contexts.ForEach(Signal);
+                (isPreempted ? Preempting : null)?.Invoke();
+            }
+        }
+    }
+
+    /// <summary>Waits for the next turn if the guest has lost its own. Returns false if it is stopped.</summary>
+    internal bool Yield()
+    {
+        if (_isPreempted)
+        {
+            Options.Turns!.Enter(this, isBusy: true);
+        }
+
+        return StopReason is null;
     }
 
     /// <summary>Lets the running guest use its stack down to an address. Returns false if that is beyond its own limit.</summary>
@@ -185,7 +215,13 @@ public sealed unsafe class Store : IDisposable
 
     internal void Leave()
     {
-        if (--_depth == 0 && _share is { Bytes: > 0 })
+        if (--_depth > 0)
+        {
+            return;
+        }
+
+        Options.Turns?.Leave(this);
+        if (_share is { Bytes: > 0 })
         {
             FitStack(_limitTop);
         }
@@ -242,7 +278,7 @@ public sealed unsafe class Store : IDisposable
             _limit = Math.Max(_floor, _limitTop - StackShare.FreeBytes - (nuint)sharedBytes);
             foreach (var context in _contexts)
             {
-                context.StackLimit = _interrupt == 0 ? _limit : nuint.MaxValue;
+                Signal(context);
             }
         }
     }
@@ -263,6 +299,15 @@ public sealed unsafe class Store : IDisposable
         context.ReferenceResults = _referenceResults;
     }
 
+    /// <summary>Writes what the checks of a managed guest read.</summary>
+    private void Signal(InstanceContext context)
+    {
+        var mustYield = _interrupt != 0 || _isPreempted;
+        Volatile.Write(ref context.Interrupt, _interrupt);
+        Volatile.Write(ref context.MustYield, mustYield);
+        Volatile.Write(ref context.StackLimit, mustYield ? nuint.MaxValue : _limit);
+    }
+
     private void Stop(TrapKind reason)
     {
         lock (_lock)
@@ -274,11 +319,7 @@ public sealed unsafe class Store : IDisposable
 
             Invariant.Check(reason is TrapKind.Interrupted or TrapKind.TimeExhausted or TrapKind.CallStackExhausted);
             _interrupt = (int)reason + 1;
-            foreach (var context in _contexts)
-            {
-                Volatile.Write(ref context.Interrupt, _interrupt);
-                Volatile.Write(ref context.StackLimit, nuint.MaxValue);
-            }
+            _contexts.ForEach(Signal);
         }
 
         _stopping.Cancel();

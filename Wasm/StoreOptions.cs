@@ -38,6 +38,9 @@ public sealed record StoreOptions
     /// <summary>The clock for <see cref="WallTimeMax"/>.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
+    /// <summary>The turns that the store shares with others; null to run at any time.</summary>
+    public GuestTurns? Turns { get; init; }
+
     internal void Validate()
     {
         Invariant.Check(MemoryPagesMax <= ModuleLimits.MemoryPagesCeiling && InstancesMax > 0);

@@ -13,6 +13,9 @@ internal sealed class Interrupter(nint engine)
     /// <summary>The guest must look at its store after this, so that either it or the interrupter sees the other.</summary>
     public void Enter() => Interlocked.Increment(ref _calls);
 
+    /// <summary>A guest can miss this, but then sees the preemption of the next one.</summary>
+    public void Preempt() => EngineApi.IncrementEpoch(engine);
+
     public void Leave() => Volatile.Write(ref _calls, _calls - 1);
 
     /// <summary>Repeats, because a guest that is just answering an earlier epoch misses this one.</summary>

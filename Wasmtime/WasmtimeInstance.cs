@@ -49,6 +49,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
         StoreApi.OnEpoch(_native.Pointer, &OnEpoch, 0, 0);
         StoreApi.SetDeadline(_context, 1);
         _interrupter = new Interrupter(engine);
+        store.Preempting += _interrupter.Preempt;
         store.Stopping.UnsafeRegister(static state => _ = ((Interrupter)state!).StopAsync(), _interrupter);
     }
 
@@ -176,7 +177,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
     {
         *epochs = 1;
         *yields = 0;
-        return s_running!.Store.StopReason is null ? 0 : FaultApi.NewError("stopped");
+        return s_running!.Store.Yield() ? 0 : FaultApi.NewError("stopped");
     }
 
     private Tagged Find(string name)

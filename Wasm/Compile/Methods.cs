@@ -11,6 +11,7 @@ internal static class Methods
     public static readonly MethodInfo OpaqueSingle = Of(typeof(Floats), nameof(Floats.Opaque), typeof(int));
     public static readonly MethodInfo OpaqueDouble = Of(typeof(Floats), nameof(Floats.Opaque), typeof(long));
     public static readonly MethodInfo Deepen = Of(typeof(Trap), nameof(Trap.Deepen));
+    public static readonly MethodInfo Yield = Of(typeof(Trap), nameof(Trap.Yield));
     public static readonly MethodInfo Halt = Of(typeof(Trap), nameof(Trap.Halt));
     public static readonly MethodInfo Unreachable = Of(typeof(Trap), nameof(Trap.Unreachable));
     public static readonly MethodInfo Burn = Of(typeof(Arithmetic), nameof(Arithmetic.Burn));

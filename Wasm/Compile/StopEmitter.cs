@@ -12,6 +12,7 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
 {
     private static readonly FieldInfo StackLimit = typeof(InstanceContext).GetField(nameof(InstanceContext.StackLimit))!;
     private static readonly FieldInfo Interrupt = typeof(InstanceContext).GetField(nameof(InstanceContext.Interrupt))!;
+    private static readonly FieldInfo MustYield = typeof(InstanceContext).GetField(nameof(InstanceContext.MustYield))!;
 
     private readonly Label _stopped = frame.Il.DefineLabel();
     private bool _isUsed;
@@ -57,8 +58,11 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
     /// </summary>
     public void Repeat(Label head)
     {
-        Load(Interrupt);
+        Load(MustYield);
         Il.Emit(OpCodes.Brfalse, head);
+        frame.Context();
+        Il.Emit(OpCodes.Call, Methods.Yield);
+        Il.Emit(OpCodes.Brtrue, head);
         Il.Emit(OpCodes.Br, _stopped);
     }
 

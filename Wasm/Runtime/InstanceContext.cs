@@ -2,7 +2,7 @@ namespace Wetware.Wasm.Runtime;
 
 /// <summary>
 /// The first argument of all emitted code: the state of an instance that functions use directly. Emitted code reads the public fields by
-/// name. The store's thread writes them, except for <see cref="Interrupt"/> and <see cref="StackLimit"/>.
+/// name. The store's thread writes them, except for <see cref="Interrupt"/>, <see cref="MustYield"/> and <see cref="StackLimit"/>.
 /// </summary>
 internal unsafe class InstanceContext
 {
@@ -21,6 +21,9 @@ internal unsafe class InstanceContext
 
     /// <summary>Not 0 if the guest must stop at its next loop iteration or call.</summary>
     public int Interrupt;
+
+    /// <summary>Whether the guest is stopped or has lost its turn. Loops read it.</summary>
+    public bool MustYield;
 
     /// <summary>Slots of 16 bytes for the numeric globals that the module defines.</summary>
     public byte* Globals;

@@ -17,9 +17,12 @@ internal static class Trap
     /// <exception cref="TrapException">The guest has used its whole stack.</exception>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static bool Deepen(nuint address, InstanceContext context, int function, int offset) =>
-        Volatile.Read(ref context.Interrupt) != 0 || context.Store!.TryGrowStack(address)
-            ? Volatile.Read(ref context.Interrupt) == 0
-            : throw Make(TrapKind.CallStackExhausted, context, function, offset);
+        Yield(context)
+        && (context.Store!.TryGrowStack(address) ? Yield(context) : throw Make(TrapKind.CallStackExhausted, context, function, offset));
+
+    /// <summary>Waits until the guest has a turn. Returns false if it is stopped, and must return.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static bool Yield(InstanceContext context) => context.Store?.Yield() ?? false;
 
     /// <summary>Called by each frame of a stopped guest before it returns. An exception would take microseconds for each.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]

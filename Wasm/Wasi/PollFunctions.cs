@@ -86,7 +86,7 @@ internal sealed class PollFunctions(DescriptorTable descriptors, Clocks clocks)
 
     private int Wait(IInstance guest, byte[] wanted, Span<byte> happened, SemaphoreSlim changed)
     {
-        guest.Store.ShrinkStack();
+        using var wait = new HostWait(guest.Store);
         var began = clocks.Time.GetTimestamp();
         var deadlines = Deadlines(wanted);
         while (true)

@@ -52,7 +52,7 @@ internal sealed class TransferFunctions(DescriptorTable descriptors)
             return Errno.Inval;
         }
 
-        guest.Store.ShrinkStack();
+        using var wait = new HostWait(guest.Store);
         var total = 0;
         for (var i = 0; i < count; i++)
         {

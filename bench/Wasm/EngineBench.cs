@@ -1,11 +1,10 @@
-using System.Diagnostics;
 using Wetware.Wasm;
 using Wetware.Wasmtime;
 using Bare = Wasmtime;
 
 namespace Wetware.Bench.Wasm;
 
-/// <summary>Compares both engines with bare Wasmtime with epochs, on the seven shared kernels and twenty others.</summary>
+/// <summary>Compares the processor time of both engines with bare Wasmtime with epochs, on 7 shared kernels and 20 others.</summary>
 internal static class EngineBench
 {
     private const int Rounds = 6;
@@ -80,9 +79,9 @@ internal static class EngineBench
             var (best, results) = (Array.ConvertAll(runs, static _ => double.MaxValue), new HashSet<(int Round, double Result)>());
             for (var i = 0; i < Rounds * runs.Length; i++)
             {
-                var start = Stopwatch.GetTimestamp();
+                var start = Environment.CpuUsage.TotalTime;
                 results.Add((i / runs.Length, runs[i % runs.Length](argument)));
-                best[i % runs.Length] = Math.Min(best[i % runs.Length], Stopwatch.GetElapsedTime(start).TotalMilliseconds);
+                best[i % runs.Length] = Math.Min(best[i % runs.Length], (Environment.CpuUsage.TotalTime - start).TotalMilliseconds);
             }
 
             ratios.Add([.. best.Skip(1).Select(time => time / best[0])]);

@@ -43,6 +43,16 @@ public sealed class SchedulerTests : IDisposable
         Assert.Empty((await JsonAsync(scheduler, "tasks")).EnumerateArray());
     }
 
+    [Fact]
+    public async Task A_component_is_a_task_like_any_other()
+    {
+        await using var scheduler = await StartAsync(workers: 1);
+        var component = await File.ReadAllBytesAsync(Path.Combine(AppContext.BaseDirectory, "copy.wasm"), Limit);
+        using var submitted = await PostAsync(scheduler.Url, component, ("id", "copy"), ("arg", "a"), ("input", "b"), ("timeout", "120"));
+        var run = (await DoneAsync(scheduler, "copy")).GetProperty("runs")[0];
+        Assert.Equal("exited a b", $"{run.GetProperty("ending")} {run.GetProperty("error")} {run.GetProperty("output")}");
+    }
+
     [Theory]
     [InlineData("spin", "timed out", "it ran longer than 1 s")]
     [InlineData("trap", "trapped", "unreachable")]

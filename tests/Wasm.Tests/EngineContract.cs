@@ -167,6 +167,36 @@ public abstract class EngineContract(IEngine engine)
         Assert.Equal(TrapKind.Interrupted, Guests.TrapOf(() => instance.Call("go")));
     }
 
+    [Theory]
+    [InlineData("(loop (call 0) (br 0))")]
+    [InlineData("(call 0) (return_call 1)")]
+    public void Guests_that_spin_wait_for_their_turns_and_can_be_stopped_there(string code)
+    {
+        var (limits, steps, ends) = (new StoreOptions { Turns = new GuestTurns(1) }, new long[4], new TrapKind[4]);
+        var guests = Enumerable.Range(0, steps.Length).Select(Spin).ToList();
+        for (var i = 0; i < steps.Length; i++)
+        {
+            var before = Volatile.Read(ref steps[i]);
+            Await(() => Volatile.Read(ref steps[i]) > before);
+        }
+
+        Await(() => guests.Count(static guest => guest.Thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin)) >= 2);
+        guests.ForEach(static guest => guest.Store.Interrupt());
+        guests.ForEach(static guest => guest.Thread.Join());
+        Assert.All(ends, static end => Assert.Equal(TrapKind.Interrupted, end));
+
+        static void Await(Func<bool> condition) => Assert.True(SpinWait.SpinUntil(condition, TimeSpan.FromMinutes(1)));
+
+        (Store Store, Thread Thread) Spin(int i)
+        {
+            var imports = new Imports().Function("h", "step", new Action(() => Interlocked.Increment(ref steps[i])));
+            var instance = Start($"""(import "h" "step" (func)) (func (export "go") {code})""", imports, limits);
+            var thread = GuestThread.Create(() => ends[i] = Guests.TrapOf(() => instance.Call("go")), limits);
+            thread.Start();
+            return (instance.Store, thread);
+        }
+    }
+
     [Fact]
     public void Fuel_pays_for_pages_and_also_ends_straight_code()
     {

@@ -21,6 +21,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
     private readonly Lock _lock = new();
     private readonly Dictionary<uint, GuestProcess> _live = [];
     private readonly Dictionary<PeerId, int> _accounts = [];
+    private readonly Dictionary<PeerId, GuestTurns> _turns = [];
     private readonly HashSet<Task> _ending = [];
     private readonly Quotas _quotas = new(options);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -267,6 +268,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         if ((_accounts[budget.Account] = _accounts.GetValueOrDefault(budget.Account) + processes) == 0)
         {
             _accounts.Remove(budget.Account);
+            _turns.Remove(budget.Account);
         }
     }
 
@@ -275,7 +277,8 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
         var all = new ProgramLimits(null, options.MemoryBytesMax, options.WallTimeMax)
             .And(new ProgramLimits(WallTimeMax: spec.WallTimeMax))
             .And(budget.Limits);
-        return options.StoreLimits(all.MemoryBytesMax!.Value, all.WallTimeMax);
+        var turns = _turns[budget.Account] = _turns.GetValueOrDefault(budget.Account) ?? new GuestTurns(Environment.ProcessorCount);
+        return options.StoreLimits(all.MemoryBytesMax!.Value, all.WallTimeMax) with { Turns = turns };
     }
 
     private void Remove(GuestProcess process)

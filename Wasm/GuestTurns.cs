@@ -1,0 +1,115 @@
+using Wetware.Core;
+
+namespace Wetware.Wasm;
+
+/// <summary>
+/// Lets only a few guests run at a time. Hundreds of runnable threads would stop their process, because its other threads share locks of
+/// the runtime with them (decision 0426). Guests that have just started or waited have a queue of their own, so they pass the busy ones.
+/// Safe for concurrent use.
+/// </summary>
+/// <param name="count">The guests of each queue that run at a time, such as the number of processors.</param>
+public sealed class GuestTurns(int count)
+{
+    // While others wait, a turn ends after one whole tick. A change takes some tens of microseconds.
+    private const int TickMilliseconds = 10;
+
+    private readonly int _count = count > 0 ? count : throw new ArgumentOutOfRangeException(nameof(count));
+    private readonly Lock _lock = new();
+    private readonly Line[] _lines = [new(), new()];
+    private long _ticks;
+
+    // Invariant: true if a guest waits.
+    private bool _isTicking;
+
+    /// <summary>Waits for a turn, or until the store is stopped.</summary>
+    internal void Enter(Store store, bool isBusy)
+    {
+        var line = _lines[isBusy ? 1 : 0];
+        LinkedListNode<(Store Store, ManualResetEventSlim Turn)> place;
+        lock (_lock)
+        {
+            Release(store);
+            store.SetPreempted(false);
+            if (line.Running.Count < _count)
+            {
+                Invariant.Check(line.Waiting.Count == 0);
+                line.Running[store] = _ticks;
+                return;
+            }
+
+            place = line.Waiting.AddLast((store, new ManualResetEventSlim(false, spinCount: 0)));
+            if (!_isTicking)
+            {
+                _isTicking = true;
+                _ = TickAsync();
+            }
+        }
+
+        using var turn = place.Value.Turn;
+        using var stop = store.Stopping.UnsafeRegister(static state => ((ManualResetEventSlim)state!).Set(), turn);
+        turn.Wait(CancellationToken.None);
+        lock (_lock)
+        {
+            place.List?.Remove(place);
+        }
+    }
+
+    internal void Leave(Store store)
+    {
+        lock (_lock)
+        {
+            Release(store);
+        }
+    }
+
+    private void Release(Store store)
+    {
+        foreach (var line in _lines)
+        {
+            if (line.Running.Remove(store) && line.Waiting.First is { } next)
+            {
+                line.Waiting.RemoveFirst();
+                line.Running[next.Value.Store] = _ticks;
+                next.Value.Turn.Set();
+            }
+
+            Invariant.Check(line.Running.Count <= _count);
+        }
+    }
+
+    private async Task TickAsync()
+    {
+        do
+        {
+            await Task.Delay(TickMilliseconds).ConfigureAwait(false);
+        } while (Tick());
+    }
+
+    /// <summary>A turn is passed on at once, so a guest that blocks in the host delays no other. It waits at its next check.</summary>
+    private bool Tick()
+    {
+        lock (_lock)
+        {
+            foreach (var line in _lines)
+            {
+                var due = line.Running.Where(turn => turn.Value < _ticks).OrderBy(static turn => turn.Value).Take(line.Waiting.Count);
+                foreach (var (store, _) in due.ToArray())
+                {
+                    store.SetPreempted(true);
+                    Release(store);
+                }
+            }
+
+            _ticks++;
+            return _isTicking = Array.Exists(_lines, static line => line.Waiting.Count > 0);
+        }
+    }
+
+    private sealed class Line
+    {
+        /// <summary>With the tick at which each turn began.</summary>
+        public Dictionary<Store, long> Running { get; } = [];
+
+        public LinkedList<(Store Store, ManualResetEventSlim Turn)> Waiting { get; } = [];
+    }
+}
