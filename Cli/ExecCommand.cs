@@ -66,6 +66,7 @@ internal static class ExecCommand
 
         var program = rom.Load(parsed);
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        client.KeepNode();
         if (on is null)
         {
             var granting = await rom.SessionAsync(parsed, client, client.Session, cancellationToken).ConfigureAwait(false);
@@ -103,6 +104,7 @@ internal static class ExecCommand
     {
         var program = rom.Load(parsed);
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        client.KeepNode();
         var node = "/" + path.TrimStart('/').Split('/')[0];
         using var host = await Answers
             .WithinAsync(connector.Timeout, stop => client.Session.Anchors.LoadAsync(node, stop), cancellationToken)
@@ -151,6 +153,7 @@ internal static class ExecCommand
         try
         {
             await using var client = await connector.ConnectAsync(record, cancellationToken).ConfigureAwait(false);
+            client.KeepNode();
             await using var output = new LabelledLines(Console.Out, name);
             await using var error = new LabelledLines(Console.Error, name);
             var asked = await request(client).ConfigureAwait(false);

@@ -69,6 +69,7 @@ internal static class RunCommand
         {
             await using var client =
                 rom.IsGranted(parsed) || program.Bytecode is null ? await connect.Read(parsed).ConnectAsync(cancellationToken) : null;
+            client?.KeepNode();
             var bytecode = program.Bytecode ?? await program.FetchAsync(client!.Session, cancellationToken);
             var session = client is null ? null : await rom.SessionAsync(parsed, client, client.Session, cancellationToken);
             using var warnings = new WarningLines();

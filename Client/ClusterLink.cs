@@ -69,6 +69,9 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 
     public TimeSpan OutageMax { get; }
 
+    /// <summary>Whether only the loss of its node makes the link change to another.</summary>
+    public bool KeepsNode { get; set; }
+
     public async ValueTask<bool> RenewAsync(HeldServices lost, CancellationToken cancellationToken)
     {
         var connected = _connected;
@@ -95,7 +98,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     public async Task<bool> LeavesAsync(HeldServices unavailable, CancellationToken cancellationToken)
     {
         var connected = _connected;
-        if (connected.Services == unavailable && Others(connected.Remote).Any())
+        if (!KeepsNode && connected.Services == unavailable && Others(connected.Remote).Any())
         {
             var search = s_pulse + s_leaderlessMax + s_dialMin;
             await connected.Replaced.Task.WaitAsync(search, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -232,7 +235,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <param name="before">A leader that does not count.</param>
     private async Task<RemoteNode?> FindLedAsync(RemoteNode current, NodeId before)
     {
-        return await DialFirstAsync(Others(current), s_dialMin, Suits).ConfigureAwait(false);
+        return KeepsNode ? null : await DialFirstAsync(Others(current), s_dialMin, Suits).ConfigureAwait(false);
 
         bool Suits(RemoteNode found) =>
             found.Peer != current.Peer && found.Directions.Leader is var leader && leader != NodeId.None && leader != before;

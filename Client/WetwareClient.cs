@@ -112,6 +112,12 @@ public sealed class WetwareClient : IAsyncDisposable
         return _link.AskAsync(_ => work(), cancellationToken);
     }
 
+    /// <summary>
+    /// From now on, the client leaves its node only if that is lost. By default, it also leaves one without a leader, as in a slow
+    /// election, and that ends the programs that it has started.
+    /// </summary>
+    public void KeepNode() => _link.KeepsNode = true;
+
     /// <summary>Closes the connection.</summary>
     public async ValueTask DisposeAsync()
     {

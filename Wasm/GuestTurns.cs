@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Wasm.Runtime;
 
 namespace Wetware.Wasm;
 
@@ -13,6 +14,13 @@ public sealed class GuestTurns(int count)
     // While others wait, a turn ends after one whole tick. A change takes some tens of microseconds.
     private const int TickMilliseconds = 10;
 
+    // What a guest allocates between two looks at the collector.
+    private const int GarbageStepBytes = 16 << 10;
+
+    [ThreadStatic]
+    private static long s_allocated;
+
+    private readonly GarbagePace _garbage = new();
     private readonly int _count = count > 0 ? count : throw new ArgumentOutOfRangeException(nameof(count));
     private readonly Lock _lock = new();
     private readonly Line[] _lines = [new(), new()];
@@ -59,6 +67,27 @@ public sealed class GuestTurns(int count)
         lock (_lock)
         {
             Release(store);
+        }
+    }
+
+    /// <summary>Called where a guest allocates. It rests if the garbage of these guests keeps stopping the process.</summary>
+    internal void Pace(Store store)
+    {
+        if (GC.GetAllocatedBytesForCurrentThread() - s_allocated is not (>= GarbageStepBytes and var bytes))
+        {
+            return;
+        }
+
+        s_allocated += bytes;
+        int rest;
+        lock (_lock)
+        {
+            rest = _garbage.Rest(bytes, Environment.TickCount64, (long)GC.GetTotalPauseDuration().TotalMilliseconds);
+        }
+
+        if (rest > 0)
+        {
+            store.Stopping.WaitHandle.WaitOne(rest);
         }
     }
 

@@ -66,6 +66,7 @@ internal sealed class FunctionEmitter
     {
         if (_control.IsReachable)
         {
+            _stops.Floats.Follow(instruction);
             Emit(instruction);
         }
         else

@@ -17,6 +17,8 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
     private readonly Label _stopped = frame.Il.DefineLabel();
     private bool _isUsed;
 
+    public LoopFloats Floats { get; } = new(frame);
+
     private ILGenerator Il => frame.Il;
 
     /// <summary>Emits the check at the start of a function. It also ends a stopped guest, whose stack limit has been raised.</summary>
@@ -60,8 +62,10 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
     {
         Load(MustYield);
         Il.Emit(OpCodes.Brfalse, head);
+        Floats.Save();
         frame.Context();
         Il.Emit(OpCodes.Call, Methods.Yield);
+        Floats.Restore();
         Il.Emit(OpCodes.Brtrue, head);
         Il.Emit(OpCodes.Br, _stopped);
     }

@@ -33,6 +33,7 @@ internal sealed class Thrown(Tag tag)
         var thrown = context.Thrown;
         Invariant.Check(thrown is not null);
         context.Thrown = null;
+        context.Store!.Options.Turns?.Pace(context.Store);
         return thrown;
     }
 

@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>The part of a host function that may wait. Meanwhile, others can have the guest's turn and the stack that it has left.</summary>
+/// <summary>The part of a host function that may wait. Meanwhile, others can have the guest's turn and its spare stack.</summary>
 internal readonly struct HostWait : IDisposable
 {
     private readonly Store _store;
@@ -10,6 +10,7 @@ internal readonly struct HostWait : IDisposable
         _store = store;
         store.ShrinkStack();
         store.Options.Turns?.Leave(store);
+        store.Options.Turns?.Pace(store);
     }
 
     public void Dispose() => _store.Options.Turns?.Enter(_store, isBusy: false);

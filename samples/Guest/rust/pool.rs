@@ -45,10 +45,22 @@ fn gateway(mut jobs: Vec<u32>) -> Result<()> {
     cluster::close(&idle).send().map(drop)
 }
 
+/// Waits for up to 10 s, because the gateway may be starting at the same time.
+fn find_gateway(session: &Session) -> Result<ww::Cap> {
+    for _ in 0..50 {
+        if let Some(gateway) = session.get_name("pool", "gateway")? {
+            if let Some(idle) = session.load(&path(gateway.node))? {
+                return Ok(idle);
+            }
+        }
+        std::thread::sleep(std::time::Duration::from_millis(200));
+    }
+    Err(Error("there is no gateway; start it first".into()))
+}
+
 fn worker() -> Result<()> {
     let session = Session::own()?;
-    let absent = || Error("there is no gateway; start it first".into());
-    let idle = session.load(&path(session.get_name("pool", "gateway")?.ok_or_else(absent)?.node))?.ok_or_else(absent)?;
+    let idle = find_gateway(&session)?;
     let done = Rc::new(Cell::new(0));
     loop {
         let count = done.clone();
