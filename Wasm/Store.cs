@@ -10,7 +10,7 @@ namespace Wetware.Wasm;
 /// A group of instances that can be linked, with common limits. One thread at a time can run guests of a store. Any thread can call <see
 /// cref="Interrupt"/>.
 /// </summary>
-public sealed unsafe class Store : IDisposable
+public sealed unsafe class Store : IDisposable, ITurnTaker
 {
     private const int ResultSlots = 16;
 
@@ -167,8 +167,7 @@ public sealed unsafe class Store : IDisposable
         _depth++;
     }
 
-    /// <summary>Tells the guest whether it has lost its turn. Called under the lock of the turns.</summary>
-    internal void SetPreempted(bool isPreempted)
+    void ITurnTaker.SetPreempted(bool isPreempted)
     {
         if (_isPreempted != isPreempted)
         {

@@ -1,6 +1,5 @@
 using System.Reflection.Emit;
 using Wetware.Wasm.Binary;
-using Wetware.Wasm.Runtime;
 
 namespace Wetware.Wasm.Compile;
 
@@ -8,7 +7,7 @@ namespace Wetware.Wasm.Compile;
 /// Saves the floats and vectors of the latest loop around its rare call for a turn. No register keeps them over a call, so the JIT would
 /// store them in every iteration. Which locals are saved affects only the speed.
 /// </summary>
-internal sealed class LoopFloats(FunctionFrame frame)
+internal sealed class LoopFloats(ILGenerator il, ValType[] types, Func<ValType, Type> ilType, Action<int> load, Action<int> store)
 {
     // More do not fit into the registers of x64.
     private const int LocalsMax = 16;
@@ -30,7 +29,7 @@ internal sealed class LoopFloats(FunctionFrame frame)
         }
         else if (
             opcode is >= Op.LocalGet and <= Op.LocalTee
-            && frame.LocalTypes[local] is ValType.F32 or ValType.F64 or ValType.V128
+            && types[local] is ValType.F32 or ValType.F64 or ValType.V128
             && _seen?.Add(local) == true
             && opcode == Op.LocalGet
             && _live.Count < LocalsMax
@@ -45,9 +44,9 @@ internal sealed class LoopFloats(FunctionFrame frame)
         foreach (var (place, local) in _live.Index())
         {
             var type = Address(place, local);
-            frame.LoadLocal(local);
-            frame.Il.Emit(OpCodes.Volatile);
-            frame.Il.Emit(OpCodes.Stobj, type);
+            load(local);
+            il.Emit(OpCodes.Volatile);
+            il.Emit(OpCodes.Stobj, type);
         }
     }
 
@@ -56,9 +55,9 @@ internal sealed class LoopFloats(FunctionFrame frame)
         foreach (var (place, local) in _live.Index())
         {
             var type = Address(place, local);
-            frame.Il.Emit(OpCodes.Volatile);
-            frame.Il.Emit(OpCodes.Ldobj, type);
-            frame.StoreLocal(local);
+            il.Emit(OpCodes.Volatile);
+            il.Emit(OpCodes.Ldobj, type);
+            store(local);
         }
 
         _live.Clear();
@@ -68,9 +67,9 @@ internal sealed class LoopFloats(FunctionFrame frame)
     private Type Address(int place, int local)
     {
         Core.Invariant.Check(place < LocalsMax);
-        var key = (place, Type: frame.LocalTypes[local]);
-        var copy = _copies[key] = _copies.GetValueOrDefault(key) ?? frame.Il.DeclareLocal(Results.IlType(key.Type));
-        frame.Il.Emit(OpCodes.Ldloca, copy);
+        var key = (place, Type: types[local]);
+        var copy = _copies[key] = _copies.GetValueOrDefault(key) ?? il.DeclareLocal(ilType(key.Type));
+        il.Emit(OpCodes.Ldloca, copy);
         return copy.LocalType;
     }
 }

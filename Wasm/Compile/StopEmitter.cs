@@ -17,7 +17,7 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
     private readonly Label _stopped = frame.Il.DefineLabel();
     private bool _isUsed;
 
-    public LoopFloats Floats { get; } = new(frame);
+    public LoopFloats Floats { get; } = new(frame.Il, frame.LocalTypes, Results.IlType, frame.LoadLocal, frame.StoreLocal);
 
     private ILGenerator Il => frame.Il;
 
