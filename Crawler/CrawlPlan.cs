@@ -92,7 +92,7 @@ internal sealed record CrawlPlan(
             from one in stays[false]
             group one.NewPace is { } pace ? Pace(pace with { Counts = null }) : one by one.Queue.Group into all
             orderby all.Key descending
-            select QueueCommand.Transact(all.Key == Results.Group ? [Guard, .. all] : all.ToArray());
+            select all.Key == Results.Group ? QueueCommand.Transact([Guard, .. all]) : QueueCommand.Transact([.. all]);
         return decision with { Before = [.. decision.Before, .. earlier], Command = QueueCommand.Transact([.. stays[true], .. counts]) };
     }
 

@@ -1,4 +1,3 @@
-using Wetware.Protocol.Queues;
 using Wetware.Queue.Tests.Programs;
 using Property = Wetware.Testing.Property;
 
@@ -14,11 +13,5 @@ public class ModelTests
     [Fact]
     public void A_model_in_which_an_expired_lease_still_acks_is_detected_in_a_few_steps() =>
         // Enqueue, lease, wait until it has expired, lease again, ack with the first lease.
-        Property.Finds(new QueuePrograms(() => new ForgivingModel()), stepsMax: 10);
-
-    /// <summary>Accepts every token of a leased message, not only that of the current lease.</summary>
-    private sealed class ForgivingModel : Model
-    {
-        protected override bool IsHeld(ModelMessage? message, LeaseToken token) => message?.State == MessageState.Leased;
-    }
+        Property.Finds(new QueuePrograms(() => new ModelThatForgives()), stepsMax: 10);
 }

@@ -68,21 +68,26 @@ public static class BootWatch
     /// <summary>Asks a group, or each address of a network at the pace of a node.</summary>
     private static Task AskAsync(BootTarget target, BootSocket socket, PeerKey key, string ns, CancellationToken cancellationToken)
     {
-        using var questions = new BootResponder(key, now: 0);
         if (socket.Group is { } group)
         {
-            socket.Send(questions.Ask(BootPacketKind.Survey, ns, distance: byte.MaxValue), group);
+            socket.Send(Question(BootPacketKind.Survey, distance: byte.MaxValue), group);
             return Task.CompletedTask;
         }
 
         try
         {
             var search = BootSearch.Create(target, seed: 0, now: 0, pauseMsMax: ulong.MaxValue)!;
-            return CrawlAsync(search, questions.Ask(BootPacketKind.Request, ns, distance: 0));
+            return CrawlAsync(search, Question(BootPacketKind.Request, distance: 0));
         }
         catch (MembershipException failure)
         {
             throw new WetwareOptionsException($"'{target.Address}': {failure.Message}");
+        }
+
+        byte[] Question(BootPacketKind kind, byte distance)
+        {
+            using var responder = new BootResponder(key, now: 0);
+            return responder.Ask(kind, ns, distance);
         }
 
         async Task CrawlAsync(BootSearch search, byte[] request)
