@@ -13,7 +13,7 @@ namespace Wetware.Rpc;
 [SuppressMessage(
     "Design",
     "CA1001",
-    Justification = "A pooled object: the source is reset for the next use, or disposed after a cancellation."
+    Justification = "A pooled object: the source is reset for the next use, or dropped after a cancellation."
 )]
 public abstract class CallContext
 {
@@ -220,6 +220,16 @@ public abstract class CallContext
     /// <summary>Forwards waiting pipelined calls to the source of the results, if it is known. Must not be called under a lock.</summary>
     internal void ForwardPipelined()
     {
+        // A chain of tail calls can be longer than any stack.
+        for (var tail = ForwardOwnPipelined(); tail is not null; )
+        {
+            tail = tail.ForwardOwnPipelined();
+        }
+    }
+
+    /// <returns>The tail call, if it has pipelined calls to forward now.</returns>
+    private OutgoingCall? ForwardOwnPipelined()
+    {
         OutgoingCall? tail;
         uint version;
         Pipelined.Entry[] entries;
@@ -227,7 +237,7 @@ public abstract class CallContext
         {
             if (_pipelined.Count == 0)
             {
-                return;
+                return null;
             }
 
             tail = _tail;
@@ -249,10 +259,7 @@ public abstract class CallContext
             }
         }
 
-        if (tail is not null && tail.Version == version)
-        {
-            tail.ForwardPipelined();
-        }
+        return tail?.Version == version ? tail : null;
     }
 
     /// <summary>Sends or hands over the results, after the handler has ended.</summary>
@@ -295,8 +302,7 @@ public abstract class CallContext
             waitsFor = _waitsFor;
         }
 
-        CleanupFailures.Cancel(source);
-        tail?.Abort(version);
+        Cancellations.PassOn(source, tail, version);
         waitsFor?.Dismiss(this);
     }
 
@@ -349,17 +355,13 @@ public abstract class CallContext
         ResultsMessage?.Release();
         ResultsMessage = null;
         _tail = null;
+        // A cancellation can still be on its way to the source.
+        _cancellation = !_canceled && _cancellation?.TryReset() == true ? _cancellation : null;
         _canceled = false;
         AnswerCanWait = false;
         Trace = null;
         Span = null;
         _run?.Reset();
-        if (_cancellation is not null && !_cancellation.TryReset())
-        {
-            _cancellation.Dispose();
-            _cancellation = null;
-        }
-
         List<Capability>? pipelined = null;
         _pipelined.TakeAll(ref pipelined);
         if (pipelined is not null)

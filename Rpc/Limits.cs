@@ -22,6 +22,12 @@ public static class Limits
     internal const int NestedCallsMax = 32;
 
     /// <summary>
+    /// Promises of peers in a row, each resolved to the next one. A reference keeps them all, and its calls pass them on one stack. The
+    /// next resolution breaks the promise.
+    /// </summary>
+    internal const int PromisesInRowMax = 256;
+
+    /// <summary>
     /// Pointer fields whose pipeline paths are kept for reuse, per step. The path to a later field is created for each call.
     /// </summary>
     public const int PipelineFieldsInterned = 32;

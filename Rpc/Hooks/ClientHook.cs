@@ -12,6 +12,9 @@ internal abstract class ClientHook
     private int _references = 1;
     private StreamGate? _stream;
 
+    /// <summary>The most resolved promises of peers on any chain that leads here.</summary>
+    private int _promisesBefore;
+
     /// <summary>The target of a resolved promise; null if this is unresolved or not a promise. Borrowed.</summary>
     public virtual ClientHook? Resolution => null;
 
@@ -22,7 +25,7 @@ internal abstract class ClientHook
     public virtual RpcException? Error => null;
 
     /// <summary>The window that streaming calls to this hook share.</summary>
-    public StreamGate Stream => Resolution?.Stream ?? _stream ?? MakeStream();
+    public StreamGate Stream => Resolution?.Innermost().Stream ?? _stream ?? MakeStream();
 
     /// <summary>Takes a call and delivers it to its object, after all calls that were delivered here before.</summary>
     /// <param name="call">The call. The hook owns it and completes it exactly once.</param>
@@ -70,7 +73,7 @@ internal abstract class ClientHook
         if (left == 0)
         {
             Volatile.Read(ref _stream)?.Release();
-            LetGo();
+            End();
         }
     }
 
@@ -84,6 +87,20 @@ internal abstract class ClientHook
         }
 
         return hook;
+    }
+
+    /// <summary>Called before this promise is resolved. Tells the end of the target's chain how long it becomes.</summary>
+    /// <returns>The number of resolved promises of peers in the chain.</returns>
+    public int Prolong(ClientHook target)
+    {
+        var count = _promisesBefore + (this is RemoteHook ? 1 : 0);
+        for (; target.Resolution is { } next; target = next)
+        {
+            count += target is RemoteHook ? 1 : 0;
+        }
+
+        target._promisesBefore = Math.Max(target._promisesBefore, count);
+        return count;
     }
 
     /// <summary>The error of a streaming call that was sent before the promise was resolved; null if there is none.</summary>
@@ -121,6 +138,25 @@ internal abstract class ClientHook
 
     /// <summary>The last count is gone.</summary>
     protected abstract void LetGo();
+
+    /// <summary>A hook releases its target, which can do the same. Deep in such a chain, this continues from the thread pool.</summary>
+    private void End()
+    {
+        if (!Nesting.TryEnter())
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(static hook => hook.End(), this, preferLocal: false);
+            return;
+        }
+
+        try
+        {
+            LetGo();
+        }
+        finally
+        {
+            Nesting.Leave();
+        }
+    }
 
     private StreamGate MakeStream()
     {

@@ -18,16 +18,9 @@ internal sealed class PromiseHook : ClientHook
 
     public override bool IsUnsettled => Resolution is null;
 
-    public override RpcException? Error => Resolution?.Error;
+    public override RpcException? Error => Resolution?.Innermost().Error;
 
-    public override void Deliver(CallContext call)
-    {
-        (call as OutgoingCall)?.Promise = this;
-        if (Enqueued(call) is { } target)
-        {
-            target.Deliver(call);
-        }
-    }
+    public override void Deliver(CallContext call) => Enqueued(call)?.Deliver(call);
 
     /// <summary>Ends a call as canceled, if it waits here.</summary>
     public bool TryCancel(CallContext call)
@@ -45,13 +38,7 @@ internal sealed class PromiseHook : ClientHook
         return true;
     }
 
-    public override void Pass(IOrderMark mark)
-    {
-        if (Enqueued(mark) is { } target)
-        {
-            target.Pass(mark);
-        }
-    }
+    public override void Pass(IOrderMark mark) => Enqueued(mark)?.Pass(mark);
 
     public override void WhenSettled(ISettleListener listener)
     {
@@ -78,6 +65,7 @@ internal sealed class PromiseHook : ClientHook
             target = new BrokenHook(new RpcException("a promise was resolved to itself"));
         }
 
+        Prolong(target);
         bool isFirst;
         lock (_gate)
         {
@@ -132,7 +120,21 @@ internal sealed class PromiseHook : ClientHook
         return false;
     }
 
+    /// <summary>Adds an item to the first unresolved promise of the chain, which can be longer than any stack.</summary>
+    /// <returns>The target at the end of the chain, if all promises are resolved.</returns>
     private ClientHook? Enqueued(object item)
+    {
+        ClientHook? hook = this;
+        while (hook is PromiseHook promise)
+        {
+            (item as OutgoingCall)?.Promise = promise;
+            hook = promise.EnqueuedHere(item);
+        }
+
+        return hook;
+    }
+
+    private ClientHook? EnqueuedHere(object item)
     {
         lock (_gate)
         {

@@ -202,10 +202,14 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         }
 
         var end = target.Innermost();
-        if (ReferenceEquals(end, hook))
+        var fault =
+            ReferenceEquals(end, hook) ? "a promise was resolved to itself"
+            : hook.Prolong(target) > Limits.PromisesInRowMax ? $"more than {Limits.PromisesInRowMax} promises were resolved to each other"
+            : null;
+        if (fault is not null)
         {
             effects.Add(new Effect(EffectKind.Release, target));
-            target = new BrokenHook(new RpcException("a promise was resolved to itself"));
+            target = new BrokenHook(new RpcException(fault));
             end = target;
         }
 

@@ -23,6 +23,25 @@ public sealed class NestingTests
         );
     }
 
+    [Theory]
+    [InlineData(false, 20_000)]
+    [InlineData(true, 100_000)]
+    public async Task A_cancellation_reaches_the_end_of_a_chain_of_any_length(bool isTail, ulong depth)
+    {
+        var server = new Endless(isTail);
+        using var own = Capability.Serve(server);
+        server.Next = own;
+        using var answer = NewRequest(own, depth).Send();
+        await server.Arrived.Task.WaitAsync(s_patience, TestContext.Current.CancellationToken);
+
+        // A pipelined call makes a chain of promises beside a chain of tail calls.
+        using var result = answer.GetCapability(PipelinePath.Root).AddRef();
+        using var pipelined = NewRequest(result, 0).Send();
+        answer.Dispose();
+        await server.Canceled.Task.WaitAsync(s_patience, TestContext.Current.CancellationToken);
+        await Assert.ThrowsAsync<RpcException>(async () => await pipelined);
+    }
+
     [Fact]
     public async Task Calls_at_any_depth_start_in_the_order_in_which_they_were_made()
     {
@@ -33,6 +52,43 @@ public sealed class NestingTests
         await server.CallAsync(own, 500).WaitAsync(s_patience, TestContext.Current.CancellationToken);
         await Task.WhenAll(server.Counted).WaitAsync(s_patience, TestContext.Current.CancellationToken);
         Assert.Equal(500 * 4, server.Counted.Count);
+    }
+
+    private static Request NewRequest(Capability target, ulong depth)
+    {
+        var request = target.NewRequest(1, 0);
+        request.Params.InitStruct(new(1, 0)).SetUInt64(0, depth);
+        return request;
+    }
+
+    /// <summary>Calls the next object with one less. The last call waits until it is canceled.</summary>
+    private sealed class Endless(bool isTail) : ICapabilityServer
+    {
+        public Capability Next { get; set; } = null!;
+
+        public TaskCompletionSource Arrived { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Canceled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public async ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
+        {
+            var left = call.Parameters.GetStruct().GetUInt64(0);
+            if (left == 0)
+            {
+                call.Cancellation.Register(Canceled.SetResult);
+                Arrived.SetResult();
+                await Task.Delay(Timeout.Infinite, call.Cancellation);
+            }
+            else if (isTail)
+            {
+                call.TailCall(NewRequest(Next, left - 1));
+            }
+            else
+            {
+                using var answer = NewRequest(Next, left - 1).Send(call.Cancellation);
+                await answer;
+            }
+        }
     }
 
     /// <summary>Calls the next object with one less until nothing is left. Returns how deep that was.</summary>
@@ -73,13 +129,6 @@ public sealed class NestingTests
             Count();
             Count();
             call.Results.InitStruct(new(1, 0)).SetUInt64(0, await deeper + 1);
-        }
-
-        private static Request NewRequest(Capability target, ulong depth)
-        {
-            var request = target.NewRequest(1, 0);
-            request.Params.InitStruct(new(1, 0)).SetUInt64(0, depth);
-            return request;
         }
 
         private void Count()

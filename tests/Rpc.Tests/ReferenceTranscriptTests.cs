@@ -230,6 +230,31 @@ public sealed class ReferenceTranscriptTests
     }
 
     [Fact]
+    public async Task A_promise_that_the_peer_resolves_to_new_ones_without_end_breaks()
+    {
+        await using var peer = await ScriptedPeer.StartAsync(null);
+        using var counter = peer.Connection.Bootstrap<Counter.Client>();
+        await peer.NextAsync();
+        await peer.SendAsync(message => FillPromise(message, 0, 7));
+        for (var promise = 7u; promise < 7 + Limits.PromisesInRowMax; promise++)
+        {
+            await peer.NextAsync();
+            await peer.SendAsync(message =>
+            {
+                var resolve = message.InitResolve();
+                resolve.PromiseId = promise;
+                var next = resolve.InitCap();
+                next.SenderPromise = promise + 1;
+            });
+        }
+
+        await peer.NextAsync(2);
+        using var late = counter.Next(0);
+        var error = await Assert.ThrowsAsync<RpcException>(async () => await late);
+        Assert.Equal("more than 256 promises were resolved to each other", error.Message);
+    }
+
+    [Fact]
     public async Task A_resolution_of_a_released_promise_is_released()
     {
         await using var peer = await ScriptedPeer.StartAsync(new CounterServer());

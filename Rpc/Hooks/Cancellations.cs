@@ -1,0 +1,34 @@
+namespace Wetware.Rpc.Hooks;
+
+/// <summary>Passes a cancellation down a chain of calls, which a peer can make longer than any stack.</summary>
+internal static class Cancellations
+{
+    /// <summary>Signals the token of a handler, and aborts its tail call. Deep in a chain, it continues from the thread pool.</summary>
+    public static void PassOn(CancellationTokenSource? source, OutgoingCall? tail, uint tailVersion)
+    {
+        if (source is null && tail is null)
+        {
+            return;
+        }
+
+        if (!Nesting.TryEnter())
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(
+                static rest => PassOn(rest.source, rest.tail, rest.tailVersion),
+                (source, tail, tailVersion),
+                preferLocal: false
+            );
+            return;
+        }
+
+        try
+        {
+            CleanupFailures.Cancel(source);
+            tail?.Abort(tailVersion);
+        }
+        finally
+        {
+            Nesting.Leave();
+        }
+    }
+}
