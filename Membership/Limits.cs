@@ -79,6 +79,11 @@ public static class Limits
     public const int StrangersPerSecondMax = 200;
 
     /// <summary>
+    /// How many processes a node tells per second that another one has replaced their record. Each costs a connection. Others ask again.
+    /// </summary>
+    public const int CorrectionsPerSecondMax = 1;
+
+    /// <summary>
     /// How many membership changes can wait for the application: more than a large cluster has in a minute. Then the oldest is dropped.
     /// </summary>
     public const int ChangesMax = 16 * 1024;

@@ -24,6 +24,7 @@ internal sealed class FrameGate : IDisposable
     private readonly SealedParts _parts = new();
     private byte[] _plain = new byte[2048];
     private TokenBucket _strangers;
+    private TokenBucket _corrections;
 
     internal FrameGate(GossipNode node, HeartbeatCodec heartbeats, MessageCodec topics, FrameSeal seal, IAdmission admission, ulong now)
     {
@@ -33,6 +34,7 @@ internal sealed class FrameGate : IDisposable
         _seal = seal;
         _admission = admission;
         _strangers = new TokenBucket(Limits.StrangersPerSecondMax, Limits.StrangersPerSecondMax, TimeSpan.FromMilliseconds((long)now));
+        _corrections = new TokenBucket(Limits.CorrectionsPerSecondMax, 1, TimeSpan.FromMilliseconds((long)now));
     }
 
     private GossipCounters Counters => _node.Counters;
@@ -205,12 +207,14 @@ internal sealed class FrameGate : IDisposable
     {
         foreach (var envelope in _parts.Records)
         {
-            if (
-                !_heartbeats.TryPeek(envelope.Span, out var peer, out var server, out var seq)
-                || peer.Tail != from
-                || !_node.IsNews(peer, seq, server)
-            )
+            if (!_heartbeats.TryPeek(envelope.Span, out var peer, out var server, out var seq) || peer.Tail != from)
             {
+                continue;
+            }
+
+            if (!_node.IsNews(peer, seq, server))
+            {
+                CorrectIfReplaced(envelope.Span, Known(from)!, server, now);
                 continue;
             }
 
@@ -235,6 +239,23 @@ internal sealed class FrameGate : IDisposable
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// A process whose record another process has replaced cannot open what is sealed for its peer, so it must be told in the open.
+    /// </summary>
+    private void CorrectIfReplaced(ReadOnlySpan<byte> envelope, SignedRecord known, ServerId server, ulong now)
+    {
+        if (
+            server != known.Record.Server
+            && _corrections.TryTake(1, TimeSpan.FromMilliseconds((long)now))
+            && _heartbeats.TryOpen(envelope, null, out var replaced)
+            && replaced is { IsAdmitted: true, IsLeave: false }
+            && replaced.Record.Peer == known.Record.Peer
+        )
+        {
+            _node.Correct(replaced, known);
+        }
     }
 
     /// <summary>The part of an accepted frame that is processed: all of it, or only its probes.</summary>

@@ -208,6 +208,11 @@ public sealed class GossipEndpoint : ISelf, IDisposable
             {
                 _plain.ResetWrittenCount();
                 _frames.Write(next.Frame, _plain);
+                if (!Node.TryGet(next.To.Tail, out _))
+                {
+                    _seal.Doubt(next.To, _now);
+                }
+
                 if (!_seal.TrySeal(next.To, Introduces(next.Frame), _plain.WrittenSpan, _now, _output))
                 {
                     // Nothing can be said to a member whose keys cannot agree on a secret.

@@ -198,6 +198,16 @@ public sealed class GossipNode
         return true;
     }
 
+    /// <summary>Sends a process the record that has replaced its own, so that it can answer with a newer one or give way.</summary>
+    internal void Correct(SignedRecord replaced, SignedRecord known)
+    {
+        Invariant.Check(replaced.Tail == known.Tail && known.Supersedes(replaced));
+        if (!HasLeft && known.Tail != _state.Tail && replaced.Record.Profile.Addresses is { Length: > 0 } addresses)
+        {
+            _state.Outbox.Stranger(addresses[_state.Random.Between(0, addresses.Length - 1)]).Records.AddRange([Own, known]);
+        }
+    }
+
     /// <summary>Takes the next frame to send. After every other call, call this until it returns false.</summary>
     public bool TryTakeOutgoing(out Outgoing outgoing)
     {

@@ -65,13 +65,12 @@ internal sealed class OwnRecord
     /// <summary>Handles a record with this node's own key: from an earlier run, or from another process that is running now.</summary>
     internal void Reflected(SignedRecord record)
     {
-        if (record.Record.Server == Latest.Record.Server || !record.Supersedes(Latest) || record.IsLeave)
+        if (record.Record.Server == Latest.Record.Server || !record.Supersedes(Latest))
         {
             return;
         }
 
-        _jumps++;
-        if (_jumps > JumpsMax)
+        if (!record.IsLeave && ++_jumps > JumpsMax)
         {
             // The one that started later gives way. Otherwise, they would replace each other forever.
             _state.Counters.Conflicts++;

@@ -89,6 +89,13 @@ internal sealed class FrameSeal : IDisposable
         return true;
     }
 
+    /// <summary>A member that counts as dead may have replaced the secret. So the next introduction to it does not rely on that.</summary>
+    internal void Doubt(SignedRecord dead, ulong now)
+    {
+        var (mine, theirs) = KeysFor(dead, now);
+        _associations.GetValueOrDefault((dead.Tail, Keys(mine, theirs)))?.IsMutual = false;
+    }
+
     /// <summary>The secret that a frame was sealed with, if the sender's record is known; null if there is none.</summary>
     internal SecurityAssociation? Find(in SealHeader header, SignedRecord? sender)
     {

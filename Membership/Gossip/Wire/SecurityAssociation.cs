@@ -18,7 +18,7 @@ internal sealed class SecurityAssociation(byte[] theirs, byte[] secret) : IDispo
     internal ReadOnlySpan<byte> Theirs => theirs;
 
     /// <summary>Whether a frame came that the secret opened: then the other peer has it too.</summary>
-    internal bool IsMutual { get; private set; }
+    internal bool IsMutual { get; set; }
 
     /// <summary>Encrypts a frame behind its header.</summary>
     /// <param name="number">Never used before with this secret by this peer.</param>

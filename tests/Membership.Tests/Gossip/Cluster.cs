@@ -65,6 +65,14 @@ internal sealed class Cluster : IDisposable
         return node;
     }
 
+    /// <summary>Starts a second process with the key of a node, at an address of its own, and with a higher server id.</summary>
+    internal GossipEndpoint StartCopy(int number, int seed, ulong later)
+    {
+        _keys.Add(PeerKey.FromPem(_keys[number].ToPem()));
+        Nodes.Add(null);
+        return Start(Nodes.Count - 1, seed, server: Nodes[number]!.Node.Own.Record.Server.Value + later);
+    }
+
     internal PeerId Peer(int number) => _keys[number].Peer;
 
     internal PeerKey Key(int number) => _keys[number];

@@ -91,18 +91,37 @@ public class GossipEndpointTests
         Assert.Single(Servers(cluster, 2).Distinct());
     }
 
-    [Fact]
-    public void Of_two_living_processes_with_one_key_exactly_one_stands_back()
+    // With 15, the session keys of both processes have the same number.
+    [Theory]
+    [InlineData(1)]
+    [InlineData(15)]
+    public void Of_two_living_processes_with_one_key_the_later_one_stands_back(ulong later)
     {
         using var cluster = Whole(4);
-        var first = cluster.Nodes[2]!;
-        cluster.Nodes[2] = null;
-        var second = cluster.Start(2, seed: 0, server: first.Node.Own.Record.Server.Value + 1);
-        // The first process still runs elsewhere, and receives the cluster's records about its peer.
-        cluster.Nodes.Add(first);
-        cluster.Run(30_000);
-        Assert.False(first.Node.HasYielded && second.Node.HasYielded);
-        cluster.Nodes.RemoveAt(4);
+        var (original, copy) = (cluster.Nodes[2]!, cluster.StartCopy(2, seed: 0, later));
+        Assert.True(cluster.RunUntil(() => copy.Node.HasYielded, 180_000));
+        Assert.False(original.Node.HasYielded);
+        EndCopy(cluster);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(1, false)]
+    [InlineData(15, true)]
+    [InlineData(15, false)]
+    public void A_node_takes_its_place_back_from_a_copy_that_has_ended(ulong later, bool hasLeft)
+    {
+        using var cluster = Whole(4);
+        var copy = cluster.StartCopy(2, seed: 0, later);
+        cluster.Run(100);
+        Assert.Equal(copy.Node.Own.Record.Server, Servers(cluster, 2)[0]);
+        if (hasLeft)
+        {
+            copy.Leave(cluster.Now);
+            cluster.Run(50);
+        }
+
+        EndCopy(cluster);
     }
 
     [Fact]
@@ -314,6 +333,15 @@ public class GossipEndpointTests
 
         Assert.Equal(5, cluster.Nodes[0]!.Counters.Undelivered);
         Assert.Throws<MembershipException>(() => cluster.Nodes[0]!.Publish("t", new byte[Limits.MessageBytesMax + 1], cluster.Now));
+    }
+
+    /// <summary>Kills the copy of node 2. Then all members must know the original again.</summary>
+    private static void EndCopy(Cluster cluster)
+    {
+        cluster.Nodes[^1]!.Dispose();
+        cluster.Nodes.RemoveAt(cluster.Nodes.Count - 1);
+        var original = cluster.Nodes[2]!.Node.Own.Record.Server;
+        Assert.True(cluster.RunUntil(() => cluster.IsWhole(4) && Servers(cluster, 2).TrueForAll(s => s == original), 15_000));
     }
 
     private static Cluster Whole(int count) => Whole(count, Property.Seed());
