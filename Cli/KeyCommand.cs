@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using Wetware.Client;
 using Wetware.Core;
 
@@ -30,7 +30,7 @@ internal static class KeyCommand
             var name = parsed.GetValue(key)!;
             var found = await Answers.WithinAsync(timeout, limit => keys.GetAsync(name, limit), stop).ConfigureAwait(false)
                 ?? throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
-            Console.WriteLine(parsed.GetValue(json) ? Json(found) : Encoding.UTF8.GetString(found.Value.Span));
+            ProgramOutput.WriteLine(parsed.GetValue(json) ? Encoding.UTF8.GetBytes(Json(found)) : found.Value.Span);
         });
     }
 
@@ -155,26 +155,38 @@ internal static class KeyCommand
         };
 
     private static string Json(KeyChange change) =>
-        JsonSerializer.Serialize(
-            new
+        Json(
+            new JsonObject
             {
-                change = change.Kind.ToString().ToLowerInvariant(),
-                key = change.Key,
-                value = Encoding.UTF8.GetString(change.Value.Span),
-                revision = change.Revision,
-            }
+                ["change"] = change.Kind.ToString().ToLowerInvariant(),
+                ["key"] = change.Key,
+                ["value"] = Encoding.UTF8.GetString(change.Value.Span),
+                ["revision"] = change.Revision,
+            },
+            change.Value.Span
         );
 
     private static string Json(KeyEntry key) =>
-        JsonSerializer.Serialize(
-            new
+        Json(
+            new JsonObject
             {
-                key = key.Key,
-                value = Encoding.UTF8.GetString(key.Value.Span),
-                revision = key.Revision,
-                expires = key.Expires,
-            }
+                ["key"] = key.Key,
+                ["value"] = Encoding.UTF8.GetString(key.Value.Span),
+                ["revision"] = key.Revision,
+                ["expires"] = key.Expires,
+            },
+            key.Value.Span
         );
+
+    private static string Json(JsonObject fields, ReadOnlySpan<byte> value)
+    {
+        if (MessageText.HexUnlessText(value) is { } hex)
+        {
+            fields["hex"] = hex;
+        }
+
+        return fields.ToJsonString();
+    }
 
     private static Command WithKeys(Command command, Func<ParseResult, KeyClient, TimeSpan, CancellationToken, Task> run)
     {

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Unicode;
 using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
@@ -10,19 +11,22 @@ namespace Wetware.Cli;
 
 /// <summary>Prints a queue's message as a line.</summary>
 /// <param name="IsJson">Whether the line is a JSON object with all that is known about the message.</param>
-/// <param name="IsHex">Whether the payload is printed in hexadecimal, not as UTF-8.</param>
+/// <param name="IsHex">Whether the payload is printed in hexadecimal, not as it is.</param>
 internal readonly record struct MessageText(bool IsJson, bool IsHex)
 {
     private static readonly JsonSerializerOptions s_options = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
+    /// <summary>The bytes in hexadecimal if a JSON string cannot hold them; otherwise null.</summary>
+    public static string? HexUnlessText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) ? null : Convert.ToHexStringLower(bytes);
+
     /// <summary>The line for a message that is consumed.</summary>
-    public string Line(Lease lease) =>
+    public ReadOnlySpan<byte> Line(Lease lease) =>
         IsJson
             ? Json(lease.Offset, lease.Attempts, state: null, lease.Priority, () => lease.Headers, lease.Payload)
             : Content(lease.Payload);
 
     /// <summary>The line for a message that stays in its queue.</summary>
-    public string Line(in ScannedMessage message)
+    public ReadOnlySpan<byte> Line(in ScannedMessage message)
     {
         var headers = message.Headers;
         return IsJson
@@ -38,7 +42,7 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
     }
 
     /// <summary>Headers from a faulty publisher must not keep a reader from the messages behind them.</summary>
-    private string Json(
+    private byte[] Json(
         ulong offset,
         uint attempts,
         string? state,
@@ -58,7 +62,7 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
             areMalformed = true;
         }
 
-        return JsonSerializer.Serialize(
+        return JsonSerializer.SerializeToUtf8Bytes(
             new
             {
                 offset,
@@ -67,12 +71,13 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
                 priority = priority == 0 ? null : (int?)priority,
                 headers = headers is { Count: > 0 } ? headers : null,
                 malformedHeaders = areMalformed ? true : (bool?)null,
-                message = Content(payload),
+                message = Encoding.UTF8.GetString(Content(payload)),
+                hex = IsHex ? null : HexUnlessText(payload.Span),
             },
             s_options
         );
     }
 
-    private string Content(ReadOnlyMemory<byte> payload) =>
-        IsHex ? Convert.ToHexStringLower(payload.Span) : Encoding.UTF8.GetString(payload.Span);
+    private ReadOnlySpan<byte> Content(ReadOnlyMemory<byte> payload) =>
+        IsHex ? Encoding.UTF8.GetBytes(Convert.ToHexStringLower(payload.Span)) : payload.Span;
 }

@@ -13,6 +13,7 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
     private const int BrokenPipeExit = 141;
 
     private static readonly ProgramOutput s_output = new();
+    private static readonly byte[] s_lineEnd = Encoding.UTF8.GetBytes(Environment.NewLine);
 
     public override bool CanRead => false;
 
@@ -31,10 +32,13 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
     private Stream Fallback => field ??= isError ? Console.OpenStandardError() : Console.OpenStandardOutput();
 
     /// <summary>Prints a line of a command that has no end of its own.</summary>
-    public static void WriteLine(string line) => s_output.Write(Encoding.UTF8.GetBytes(line + Environment.NewLine));
+    public static void WriteLine(string line) => WriteLine(Encoding.UTF8.GetBytes(line));
+
+    /// <summary>Prints bytes as they are, and ends the line.</summary>
+    public static void WriteLine(ReadOnlySpan<byte> line) => s_output.Write([.. line, .. s_lineEnd]);
 
     /// <summary>Prints a line. Returns false if the pipe has no reader any more.</summary>
-    public static bool TryWriteLine(string line) => s_output.TryWrite(Encoding.UTF8.GetBytes(line + Environment.NewLine));
+    public static bool TryWriteLine(ReadOnlySpan<byte> line) => s_output.TryWrite([.. line, .. s_lineEnd]);
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {

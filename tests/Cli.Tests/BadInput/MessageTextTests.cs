@@ -1,3 +1,4 @@
+using System.Text;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Tests.BadInput;
@@ -10,7 +11,7 @@ public sealed class MessageTextTests
         var message = new ScannedMessage(7, MessageState.Ready, 0, "a"u8.ToArray(), new byte[] { 1 });
         Assert.Equal(
             """{"offset":7,"attempts":0,"state":"ready","malformedHeaders":true,"message":"a"}""",
-            new MessageText(IsJson: true, IsHex: false).Line(message)
+            Encoding.UTF8.GetString(new MessageText(IsJson: true, IsHex: false).Line(message))
         );
     }
 }

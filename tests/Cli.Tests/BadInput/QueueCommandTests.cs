@@ -28,15 +28,29 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
     public async Task Piped_lines_keep_their_bytes_and_a_closed_pipe_takes_no_message()
     {
         (await RunAsync("queue", "create", "piped", "--attempts", "1")).Succeeded();
-        (await InShellAsync("""printf 'a\377\r\nb\rc' | "$@" """, "pub")).Succeeded();
+        (await InShellAsync("""printf 'a\377\r\nb\rc' | "$@" """, "queue", "pub", "piped")).Succeeded();
         // The loop ends when the pipe has no reader.
-        var closed = await InShellAsync("""{ (while echo; do :; done) 2>/dev/null; "$@"; } | true""", "sub");
+        var closed = await InShellAsync("""{ (while echo; do :; done) 2>/dev/null; "$@"; } | true""", "queue", "sub", "piped");
         Assert.Contains("the output was closed", closed.Error, StringComparison.Ordinal);
         Assert.Equal(["61ff", "620d63"], (await RunAsync("queue", "sub", "piped", "--hex", "--count", "2")).Succeeded().OutputLines);
-
-        Task<Ended> InShellAsync(string script, string verb) =>
-            Ww.RunUnderAsync(["sh", "-c", script, "sh"], "queue", verb, "piped", "--join", live.Nodes[0].Address);
     }
+
+    [Fact]
+    public async Task Messages_and_values_that_are_not_text_are_printed_without_loss()
+    {
+        const string In = """printf 'a\377' | "$@" """;
+        const string Out = """ "$@" | od -An -tx1 | tr -d ' ' """;
+        (await RunAsync("queue", "create", "binary")).Succeeded();
+        (await InShellAsync(In, "queue", "pub", "binary", "--file", "-")).Succeeded();
+        (await InShellAsync(In, "kv", "put", "binary")).Succeeded();
+        Assert.Contains("\"hex\":\"61ff\"", (await RunAsync("queue", "peek", "binary", "--json")).Output, StringComparison.Ordinal);
+        Assert.Contains("\"hex\":\"61ff\"", (await RunAsync("kv", "get", "binary", "--json")).Output, StringComparison.Ordinal);
+        Assert.Equal(["61ff0a"], (await InShellAsync(Out, "queue", "sub", "binary", "--count", "1")).OutputLines);
+        Assert.Equal(["61ff0a"], (await InShellAsync(Out, "kv", "get", "binary")).OutputLines);
+    }
+
+    private Task<Ended> InShellAsync(string script, params string[] arguments) =>
+        Ww.RunUnderAsync(["sh", "-c", script, "sh"], [.. arguments, "--join", live.Nodes[0].Address]);
 
     private Task<Ended> RunAsync(params string[] arguments) => Ww.RunAsync([.. arguments, "--join", live.Nodes[0].Address]);
 }
