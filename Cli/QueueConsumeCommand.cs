@@ -28,18 +28,15 @@ internal static class QueueConsumeCommand
         {
             var text = new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
             var all = parsed.GetValue(count) is > 0 and var some ? some : ulong.MaxValue;
-            // The last batch is smaller, because a message that is given back loses its place.
-            foreach (var part in new[] { all - (all % Batch), all % Batch }.Where(static part => part > 0))
-            {
-                await ConsumeAsync(found, part, text, stop).ConfigureAwait(false);
-            }
+            await ConsumeAsync(found, all, text, stop).ConfigureAwait(false);
         });
     }
 
     private static async Task ConsumeAsync(PartitionedQueue queue, ulong countMax, MessageText text, CancellationToken cancellationToken)
     {
-        var options = new ConsumeOptions { Prefetch = (int)Math.Min(countMax, Batch) };
         var (acks, count) = (new Queue<Task>(), 0UL);
+        // It leases no more than it prints, because a message that is given back loses its place.
+        var options = new ConsumeOptions { Prefetch = Batch, Wanted = () => countMax - count };
         try
         {
             await foreach (var lease in queue.ConsumeAsync(options, cancellationToken).ConfigureAwait(false))

@@ -19,6 +19,12 @@ public sealed record ConsumeOptions
     /// </summary>
     public int Prefetch { get; init; } = 8;
 
+    /// <summary>Says before each lease how many more messages the consumer takes, so that it gives none back; null for all.</summary>
+    internal Func<ulong>? Wanted { get; init; }
+
+    /// <summary>The number of messages to lease now.</summary>
+    internal int NextCount => Wanted is null ? Prefetch : (int)Math.Clamp(Wanted(), 1, (ulong)Prefetch);
+
     /// <exception cref="WetwareOptionsException">The message names the first invalid option.</exception>
     internal void Validate()
     {

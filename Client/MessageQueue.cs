@@ -269,7 +269,7 @@ public sealed class MessageQueue
     {
         var visibility = QueueFailures.Milliseconds(options.Visibility, "a lease's visibility");
         var reply = await _commands
-            .ExecuteAsync(QueueCommand.Lease(Id, options.Prefetch, visibility), cancellationToken)
+            .ExecuteAsync(QueueCommand.Lease(Id, options.NextCount, visibility), cancellationToken)
             .ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(reply.Status, Name, Options);
         foreach (var message in reply.Messages)

@@ -49,6 +49,17 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
         Assert.Equal(["61ff0a"], (await InShellAsync(Out, "kv", "get", "binary")).OutputLines);
     }
 
+    /// <summary>The first lease returns fewer messages than asked for. A message that is given back would lose its place.</summary>
+    [Fact]
+    public async Task A_count_leases_no_message_that_is_not_printed()
+    {
+        (await RunAsync("queue", "create", "counted", "--partitions", "2")).Succeeded();
+        (await InShellAsync("""seq 4 | "$@" """, "queue", "pub", "counted")).Succeeded();
+        Assert.Equal(3, (await RunAsync("queue", "sub", "counted", "--count", "3")).Succeeded().OutputLines.Count);
+        var partitions = (await RunAsync("queue", "info", "counted", "--json")).Succeeded().OutputLines;
+        Assert.All(partitions, static partition => Assert.Contains("\"nacked\":0", partition, StringComparison.Ordinal));
+    }
+
     private Task<Ended> InShellAsync(string script, params string[] arguments) =>
         Ww.RunUnderAsync(["sh", "-c", script, "sh"], [.. arguments, "--join", live.Nodes[0].Address]);
 
