@@ -27,7 +27,7 @@ internal static class QueuePeekCommand
         };
         var group = new Option<string?>("--group")
         {
-            Description = "Continue where the last reader with this name stopped, and remember the position.",
+            Description = "Continue where the last reader with this name stopped, and remember the position. A new name starts at --from.",
             HelpName = "name",
         };
         var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new messages until interrupted." };

@@ -204,10 +204,10 @@ public sealed class QueueClient
 
     /// <summary>Opens a reader of a queue, whose position the cluster remembers.</summary>
     /// <param name="queue">The queue.</param>
-    /// <param name="group">The name of the group of readers, which share the position.</param>
+    /// <param name="group">The name of the group of readers, which share the position. It has no slash.</param>
     /// <param name="start">Where a new group starts.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
+    /// <exception cref="WetwareException">The name is invalid, the queue was deleted, or no quorum answered.</exception>
     public Task<QueueReader> OpenReaderAsync(
         MessageQueue queue,
         string group,
@@ -216,8 +216,11 @@ public sealed class QueueClient
     )
     {
         ArgumentNullException.ThrowIfNull(queue);
-        ArgumentException.ThrowIfNullOrEmpty(group);
-        return QueueReader.OpenAsync(Commands, queue, group, start, cancellationToken);
+        ArgumentNullException.ThrowIfNull(group);
+        // With a slash, the key of the position could be that of another queue, whose name starts with this one.
+        return group.Length == 0 || group.Contains('/', StringComparison.Ordinal)
+            ? throw new WetwareException(FailureReason.Invalid, "the name of a group of readers must not be empty or contain '/'")
+            : QueueReader.OpenAsync(Commands, queue, group, start, cancellationToken);
     }
 
     /// <summary>Starts a transaction on any queues. Either all its operations take effect or none.</summary>

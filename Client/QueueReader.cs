@@ -4,8 +4,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Reads a queue for a group of readers, which is any name. The cluster remembers the position of each group. One reader of a group can be
-/// active: when another one opens, the next commit of the first one fails. Not safe for concurrent use.
+/// Reads a queue for a group of readers, which is any name without a slash. The cluster remembers the position of each group. One reader
+/// of a group can be active: when another one opens, the next commit of the first one fails. Not safe for concurrent use.
 /// </summary>
 public sealed class QueueReader
 {
@@ -35,6 +35,7 @@ public sealed class QueueReader
     /// <exception cref="WetwareException">Another reader of the group was opened (a conflict), or no quorum answered.</exception>
     public async ValueTask CommitAsync(ulong offset, QueueTransaction? transaction = null, CancellationToken cancellationToken = default)
     {
+        ArgumentOutOfRangeException.ThrowIfEqual(offset, ulong.MaxValue);
         transaction ??= new QueueTransaction(_commands, Queue.Group);
         transaction.KeysBeside(Queue.Id).Expect(_key, _revision).Put(_key, ReaderKeys.Encode(Queue.Id, offset + 1));
         _revision = await transaction.CommitKeyAsync(cancellationToken).ConfigureAwait(false);

@@ -60,6 +60,23 @@ public sealed class QueueReaderTests(QueueNode shared) : IClassFixture<QueueNode
     }
 
     [Fact]
+    public async Task Nothing_sets_the_position_of_a_group_back_by_accident()
+    {
+        var shop = await Queues.OpenAsync("shop", cancellationToken: Limit);
+        var orders = await Queues.OpenAsync("shop/orders", cancellationToken: Limit);
+        var reader = await Queues.OpenReaderAsync(orders, "audit", cancellationToken: Limit);
+        await reader.CommitAsync(1, cancellationToken: Limit);
+        foreach (var group in new[] { "orders/audit", "" })
+        {
+            var failure = await Assert.ThrowsAsync<WetwareException>(() => Queues.OpenReaderAsync(shop, group, cancellationToken: Limit));
+            Assert.Equal(FailureReason.Invalid, failure.Reason);
+        }
+
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => reader.CommitAsync(ulong.MaxValue, null, Limit).AsTask());
+        Assert.Equal(2UL, (await Queues.OpenReaderAsync(orders, "audit", cancellationToken: Limit)).Position);
+    }
+
+    [Fact]
     public async Task Urgent_messages_come_first_with_their_headers_and_expired_ones_never()
     {
         var queue = await Queues.OpenAsync("mixed", cancellationToken: Limit);
