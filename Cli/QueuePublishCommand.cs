@@ -53,8 +53,11 @@ internal static class QueuePublishCommand
         });
     }
 
-    private static Task<byte[]> ReadAsync(string path, CancellationToken cancellationToken) =>
-        path == "-" ? StandardInput.ReadAllAsync(cancellationToken) : File.ReadAllBytesAsync(path, cancellationToken);
+    private static async Task<byte[]> ReadAsync(string path, CancellationToken cancellationToken)
+    {
+        await using var input = path == "-" ? StandardInput.Open() : File.OpenRead(path);
+        return await StandardInput.ReadAllAsync(input, cancellationToken).ConfigureAwait(false);
+    }
 
     private static async Task PublishAsync(
         PartitionedQueue queue,

@@ -60,6 +60,14 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
         Assert.All(partitions, static partition => Assert.Contains("\"nacked\":0", partition, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task An_input_without_an_end_is_refused()
+    {
+        (await RunAsync("queue", "create", "endless")).Succeeded();
+        (await RunAsync("queue", "pub", "endless", "--file", "/dev/zero")).Refused(1, "the input has more than 8 MiB");
+        (await InShellAsync(""" "$@" </dev/zero""", "kv", "put", "endless")).Refused(1, "the input has more than 8 MiB");
+    }
+
     private Task<Ended> InShellAsync(string script, params string[] arguments) =>
         Ww.RunUnderAsync(["sh", "-c", script, "sh"], [.. arguments, "--join", live.Nodes[0].Address]);
 
