@@ -132,7 +132,7 @@ internal static class GroupCommand
             };
             var (into, moved) = await SplitAsync(client.Session.Groups, new(source), options, timeout, stop).ConfigureAwait(false);
             Console.WriteLine($"{(options.IsDryRun ? "would move" : "moved")} to group {into}:");
-            Console.WriteLine(string.Join('\n', moved.Select(static name => "  " + name)));
+            Console.WriteLine(string.Join('\n', moved.Select(static name => "  " + Printable.Of(name))));
             if (options.IsDryRun)
             {
                 throw new CommandException(

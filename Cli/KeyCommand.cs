@@ -96,7 +96,7 @@ internal static class KeyCommand
                     .ConfigureAwait(false)
             )
             {
-                Console.WriteLine(parsed.GetValue(json) ? Json(key) : $"{key.Key}  {Encoding.UTF8.GetString(key.Value.Span)}");
+                Console.WriteLine(parsed.GetValue(json) ? Json(key) : $"{Printable.Of(key.Key)}  {Printable.Of(key.Value.Span)}");
             }
         });
     }
@@ -149,8 +149,8 @@ internal static class KeyCommand
     private static string Text(KeyChange change) =>
         change.Kind switch
         {
-            KeyChangeKind.Put => $"+ {change.Key}  {Encoding.UTF8.GetString(change.Value.Span)}",
-            KeyChangeKind.Deleted => $"- {change.Key}",
+            KeyChangeKind.Put => $"+ {Printable.Of(change.Key)}  {Printable.Of(change.Value.Span)}",
+            KeyChangeKind.Deleted => $"- {Printable.Of(change.Key)}",
             _ => "= existing keys:",
         };
 

@@ -12,11 +12,11 @@ internal static class QueueText
     {
         var (options, stats) = (queue.Options, queue.Stats);
         return $"""
-            queue         {queue.Name}
+            queue         {Printable.Of(queue.Name)}
             group         {queue.Id.Group}
             keys          {Keys(options)}
             attempts      {Limit(options.AttemptsMax)}
-            dead letters  {(options.DeadLetters.Length == 0 ? "stay" : $"move to '{options.DeadLetters}'")}
+            dead letters  {(options.DeadLetters.Length == 0 ? "stay" : $"move to '{Printable.Of(options.DeadLetters)}'")}
             retention     {(options.RetentionMilliseconds == 0 ? "no limit" : $"{Time(options.RetentionMilliseconds)}")}
             when full     {(options.DropsOldest ? "the oldest messages are dropped" : "new messages are refused")}
             accepted      {stats.Accepted}, limit: {Limit(options.AcceptedMax)}

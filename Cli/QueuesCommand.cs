@@ -110,7 +110,7 @@ internal static class QueuesCommand
             var families = all.GroupBy(static queue => queue.Name.Split('#')[0], StringComparer.Ordinal);
             foreach (var queue in families.SelectMany(static family => family.OrderBy(static one => (one.Name.Length, one.Name))))
             {
-                var (stats, name) = (queue.Stats, hasGroups ? $"{queue.Id.Group.Value, 5}  {queue.Name}" : queue.Name);
+                var (stats, name) = (queue.Stats, Printable.Of(hasGroups ? $"{queue.Id.Group.Value, 5}  {queue.Name}" : queue.Name));
                 Console.WriteLine(
                     $"{stats.Ready, 9} {stats.Delayed, 9} {stats.Leased, 9} {stats.Dead, 9} {QueueText.Oldest(stats), 9}  {name}"
                 );

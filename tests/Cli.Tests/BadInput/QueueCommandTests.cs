@@ -68,6 +68,15 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
         (await InShellAsync(""" "$@" </dev/zero""", "kv", "put", "endless")).Refused(1, "the input has more than 8 MiB");
     }
 
+    [Fact]
+    public async Task Names_and_values_forge_no_rows_and_send_nothing_to_the_terminal()
+    {
+        (await RunAsync("queue", "create", "odd\e[2J\nrow")).Succeeded();
+        (await RunAsync("kv", "put", "odd\e", "a\nb")).Succeeded();
+        Assert.Contains(@"odd\x1b[2J\x0arow", (await RunAsync("queue", "ls")).Succeeded().Output, StringComparison.Ordinal);
+        Assert.Equal([@"odd\x1b  a\x0ab"], (await RunAsync("kv", "ls", "odd")).Succeeded().OutputLines);
+    }
+
     private Task<Ended> InShellAsync(string script, params string[] arguments) =>
         Ww.RunUnderAsync(["sh", "-c", script, "sh"], [.. arguments, "--join", live.Nodes[0].Address]);
 
