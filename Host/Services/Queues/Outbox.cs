@@ -21,6 +21,9 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
     /// <summary>The start of the keys of cursors.</summary>
     public const string Cursors = "ww/groups/cursors/";
 
+    /// <summary>The start of the names of outboxes.</summary>
+    private const string Names = "ww/outbox/";
+
     /// <summary>Bytes of messages in one delivery, so that it delays other commands only a little.</summary>
     private const int DeliveryBytesMax = 1 << 20;
 
@@ -32,7 +35,7 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
 
     public byte[] Cursor => Encoding.UTF8.GetBytes($"{Cursors}{Id.Group}/{Id}");
 
-    public static string NameFor(QueueId target) => $"ww/outbox/{target.Group}/{target}";
+    public static string NameFor(QueueId target) => $"{Names}{target.Group}/{target}";
 
     /// <summary>Returns null if the queue is not an outbox.</summary>
     public static Outbox? From(QueueId id, ReadOnlySpan<byte> name) =>
@@ -46,6 +49,16 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
     /// <summary>The outboxes among the queues of a group.</summary>
     public static IEnumerable<Outbox> Among(GroupId group, IEnumerable<QueueInfo> queues) =>
         queues.Select(queue => From(queue.Id with { Group = group }, Encoding.UTF8.GetBytes(queue.Name))).OfType<Outbox>();
+
+    /// <summary>The counts of a queue for metrics. An outbox purges the messages that it has passed on, but they are not lost.</summary>
+    public static QueueStats StatsOf(QueueInfo queue) =>
+        queue.Name.StartsWith(Names, StringComparison.Ordinal)
+            ? queue.Stats with
+            {
+                Acked = queue.Stats.Dropped,
+                Dropped = 0,
+            }
+            : queue.Stats;
 
     public static ulong OffsetIn(in KeyValue cursor) =>
         BinaryPrimitives.TryReadUInt64LittleEndian(cursor.Value.Span, out var next) ? next : 0;

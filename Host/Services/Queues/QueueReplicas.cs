@@ -55,7 +55,7 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
             let usage = replica.Machine.Current.UsageOf(queue.Id)
             where usage is not null
             orderby queue.Id.Value, replica.Id
-            select new QueueSum(queue.Name, replica.Id, queue.Stats, usage.Value),
+            select new QueueSum(queue.Name, replica.Id, Outbox.StatsOf(queue), usage.Value),
         ];
 
     public RaftConfig Configure(RaftConfig config) => _configure(config);

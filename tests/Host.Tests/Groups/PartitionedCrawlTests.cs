@@ -51,7 +51,9 @@ public sealed class PartitionedCrawlTests
         var archived = await crawls.ArchiveAsync(id, 0, Limit).Select(static one => one.Response).ToListAsync(Limit);
         Assert.Equal(pages, archived.Where(static one => one.Status == 200).Select(static one => one.Url).Order(StringComparer.Ordinal));
         Assert.Equal(Pages / 2, archived.Count(static one => one.Status == 302));
-        Assert.Contains(await QueuesAsync(node), static queue => queue.Queue.StartsWith("ww/outbox/", StringComparison.Ordinal));
+        var outboxes = (await QueuesAsync(node)).Where(static one => one.Queue.StartsWith("ww/outbox/", StringComparison.Ordinal)).ToList();
+        Assert.Contains(outboxes, static outbox => outbox.Stats.Acked > 0);
+        Assert.All(outboxes, static outbox => Assert.Equal(0UL, outbox.Stats.Dropped));
 
         await crawls.DeleteAsync(id, Limit);
         Assert.DoesNotContain(await QueuesAsync(node), static queue => queue.Queue.Split('/') is ["ww", "crawl" or "outbox", ..]);
