@@ -16,10 +16,17 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="queues">The groups.</param>
 /// <param name="homes">Knows the group of each queue.</param>
 /// <param name="outboxes">Take the messages for other groups.</param>
+/// <param name="probes">Know which groups answer.</param>
 /// <param name="gate">Decides which queues can be used.</param>
 /// <param name="rights">The rights of the session.</param>
-internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxes outboxes, QueueGate gate, SessionRights rights)
-    : QueueService.IServer
+internal sealed class QueueServer(
+    IGroupQueues queues,
+    QueueHomes homes,
+    Outboxes outboxes,
+    GroupProbes probes,
+    QueueGate gate,
+    SessionRights rights
+) : QueueService.IServer
 {
     /// <summary>The longest query, in bytes. It contains at most two keys.</summary>
     private const int QueryBytesMax = 64 << 10;
@@ -102,7 +109,7 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
             Copy(call.Params.Query.Span)
         );
         await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
-        using var turn = await TurnAsync(request.Bytes, call.Cancellation).ConfigureAwait(false);
+        using var turn = await TurnAsync(request, call.Cancellation).ConfigureAwait(false);
         var answer = await FinishAsync(request).ConfigureAwait(false);
         call.Results.SetReply(gate.Filter(answer.Reply).Span);
     }
@@ -167,6 +174,14 @@ internal sealed class QueueServer(IGroupQueues queues, QueueHomes homes, Outboxe
         var kind = message.GetRoot<QueueWire.Query.Reader>().Which;
         return kind is QueueWire.Query.Which.Get or QueueWire.Query.Which.Find or QueueWire.Query.Which.Stats;
     }
+
+    private ValueTask<AnswerTurns.Turn> TurnAsync(GroupRequest request, CancellationToken stop) =>
+        request.Kind == RequestKind.Query && request.Group != GroupInfo.First
+            ? ProbedTurnAsync(request, stop)
+            : TurnAsync(request.Bytes, stop);
+
+    private ValueTask<AnswerTurns.Turn> ProbedTurnAsync(GroupRequest request, CancellationToken stop) =>
+        probes.TakeTurnAsync(request.Group, () => TurnAsync(request.Bytes, stop), stop);
 
     private ValueTask<AnswerTurns.Turn> TurnAsync(ReadOnlyMemory<byte> query, CancellationToken stop) =>
         IsForOneItem(query) ? rights.Life.Turns.ForItemAsync(stop) : rights.Life.Turns.ForListAsync(stop);

@@ -17,6 +17,7 @@ internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, ILogg
     );
     private readonly QueueNames _placed = new(() => homes.ListAsync(), () => QueueMove.ListAsync(queues, CancellationToken.None));
     private readonly Outboxes _outboxes = new(queues, logger);
+    private readonly GroupProbes _probes = new(queues);
     private readonly ConditionalWeakTable<RightsLife, TenantUsage> _usages = [];
 
     /// <summary>Returns what any member has no more memory for.</summary>
@@ -29,7 +30,8 @@ internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, ILogg
         var guarded = session.Rights is { QueueBytesMax: { } quota } rights
             ? new QuotaGuard(queues, _usages.GetValue(rights.Life, _ => new(queues, homes, rights.PaysFor)), quota)
             : queues;
-        var server = new QueueServer(guarded, homes, _outboxes, new QueueGate(_names, _placed, session.Rights, Alarms), session.Rights);
+        var gate = new QueueGate(_names, _placed, session.Rights, Alarms);
+        var server = new QueueServer(guarded, homes, _outboxes, _probes, gate, session.Rights);
         var queue = session.Rights.Serve<QueueService.Client>(server);
         return new Lent(wire => wire.SetQueue(queue), queue);
     }

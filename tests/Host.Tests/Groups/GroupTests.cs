@@ -253,6 +253,31 @@ public sealed class GroupTests
         await (await again.ConsumeAsync(null, Limit).FirstAsync(Limit)).AckAsync(Limit);
     }
 
+    [Fact]
+    public async Task Queries_to_a_group_without_a_quorum_do_not_delay_those_to_other_groups()
+    {
+        await using var cluster = new RestartedCluster(WetwareOptions.Default with { ProposalTimeout = TimeSpan.FromSeconds(40) });
+        await cluster.FoundAsync();
+        var session = cluster[0].Session;
+        var fourth = cluster.Options(1) with { DataFolder = cluster.Data(3), Listen = WetwareOptions.Default.Listen };
+        await using (var node = await WetwareNode.StartAsync(fourth, null, Limit))
+        {
+            await node.WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
+            await session.Groups.GrowAsync(2, 3, s_patience, Limit);
+            NodeId[] members = [.. new[] { cluster[2], node, cluster[1] }.Select(static one => one.Groups[0].Node)];
+            await session.Groups.MoveAsync(new(2), members, s_patience, Limit);
+        }
+
+        await cluster.StopAsync(2);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(Limit);
+        Task[] stuck = [.. Enumerable.Range(0, 4).Select(_ => session.Keys.In(new(2)).ListAsync("", end.Token).CountAsync(Limit).AsTask())];
+        await session.Keys.PutAsync("alive", default, default, Limit);
+        Assert.Single(await session.Keys.ListAsync("alive", Limit).ToListAsync(Limit).AsTask().WaitAsync(TimeSpan.FromSeconds(30), Limit));
+        Assert.DoesNotContain(stuck, static query => query.IsCompleted);
+        await end.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(stuck));
+    }
+
     private static async Task<IReadOnlyList<string>> SplitAsync(WetwareSession session, ulong group, SplitOptions options) =>
         (await session.Groups.SplitAsync(new(group), options, s_patience, Limit)).Queues;
 
