@@ -40,6 +40,19 @@ internal abstract class FramedMessage
     /// <summary>Bytes of the segment table.</summary>
     public static int HeaderBytes(int segments) => (((segments + 1) * sizeof(uint)) + 7) & ~7;
 
+    /// <summary>The size on the wire in bytes, from a segment table that <see cref="WriteHeader"/> wrote.</summary>
+    public static long SizeOf(ReadOnlySpan<byte> header)
+    {
+        var segments = BinaryPrimitives.ReadInt32LittleEndian(header) + 1;
+        long bytes = HeaderBytes(segments);
+        for (var i = 0; i < segments; i++)
+        {
+            bytes += 8L * BinaryPrimitives.ReadUInt32LittleEndian(header[((i + 1) * sizeof(uint))..]);
+        }
+
+        return bytes;
+    }
+
     /// <summary>Ends the construction.</summary>
     public void Seal()
     {

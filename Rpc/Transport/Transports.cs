@@ -26,14 +26,17 @@ public static class Transports
     public static FrameTransport FromStream(Stream stream, string peer)
     {
         ArgumentNullException.ThrowIfNull(stream);
-        return new PipeTransport(new StreamPipe(stream), peer, isStream: true);
+        return new PipeTransport(new StreamPipe(stream, stream), peer, isStream: true);
     }
 
     /// <summary>Creates a transport over the binary messages of an open WebSocket. The transport owns the socket.</summary>
-    /// <param name="socket">Its messages are read as one stream: one can contain several frames, or a part of one.</param>
+    /// <param name="socket">Each frame is sent as one message, as in C++. A received message can also hold several, or a part.</param>
     /// <param name="peer">The name of the peer, for people.</param>
-    public static FrameTransport FromWebSocket(WebSocket socket, string peer) =>
-        FromStream(WebSocketStream.Create(socket, WebSocketMessageType.Binary, closeTimeout: TimeSpan.Zero), peer);
+    public static FrameTransport FromWebSocket(WebSocket socket, string peer)
+    {
+        var input = WebSocketStream.Create(socket, WebSocketMessageType.Binary, closeTimeout: TimeSpan.Zero);
+        return new PipeTransport(new StreamPipe(input, new WebSocketOutput(socket)), peer, isStream: true);
+    }
 
     /// <summary>Creates a transport over a pipe. The transport owns the pipe.</summary>
     /// <param name="pipe">Its two ends.</param>
@@ -184,15 +187,15 @@ public static class Transports
 
     private sealed record DuplexPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
-    private sealed class StreamPipe(Stream stream) : IDuplexPipe
+    private sealed class StreamPipe(Stream input, Stream output) : IDuplexPipe
     {
         public PipeReader Input { get; } =
             PipeReader.Create(
-                stream is SslStream ? stream : new ReadAheadStream(stream),
+                input is SslStream ? input : new ReadAheadStream(input),
                 new StreamPipeReaderOptions(bufferSize: Limits.ReceiveBytes, useZeroByteReads: true)
             );
 
         public PipeWriter Output { get; } =
-            PipeWriter.Create(stream, new StreamPipeWriterOptions(minimumBufferSize: Limits.SendBatchBytes));
+            PipeWriter.Create(output, new StreamPipeWriterOptions(minimumBufferSize: Limits.SendBatchBytes));
     }
 }
