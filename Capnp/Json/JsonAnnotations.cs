@@ -30,6 +30,11 @@ internal static class JsonAnnotations
         return true;
     }
 
+    /// <summary>The discriminator in the value of a field. As in C++, only a flattened union gives its own name to its tag.</summary>
+    public static JsonDiscriminator? DiscriminatorOf(FieldSchema field, StructSchema schema) =>
+        (field.IsGroup ? DiscriminatorOf(field.Annotations, IsFlattened(field, out _) ? field.Name : null) : null)
+        ?? DiscriminatorOf(schema.Annotations, null);
+
     /// <summary>The discriminator of a struct's unnamed union or of a group.</summary>
     public static JsonDiscriminator? DiscriminatorOf(IReadOnlyList<AnnotationSchema> annotations, string? unionName)
     {

@@ -8,7 +8,8 @@ namespace Wetware.Capnp.Json;
 
 /// <summary>
 /// Converts messages to JSON and back like the C++ implementation: 64-bit numbers, infinities and NaN are strings, data is an array of
-/// numbers, null pointers are omitted. The annotations of json.capnp apply. Capabilities and AnyPointer have no JSON form.
+/// numbers, null pointers are omitted. The annotations of json.capnp apply, and its <c>Value</c> is any JSON.
+/// Capabilities and AnyPointer have no JSON form.
 /// </summary>
 public static class JsonCodec
 {

@@ -8,6 +8,12 @@ internal static class JsonDecoder
 {
     public static void Struct(JsonElement json, DynamicStructBuilder target, JsonDiscriminator? discriminator)
     {
+        if (JsonValues.Describes(target.Schema))
+        {
+            JsonValues.Fill(json, new(target.Raw));
+            return;
+        }
+
         if (json.ValueKind != JsonValueKind.Object)
         {
             throw new SchemaException($"{target.Schema} must be a JSON object");
@@ -35,14 +41,17 @@ internal static class JsonDecoder
             throw new SchemaException("the schema flattens a struct into itself");
         }
 
+        // Without its tag, a member of the union can still be known by its own name.
+        var isNamed = discriminator?.ValueName is null;
         if (discriminator is not null && properties.TryGetValue(prefix + discriminator.TagName, out var tag))
         {
             Tagged(properties, target, discriminator, prefix, tag, depth);
+            isNamed = false;
         }
 
         foreach (var field in target.Schema.Fields)
         {
-            if (field.Discriminant is null || discriminator is null)
+            if (field.Discriminant is null || discriminator is null || (isNamed && !JsonAnnotations.IsFlattened(field, out _)))
             {
                 Member(properties, target, field, prefix, JsonAnnotations.NameOf(field), depth);
             }
@@ -87,7 +96,7 @@ internal static class JsonDecoder
             if (field.Discriminant is null || target.AsReader().Which == field)
             {
                 var flattened = target.InitStruct(field);
-                Members(properties, flattened, DiscriminatorOf(field, flattened.Schema), prefix + inner, depth + 1);
+                Members(properties, flattened, JsonAnnotations.DiscriminatorOf(field, flattened.Schema), prefix + inner, depth + 1);
             }
         }
         else if (properties.TryGetValue(prefix + name, out var json))
@@ -99,7 +108,7 @@ internal static class JsonDecoder
     private static void Set(JsonElement json, DynamicStructBuilder target, FieldSchema field)
     {
         var type = target.TypeOf(field);
-        if (json.ValueKind == JsonValueKind.Null)
+        if (json.ValueKind == JsonValueKind.Null && !(type.Kind == TypeKind.Struct && JsonValues.Describes(type.Struct)))
         {
             // Null means that the member is active and has no value.
             if (field.Discriminant is { } tag)
@@ -114,7 +123,7 @@ internal static class JsonDecoder
         {
             case TypeKind.Struct:
                 var inner = target.InitStruct(field);
-                Struct(json, inner, DiscriminatorOf(field, inner.Schema));
+                Struct(json, inner, JsonAnnotations.DiscriminatorOf(field, inner.Schema));
                 break;
             case TypeKind.Void:
                 throw new SchemaException($"'{field.Name}' must be null");
@@ -182,8 +191,4 @@ internal static class JsonDecoder
             i++;
         }
     }
-
-    private static JsonDiscriminator? DiscriminatorOf(FieldSchema field, StructSchema schema) =>
-        (field.IsGroup ? JsonAnnotations.DiscriminatorOf(field.Annotations, JsonAnnotations.NameOf(field)) : null)
-        ?? JsonAnnotations.DiscriminatorOf(schema.Annotations, null);
 }

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using Wetware.Capnp.Dynamic;
+using AnyJson = Wetware.Capnp.Standard.Generated.Value;
 
 namespace Wetware.Capnp.Json;
 
@@ -17,6 +18,12 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
 
     public void Struct(DynamicStructReader value, JsonDiscriminator? discriminator, int depth)
     {
+        if (JsonValues.Describes(value.Schema))
+        {
+            Any(new(value.Raw), depth);
+            return;
+        }
+
         writer.WriteStartObject();
         Members(value, discriminator, "", depth + 1);
         writer.WriteEndObject();
@@ -24,11 +31,7 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
 
     private void Members(DynamicStructReader value, JsonDiscriminator? discriminator, string prefix, int depth)
     {
-        if (depth > JsonCodec.DepthMax)
-        {
-            throw new SchemaException("the message is nested too deeply for JSON");
-        }
-
+        CheckDepth(depth);
         _budget.Struct(Length);
         foreach (var field in value.Schema.Fields)
         {
@@ -67,7 +70,7 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
         if (JsonAnnotations.IsFlattened(field, out var inner))
         {
             var flattened = value.Get(field).AsStruct;
-            Members(flattened, DiscriminatorOf(field, flattened.Schema), prefix + inner, depth + 1);
+            Members(flattened, JsonAnnotations.DiscriminatorOf(field, flattened.Schema), prefix + inner, depth + 1);
             return;
         }
 
@@ -116,7 +119,7 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
                 var inner = value.AsStruct;
                 var discriminator = field is null
                     ? JsonAnnotations.DiscriminatorOf(inner.Schema.Annotations, null)
-                    : DiscriminatorOf(field, inner.Schema);
+                    : JsonAnnotations.DiscriminatorOf(field, inner.Schema);
                 Struct(inner, discriminator, depth);
                 break;
             default:
@@ -124,17 +127,9 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
         }
     }
 
-    private static JsonDiscriminator? DiscriminatorOf(FieldSchema field, StructSchema schema) =>
-        (field.IsGroup ? JsonAnnotations.DiscriminatorOf(field.Annotations, JsonAnnotations.NameOf(field)) : null)
-        ?? JsonAnnotations.DiscriminatorOf(schema.Annotations, null);
-
     private void List(DynamicListReader list, FieldSchema? field, int depth)
     {
-        if (depth > JsonCodec.DepthMax)
-        {
-            throw new SchemaException("the message is nested too deeply for JSON");
-        }
-
+        CheckDepth(depth);
         writer.WriteStartArray();
         foreach (var element in list)
         {
@@ -143,6 +138,71 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
         }
 
         writer.WriteEndArray();
+    }
+
+    private void Any(AnyJson.Reader value, int depth)
+    {
+        CheckDepth(depth);
+        _budget.Struct(Length);
+        switch (value.Which)
+        {
+            case AnyJson.Which.Null:
+                writer.WriteNullValue();
+                break;
+            case AnyJson.Which.Boolean:
+                writer.WriteBooleanValue(value.Boolean);
+                break;
+            case AnyJson.Which.Number:
+                Number(value.Number);
+                break;
+            case AnyJson.Which.String:
+                Text(value.String);
+                break;
+            case AnyJson.Which.Array:
+                writer.WriteStartArray();
+                foreach (var element in value.Array)
+                {
+                    Any(element, depth + 1);
+                }
+
+                writer.WriteEndArray();
+                break;
+            case AnyJson.Which.Object:
+                writer.WriteStartObject();
+                foreach (var field in value.Object)
+                {
+                    writer.WritePropertyName(field.Name.ToString());
+                    Any(field.Value, depth + 1);
+                }
+
+                writer.WriteEndObject();
+                break;
+            case AnyJson.Which.Raw:
+                Raw(value.Raw_);
+                break;
+            default:
+                throw new SchemaException($"a Json.Value of kind {value.Which} has no JSON form");
+        }
+    }
+
+    private void Raw(TextReader json)
+    {
+        try
+        {
+            writer.WriteRawValue(json.ToString());
+        }
+        catch (Exception error) when (error is JsonException or ArgumentException)
+        {
+            throw new SchemaException("the raw text of a Json.Value is not JSON", error);
+        }
+    }
+
+    private static void CheckDepth(int depth)
+    {
+        if (depth > JsonCodec.DepthMax)
+        {
+            throw new SchemaException("the message is nested too deeply for JSON");
+        }
     }
 
     private void Number(double value)

@@ -78,7 +78,28 @@ public sealed class DifferentialTests
             Compare(Everything, from, "canonical", Encoding.UTF8.GetBytes(text), Around(text, at));
         });
 
+    [Theory]
+    [InlineData("""{"id":7,"params":{"a":[1.5,null,true,"x",[],{}],"":false,"a":{"null":1}}}""")]
+    [InlineData("""{"id":null,"result":null}""")]
+    [InlineData("""{"id":"x","error":{"code":1,"data":[[2]]}}""")]
+    public void AJsonValueIsAnyJson(string json) => ReadAndWriteAlike(new("../schemas/capnp/compat/json-rpc.capnp", "RpcMessage"), json);
+
+    [Theory]
+    [InlineData("""{"nested":{"b":null},"flat":"d"}""")]
+    [InlineData("""{"nested":{"a":1},"e":5}""")]
+    public void UnionsHaveTheSameTagsAndAreReadWithoutThem(string json) =>
+        ReadAndWriteAlike(new("Generator.Tests/Schemas/tags.capnp", "Tags"), json);
+
     private static string Around(string text, int at) => text[Math.Max(0, at - 25)..Math.Min(text.Length, at + 25)];
+
+    private void ReadAndWriteAlike(Root root, string json)
+    {
+        Capnp.RequireRelease();
+        var read = Compare(root, "json", "binary", Encoding.UTF8.GetBytes(json));
+        Assert.Null(read.Refusal);
+        Assert.Empty(_differences);
+        Assert.Equal(root.Theirs("binary", "json", read.Output).Output, root.Ours("binary", "json", read.Output).Output);
+    }
 
     private void ForEachSeed(Action<ulong> check)
     {

@@ -1,0 +1,51 @@
+using System.Text.Json;
+using Wetware.Capnp.Dynamic;
+using Wetware.Capnp.Standard.Generated;
+
+namespace Wetware.Capnp.Json;
+
+/// <summary>The struct <c>Value</c> of json.capnp, which stands for any JSON.</summary>
+internal static class JsonValues
+{
+    /// <summary>Whether this is the struct. Any schema can claim its id, so the size counts too.</summary>
+    public static bool Describes(StructSchema schema) => schema.Id == Value.TypeId && schema.Size == SizeOf<Value.Builder>();
+
+    public static void Fill(JsonElement json, Value.Builder target)
+    {
+        switch (json.ValueKind)
+        {
+            case JsonValueKind.True or JsonValueKind.False:
+                target.Boolean = json.GetBoolean();
+                break;
+            case JsonValueKind.Number:
+                target.Number = BitConverter.UInt64BitsToDouble(ScalarText.Parse(json.GetRawText(), TypeKind.Float64));
+                break;
+            case JsonValueKind.String:
+                target.SetString(JsonScalars.Text(json));
+                break;
+            case JsonValueKind.Array:
+                var elements = target.InitArray(json.GetArrayLength());
+                foreach (var (i, element) in json.EnumerateArray().Index())
+                {
+                    Fill(element, elements[i]);
+                }
+
+                break;
+            case JsonValueKind.Object:
+                var fields = target.InitObject(json.GetPropertyCount());
+                foreach (var (i, property) in json.EnumerateObject().Index())
+                {
+                    fields[i].SetName(JsonScalars.Name(property));
+                    Fill(property.Value, fields[i].InitValue());
+                }
+
+                break;
+            default:
+                target.SetNull();
+                break;
+        }
+    }
+
+    private static StructSize SizeOf<T>()
+        where T : struct, IStructBuilder<T> => T.Size;
+}
