@@ -35,7 +35,7 @@ internal sealed class LocalRun
         _target = target;
         _isHandling = true;
         target.AddUse();
-        Handle(_call.Span is { } span ? DispatchIn(span, target) : Dispatch(target));
+        Handle(AwaitContext.Exists ? BeginOutsideContext(target) : Begin(target));
     }
 
     /// <summary>If the call is running, makes later calls to the object wait until it has ended.</summary>
@@ -95,6 +95,12 @@ internal sealed class LocalRun
         _isTailSettled = false;
         _holdsLaterCalls = false;
     }
+
+    private ValueTask Begin(LocalHook target) => _call.Span is { } span ? DispatchIn(span, target) : Dispatch(target);
+
+    // The thread that starts a handler is an accident, and may block for the answer. So the handler must not return to its context.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private ValueTask BeginOutsideContext(LocalHook target) => AwaitContext.RunOutside(() => Begin(target));
 
     private ValueTask Dispatch(LocalHook target)
     {

@@ -80,6 +80,31 @@ public sealed class ConventionTests
     }
 
     [Fact]
+    public async Task A_handler_does_not_capture_the_context_of_a_caller_that_may_block()
+    {
+        var (context, captures) = (new CountingContext(), true);
+        using var plain = Bench.Client.Serve(new BenchServer());
+        using var bench = plain.Intercept(
+            (_, next) =>
+            {
+                captures = SynchronizationContext.Current is not null || TaskScheduler.Current != TaskScheduler.Default;
+                return next();
+            }
+        );
+        var scheduler = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
+        await await Task.Factory.StartNew(CallAsync, CancellationToken.None, TaskCreationOptions.None, scheduler);
+        Assert.False(captures);
+
+        async Task CallAsync()
+        {
+            SynchronizationContext.SetSynchronizationContext(context);
+            var ping = bench.Ping(1).WhenDoneAsync();
+            Assert.Same(context, SynchronizationContext.Current);
+            await ping;
+        }
+    }
+
+    [Fact]
     public async Task Callers_and_senders_never_continue_on_the_receiving_thread_also_behind_a_tail_call()
     {
         var server = new LateServer();

@@ -4,4 +4,6 @@ namespace Wetware.Rpc;
 internal static class AwaitContext
 {
     public static bool Exists => false;
+
+    public static T RunOutside<T>(Func<T> code) => code();
 }
