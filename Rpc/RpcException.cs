@@ -56,6 +56,9 @@ public sealed class RpcException : WetwareException
     /// <summary>The text that is sent: the message, preceded by the reason if the type does not imply it.</summary>
     internal string WireText => Limit is null && Reason == ReasonOf(Type) ? Message : FailureText.Write(Reason, Limit, Message);
 
+    /// <summary>The token that canceled the call, or the call that it was pipelined on. It is not sent.</summary>
+    private CancellationToken Canceler { get; init; }
+
     /// <summary>Converts an exception of a handler to the one that the caller receives.</summary>
     /// <param name="error">Any exception.</param>
     /// <returns><paramref name="error"/> itself if it is an <see cref="RpcException"/>.</returns>
@@ -87,6 +90,17 @@ public sealed class RpcException : WetwareException
 
     /// <summary>A copy without cause and stack trace, which take several KB, for a peer that may never finish its call.</summary>
     internal RpcException WithoutCause() => new(Type, Reason, Limit, Message, RemoteTrace, null);
+
+    /// <summary>A copy for a call that a token has canceled. The calls that are pipelined on it get the same.</summary>
+    internal RpcException CanceledBy(CancellationToken token) =>
+        new(Type, Reason, Limit, Message, RemoteTrace, InnerException) { Canceler = token };
+
+    /// <summary>The exception for a caller with a token. A linked token can be signaled after the calls of its source.</summary>
+    internal Exception ForCaller(bool isCanceled, CancellationToken token) =>
+        isCanceled && token.IsCancellationRequested ? new OperationCanceledException(Message, this, token)
+        : token.CanBeCanceled && Canceler.CanBeCanceled
+            ? new OperationCanceledException(Message, this, token.IsCancellationRequested ? token : Canceler)
+        : this;
 
     internal static RpcException Canceled() => new("the call was canceled");
 

@@ -166,6 +166,11 @@ internal sealed class LocalRun
         {
             handler.GetResult();
         }
+        catch (OperationCanceledException own) when (!_call.IsCanceled)
+        {
+            // The caller has canceled nothing, and needs to know what was, such as a request of the handler that timed out.
+            error = new RpcException(RpcErrorType.Failed, own.Message, null, own);
+        }
         catch (Exception thrown)
         {
             error = RpcException.From(thrown);

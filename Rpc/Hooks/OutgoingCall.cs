@@ -201,7 +201,7 @@ internal sealed class OutgoingCall : CallContext
     public RpcMessage GetResult() =>
         !IsSettled ? throw new InvalidOperationException("the answer has not arrived yet; await it first")
         : _error is null ? _response!
-        : throw (IsCanceled && _token.IsCancellationRequested ? new OperationCanceledException(_error.Message, _error, _token) : _error);
+        : throw _error.ForCaller(IsCanceled, _token);
 
     /// <summary>Releases the call for the user. Cancels it if it is in progress.</summary>
     public void Dispose(uint version)
@@ -287,6 +287,7 @@ internal sealed class OutgoingCall : CallContext
     // Pipelined calls on the results are forwarded before the calls that the caller makes after it has the results.
     private void Settle(RpcMessage? response, RpcException? error)
     {
+        error = error is not null && IsCanceled && _token.IsCancellationRequested ? error.CanceledBy(_token) : error;
         Pipelined.Entry[] waiting = [];
         lock (Gate)
         {

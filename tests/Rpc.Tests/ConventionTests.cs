@@ -34,6 +34,27 @@ public sealed class ConventionTests
     }
 
     [Fact]
+    public async Task A_call_with_a_linked_token_is_canceled_with_the_call_that_it_is_pipelined_on()
+    {
+        using var connecting = new CapabilityPromise();
+        using var stop = new CancellationTokenSource();
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
+        using var next = new Bench.Client(connecting.Capability).Next(stop.Token);
+        var ping = next.Pipeline.Node.Ping(1, linked.Token).WhenDoneAsync();
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => ping.WaitAsync(s_patience));
+    }
+
+    [Fact]
+    public async Task A_timeout_inside_a_handler_fails_the_call_with_its_message()
+    {
+        using var plain = Bench.Client.Serve(new BenchServer());
+        using var bench = plain.Intercept(static (_, _) => throw new TaskCanceledException("the database is slow"));
+        var failure = await Assert.ThrowsAsync<RpcException>(() => bench.Ping(1).WhenDoneAsync());
+        Assert.Equal("the database is slow", failure.Message);
+    }
+
+    [Fact]
     public async Task A_call_that_is_canceled_before_it_is_sent_has_no_effect()
     {
         await using var pair = Pair.InMemory(new BenchServer());
