@@ -14,7 +14,6 @@ public sealed class Capability : ICapability
     // Represents every null pointer. Disposing it has no effect.
     private static readonly Capability s_null = new(BrokenHook.Null());
 
-    private readonly System.Diagnostics.StackTrace? _origin = LeakDetector.Origin();
     private ClientHook? _hook;
 
     internal Capability(ClientHook hook) => _hook = hook;
@@ -24,7 +23,7 @@ public sealed class Capability : ICapability
     {
         if (_hook is not (null or BrokenHook))
         {
-            LeakDetector.Lost(this, _origin);
+            LeakDetector.Lost(this, Origin);
         }
     }
 
@@ -36,6 +35,9 @@ public sealed class Capability : ICapability
 
     /// <summary>The error with which every call fails; null if there is none.</summary>
     public RpcException? Error => Hook.Innermost().Error;
+
+    /// <summary>The code that must dispose the reference; null unless <see cref="LeakDetector"/> records it.</summary>
+    internal System.Diagnostics.StackTrace? Origin { get; set; } = LeakDetector.Origin();
 
     internal ClientHook Hook => Volatile.Read(ref _hook) ?? throw new ObjectDisposedException(nameof(Capability));
 

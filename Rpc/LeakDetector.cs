@@ -13,8 +13,8 @@ public static class LeakDetector
     public static event Action<string>? Found;
 
     /// <summary>
-    /// Whether each reference records the stack that creates it, while <see cref="Found"/> has a handler. That takes some microseconds. The
-    /// runtime configuration switch <c>Wetware.Rpc.LeakDetection</c> turns it on.
+    /// Whether each reference and call records the stack that creates it, while <see cref="Found"/> has a handler. That takes some
+    /// microseconds. The runtime configuration switch <c>Wetware.Rpc.LeakDetection</c> turns it on.
     /// </summary>
     public static bool IsOn { get; } = AppContext.TryGetSwitch(Switch, out var isOn) && isOn;
 

@@ -30,6 +30,7 @@ public readonly struct Request : IDisposable
     {
         var call = Live;
         var answer = new Answer(call);
+        call.Origin = LeakDetector.Origin();
         if (cancellationToken.IsCancellationRequested)
         {
             // No object starts a canceled call, and no connection sends it.

@@ -44,6 +44,9 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>The last promise that the call was delivered to. The call may still wait there.</summary>
     public PromiseHook? Promise { get; set; }
 
+    /// <summary>The code that sent the call; null unless <see cref="LeakDetector"/> records it.</summary>
+    public StackTrace? Origin { get; set; }
+
     /// <summary>Whether this call passes another one on.</summary>
     public bool IsTail => _outer is not null;
 
@@ -288,6 +291,7 @@ internal sealed class OutgoingCall : CallContext
     private void Settle(RpcMessage? response, RpcException? error)
     {
         error = error is not null && IsCanceled && _token.IsCancellationRequested ? error.CanceledBy(_token) : error;
+        response?.Attribute(Origin);
         Pipelined.Entry[] waiting = [];
         lock (Gate)
         {
@@ -375,7 +379,7 @@ internal sealed class OutgoingCall : CallContext
     private void Recycle()
     {
         _abort.Dispose();
-        (_abort, _token, Promise) = (default, default, null);
+        (_abort, _token, Promise, Origin) = (default, default, null, null);
         _outer = null;
         _stream = null;
         _continuations = default;

@@ -243,6 +243,16 @@ internal sealed class RpcMessage : FramedMessage
     /// <param name="hook">The capability. The message takes over one reference.</param>
     public void AddCapability(ClientHook hook) => Arena.Capabilities.Add(new Capability(hook));
 
+    /// <summary>Names the code that must dispose the message, as the origin of its capabilities.</summary>
+    /// <param name="origin">Null changes nothing.</param>
+    public void Attribute(System.Diagnostics.StackTrace? origin)
+    {
+        for (var i = 0u; origin is not null && i < CapabilityCount; i++)
+        {
+            (Arena.Capabilities[i] as Capability)?.Origin = origin;
+        }
+    }
+
     /// <summary>Makes a capability the root of the results.</summary>
     /// <param name="hook">Borrowed.</param>
     public void SetRootCapability(ClientHook hook) => _content.SetCapability(new Capability(hook.AddReference()));

@@ -3,6 +3,8 @@ using System.Runtime.CompilerServices;
 
 namespace Wetware.Rpc.Tests;
 
+using Bench = Wetware.Bench.Rpc.Generated.Bench;
+
 public sealed class LeakTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
@@ -26,6 +28,20 @@ public sealed class LeakTests
         });
         Assert.Contains(found, made => made.Contains(nameof(Lose), StringComparison.Ordinal));
         Assert.DoesNotContain(found, made => made.Contains(nameof(Keep), StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_origin_of_a_received_reference_is_the_call_that_asked_for_it()
+    {
+        await using var pair = Pair.InMemory(new BenchServer());
+        using var bench = pair.Client.Bootstrap<Bench.Client>();
+        LeakDetector.Found += Ignore;
+        using var next = bench.Next();
+        LeakDetector.Found -= Ignore;
+        var origin = (await next).Node.Capability.Origin?.ToString();
+        Assert.Contains(nameof(The_origin_of_a_received_reference_is_the_call_that_asked_for_it), origin, StringComparison.Ordinal);
+
+        static void Ignore(string report) { }
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
