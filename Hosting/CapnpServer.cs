@@ -84,10 +84,15 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
         finally
         {
             Interlocked.Decrement(ref _open);
-
-            // Only a connection can close a transport.
-            await (connection ?? RpcConnection.Start(transport)).DisposeAsync().ConfigureAwait(false);
+            await (connection ?? Refuse(transport)).DisposeAsync().ConfigureAwait(false);
         }
+    }
+
+    // Only a connection can close a transport. A call that it answers before that must fail like one that it does not answer.
+    private static RpcConnection Refuse(FrameTransport transport)
+    {
+        using var refusal = Capability.Broken(new RpcException(RpcErrorType.Disconnected, "the server refused the connection"));
+        return RpcConnection.Start(transport, RpcOptions.Default with { Bootstrap = refusal });
     }
 
     private Task Listen(Uri address)

@@ -1,6 +1,10 @@
+using System.IO.Pipelines;
 using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Wetware.Hosting;
+using Wetware.Rpc.Transport;
 
 namespace Wetware.Rpc.Tests;
 
@@ -51,6 +55,26 @@ public sealed class ServerLifeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_refused_client_is_disconnected_also_if_its_call_is_answered_first()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddScoped<BenchServer>(static _ => throw new InvalidOperationException("no database"));
+        builder.Services.AddCapnpServer<BenchServer>();
+        using var host = builder.Build();
+        var serve = new ConnectionBuilder(host.Services).UseCapnp().Build();
+        for (var i = 0; i < 500; i++)
+        {
+            var (there, back) = (new Pipe(), new Pipe());
+            await using var client = RpcConnection.Start(Transports.FromPipe(new Duplex(back.Reader, there.Writer), "server"));
+            using var bench = client.Bootstrap<Bench.Client>();
+            var ping = bench.Ping(1).WhenDoneAsync();
+            await using var accepted = new DefaultConnectionContext { Transport = new Duplex(there.Reader, back.Writer) };
+            await serve(accepted).WaitAsync(s_patience);
+            Assert.Equal(RpcErrorType.Disconnected, (await Assert.ThrowsAsync<RpcException>(() => ping.WaitAsync(s_patience))).Type);
+        }
+    }
+
+    [Fact]
     public async Task A_connection_tells_when_the_handlers_that_outlive_it_have_returned()
     {
         var server = new LateServer();
@@ -91,4 +115,6 @@ public sealed class ServerLifeTests : IDisposable
         await sending.WaitAsync(s_patience);
         await server.AnswerAsync([]);
     }
+
+    private sealed record Duplex(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }
