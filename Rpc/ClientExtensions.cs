@@ -1,3 +1,5 @@
+using Wetware.Rpc.Hooks;
+
 namespace Wetware.Rpc;
 
 /// <summary>Methods for all generated clients.</summary>
@@ -31,6 +33,6 @@ public static class ClientExtensions
             await send(item, cancellationToken).ConfigureAwait(false);
         }
 
-        await client.Capability.WhenStreamIdleAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        await StreamWait.UntilAsync(client.Capability.WhenStreamIdleAsync(), cancellationToken).ConfigureAwait(false);
     }
 }

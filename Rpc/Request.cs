@@ -65,7 +65,7 @@ public readonly struct Request : IDisposable
         }
 
         var room = call.Destination.Stream.SendAsync(call, call.Params!.SizeBytes);
-        return room.IsCompleted || !cancellationToken.CanBeCanceled ? room : new(room.AsTask().WaitAsync(cancellationToken));
+        return room.IsCompleted || !cancellationToken.CanBeCanceled ? room : new(StreamWait.UntilAsync(room.AsTask(), cancellationToken));
     }
 
     /// <summary>Makes the parameters' struct.</summary>

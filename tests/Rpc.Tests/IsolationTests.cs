@@ -95,6 +95,35 @@ public sealed class IsolationTests
         await server.AnswerAsync([]);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(8 << 20)]
+    public async Task A_stream_that_fails_after_its_sender_was_canceled_leaves_no_unobserved_exception(int size)
+    {
+        var (error, isSeen) = (new RpcException("too late"), false);
+        TaskScheduler.UnobservedTaskException += Note;
+        await Task.Run(CancelAndFailAsync);
+        // Leaves the stack that still refers to the tasks.
+        await Task.Yield();
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
+        TaskScheduler.UnobservedTaskException -= Note;
+        Assert.False(isSeen);
+
+        void Note(object? sender, UnobservedTaskExceptionEventArgs seen) => isSeen |= seen.Exception.InnerException == error;
+
+        async Task CancelAndFailAsync()
+        {
+            using var promise = new CapabilityPromise();
+            using var stop = new CancellationTokenSource();
+            var bench = new Bench.Client(promise.Capability);
+            var sending = bench.SendAllAsync(AsyncEnumerable.Repeat(new byte[size], 1), (data, t) => bench.WriteAsync(data, t), stop.Token);
+            await stop.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => sending);
+            promise.Reject(error);
+        }
+    }
+
     [Fact]
     public async Task A_disposed_factory_stops_connecting_and_tells_no_password()
     {
