@@ -21,7 +21,8 @@ public sealed class Capability : ICapability
     /// <summary>Releases a reference that was not disposed, and reports it to <see cref="LeakDetector"/>.</summary>
     ~Capability()
     {
-        if (_hook is not (null or BrokenHook))
+        // An error holds nothing, and neither does a reference whose connection has ended.
+        if (_hook?.Innermost() is not (null or BrokenHook or RemoteHook { Link.HasEnded: true }))
         {
             LeakDetector.Lost(this, Origin);
         }

@@ -17,6 +17,9 @@ internal interface ILink
     /// <summary>Whether code that awaits an answer continues on the thread pool.</summary>
     bool ContinuesElsewhere { get; }
 
+    /// <summary>Whether the connection has ended. Takes no lock.</summary>
+    bool HasEnded { get; }
+
     /// <summary>The peer's address, for spans; null if it is unknown.</summary>
     PeerAddress? Peer { get; }
 

@@ -99,6 +99,8 @@ internal sealed class LinkCore : IVatLink
 
     bool ILink.ContinuesElsewhere => Calls.ContinuesElsewhere;
 
+    bool ILink.HasEnded => Tables.Closed is not null;
+
     PeerAddress? ILink.Peer => Calls.Peer;
 
     Activity? ILink.Origin => Options.Origin;

@@ -31,6 +31,18 @@ public sealed class LeakTests
     }
 
     [Fact]
+    public void A_reference_whose_connection_has_ended_is_not_a_leak()
+    {
+        var found = Collect(static () =>
+        {
+            OutliveAsync().GetAwaiter().GetResult();
+            Lose();
+        });
+        Assert.Contains(found, made => made.Contains(nameof(Lose), StringComparison.Ordinal));
+        Assert.DoesNotContain(found, made => made.Contains(nameof(OutliveAsync), StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_origin_of_a_received_reference_is_the_call_that_asked_for_it()
     {
         await using var pair = Pair.InMemory(new BenchServer());
@@ -53,6 +65,12 @@ public sealed class LeakTests
         Capability.Serve(new CounterServer()).Dispose();
         // An error has no references, so losing it is not a leak.
         _ = Capability.Null();
+    }
+
+    private static async Task OutliveAsync()
+    {
+        await using var pair = Pair.InMemory(new BenchServer());
+        _ = pair.Client.Bootstrap();
     }
 
     private static ConcurrentQueue<string> Collect(Action act)
