@@ -52,7 +52,7 @@ public struct Message
     public ulong Context { get; set; }
 
     /// <summary>
-    /// Of a heartbeat: what time it is for the leader's host, in its own units. The core neither sets nor reads it.
+    /// Of a heartbeat or a vote: what time it is for the sender's host, in its own units. The core neither sets nor reads it.
     /// </summary>
     public ulong Time { get; set; }
 

@@ -72,7 +72,7 @@ struct Message {
   index @6 :UInt64;
   commit @7 :UInt64;
   time @8 :UInt64;
-  # Of a heartbeat: the leader's time in Unix milliseconds, which the time of commands goes by.
+  # Of a heartbeat or a vote: the sender's time in Unix milliseconds, which the time of commands goes by.
 
   reject @9 :Bool;
   rejectHint @10 :UInt64;

@@ -3,7 +3,7 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
 
-/// <summary>What the hosts of a group tell each other with heartbeats and their answers. Owned by the loop.</summary>
+/// <summary>What the hosts of a group tell each other with heartbeats, their answers, and votes. Owned by the loop.</summary>
 internal sealed class Heartbeats(
     RawNode node,
     IStateMachine machine,
@@ -21,6 +21,7 @@ internal sealed class Heartbeats(
 
     private volatile MemoryAlarms _heard;
     private (long Data, long Replies) _heardUntil;
+    private long _heardAt;
 
     /// <summary>The alarms of all members. Followers tell the leader, and the leader tells all. Safe for concurrent use.</summary>
     public MemoryAlarms Alarms => _heard | StateMemory.Alarms;
@@ -30,29 +31,44 @@ internal sealed class Heartbeats(
         _heard = (now < _heardUntil.Data ? MemoryAlarms.Data : 0) | (now < _heardUntil.Replies ? MemoryAlarms.Replies : 0);
 
     /// <summary>The time for commands.</summary>
-    public ulong Time(long now, ulong floor = 0) => clock.Read(now, Math.Max(floor, machine.Clock));
+    public ulong Time(long now, ulong floor = 0)
+    {
+        if (node.SoftState.Role == Role.Leader)
+        {
+            clock.Lead();
+        }
+
+        return clock.Read(now, Math.Max(floor, machine.Clock));
+    }
 
     /// <summary>Adds the time and the last applied entry to a heartbeat, or the state of the disk to an answer.</summary>
-    public Message Fill(in Message message, LogIndex applied, Term term, long now)
-    {
-        Invariant.Check(message.Type is MessageType.MsgHeartbeat or MessageType.MsgHeartbeatResp);
-        return message.Type == MessageType.MsgHeartbeat
-            ? message with
+    public Message Fill(in Message message, LogIndex applied, Term term, long now) =>
+        message.Type switch
+        {
+            MessageType.MsgHeartbeat => message with
             {
                 Time = Time(now),
                 Index = applied,
                 LogTerm = term,
                 Trouble = (byte)((byte)(reserve.IsInUse ? DiskTrouble.Full : DiskTrouble.None) | (byte)Alarms),
-            }
-            : message with
+            },
+            MessageType.MsgHeartbeatResp => message with { Trouble = (byte)((byte)log.Trouble | (byte)StateMemory.Alarms) },
+            _ => FillVote(message),
+        };
+
+    /// <summary>Adds the time to a vote. A pre-vote gets it only if it is the time of the group.</summary>
+    public Message FillVote(in Message message) =>
+        message.Type == MessageType.MsgVoteResp || (message.Type == MessageType.MsgPreVoteResp && clock.IsKnown)
+            ? message with
             {
-                Trouble = (byte)((byte)log.Trouble | (byte)StateMemory.Alarms),
-            };
-    }
+                Time = clock.Peek(_heardAt),
+            }
+            : message;
 
     /// <summary>Handles a message that the core has used.</summary>
     public void Hear(in Message message, long now)
     {
+        _heardAt = now;
         var (trouble, alarms) = ((DiskTrouble)(message.Trouble & ~AlarmBits), (MemoryAlarms)(message.Trouble & AlarmBits));
         if (alarms != MemoryAlarms.None)
         {
@@ -70,6 +86,14 @@ internal sealed class Heartbeats(
         else if (message.Type == MessageType.MsgHeartbeatResp)
         {
             members.Hear(message.From, trouble);
+        }
+        else if (message is { Type: MessageType.MsgPreVoteResp, Time: > 0 })
+        {
+            clock.Adopt(message.Time, now);
+        }
+        else if (message is { Type: MessageType.MsgVoteResp, Time: > 0 })
+        {
+            clock.Limit(message.Time, now);
         }
     }
 }

@@ -198,14 +198,7 @@ internal sealed class RaftGroup
             ReadyCheck.RequireProgress(Id, _node, ready);
             foreach (ref readonly var message in ready.Messages)
             {
-                if (message.Type is MessageType.MsgHeartbeat or MessageType.MsgHeartbeatResp)
-                {
-                    _links.Send(Id, _heartbeats.Fill(message, _applied, _appliedTerm, now));
-                }
-                else
-                {
-                    _links.Send(Id, message);
-                }
+                _links.Send(Id, _heartbeats.Fill(message, _applied, _appliedTerm, now));
             }
 
             _reads.Confirm(ready.ReadStates);
@@ -390,7 +383,7 @@ internal sealed class RaftGroup
             }
             else
             {
-                _links.Send(Id, message);
+                _links.Send(Id, _heartbeats.FillVote(message));
             }
         }
 

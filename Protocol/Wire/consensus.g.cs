@@ -2658,7 +2658,7 @@ public static class Message
         /// <summary>The field commit.</summary>
         public ulong Commit => _raw.GetUInt64(7);
 
-        /// <summary>Of a heartbeat: the leader's time in Unix milliseconds, which the time of commands goes by.</summary>
+        /// <summary>Of a heartbeat or a vote: the sender's time in Unix milliseconds, which the time of commands goes by.</summary>
         public ulong Time => _raw.GetUInt64(8);
 
         /// <summary>The field reject.</summary>
@@ -2757,7 +2757,7 @@ public static class Message
             set => _raw.SetUInt64(7, value);
         }
 
-        /// <summary>Of a heartbeat: the leader's time in Unix milliseconds, which the time of commands goes by.</summary>
+        /// <summary>Of a heartbeat or a vote: the sender's time in Unix milliseconds, which the time of commands goes by.</summary>
         public ulong Time
         {
             get => _raw.GetUInt64(8);

@@ -43,6 +43,33 @@ public sealed class ClockTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_leader_that_restarts_hours_ahead_removes_no_data(bool allRestart)
+    {
+        Assert.SkipUnless(File.Exists(Faketime), "needs faketime");
+        using var leader = new WwNode("a", _folder.FullPath);
+        await leader.StartAsync();
+        // This node waits longer, so the other one is elected again.
+        var patient = new Dictionary<string, string>(StringComparer.Ordinal) { ["WW_ELECTION_TICKS"] = "60" };
+        using var voter = new WwNode("b", _folder.FullPath, leader.Address) { Environment = patient };
+        await voter.StartAsync();
+        await Patience.Until(voter.StatusAsync, static status => status?.Voters.Length == 2, "two voters");
+        (await Ww.RunAsync("kv", "put", "k", "v", "--ttl", "1h", "--join", voter.Address)).Succeeded();
+
+        leader.Kill();
+        if (allRestart)
+        {
+            voter.Kill();
+        }
+
+        using var ahead = new WwNode("a", _folder.FullPath, voter.Address) { Environment = Pretend("FAKETIME", "+9h") };
+        await Task.WhenAll(ahead.StartAsync(), allRestart ? voter.StartAsync() : Task.CompletedTask);
+        (await Ww.RunAsync("kv", "put", "later", "v", "--join", voter.Address)).Succeeded();
+        (await Ww.RunAsync("kv", "get", "k", "--join", voter.Address)).Succeeded();
+    }
+
+    [Theory]
     [InlineData("-3h")]
     [InlineData("+3h")]
     public async Task Setting_the_leaders_clock_does_not_affect_leases_and_delays(string jump)

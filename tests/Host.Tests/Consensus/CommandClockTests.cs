@@ -44,6 +44,28 @@ public class CommandClockTests
         Assert.InRange(clock.Read(now, applied: 0), time - 510, time + 10);
     }
 
+    [Theory]
+    [InlineData(9)]
+    [InlineData(11)]
+    public void A_restarted_candidate_takes_the_time_of_a_voter_that_knows_it(ulong hours)
+    {
+        var clock = new CommandClock(hours * Hour);
+        clock.Adopt(10 * Hour, now: 0);
+        clock.Limit(Hour, now: 0);
+        Assert.Equal((10 * Hour) + 5, clock.Read(now: 5, applied: 0));
+    }
+
+    [Fact]
+    public void The_earliest_clock_applies_until_a_member_leads()
+    {
+        var clock = new CommandClock(19 * Hour);
+        clock.Limit(10 * Hour, now: 0);
+        clock.Limit(12 * Hour, now: 0);
+        clock.Lead();
+        clock.Limit(Hour, now: 0);
+        Assert.Equal((10 * Hour) + 5, clock.Read(now: 5, applied: 0));
+    }
+
     [Fact]
     public void A_clock_that_is_behind_the_state_does_not_stand_still()
     {
