@@ -26,6 +26,9 @@ internal sealed class Heartbeats(
     /// <summary>The alarms of all members. Followers tell the leader, and the leader tells all. Safe for concurrent use.</summary>
     public MemoryAlarms Alarms => _heard | StateMemory.Alarms;
 
+    /// <summary>The time of the group at the start of the loop's clock; null while this member does not know it.</summary>
+    public ulong? TimeAtZero => clock.IsKnown ? clock.Peek(0) : null;
+
     /// <summary>Ends the alarms that were not repeated.</summary>
     public void Tick(long now) =>
         _heard = (now < _heardUntil.Data ? MemoryAlarms.Data : 0) | (now < _heardUntil.Replies ? MemoryAlarms.Replies : 0);

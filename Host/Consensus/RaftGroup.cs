@@ -99,6 +99,9 @@ internal sealed class RaftGroup
     /// <inheritdoc cref="Heartbeats.Alarms"/>
     public MemoryAlarms Alarms => _heartbeats.Alarms;
 
+    /// <inheritdoc cref="Heartbeats.TimeAtZero"/>
+    public ulong? TimeAtZero => _heartbeats.TimeAtZero;
+
     /// <summary>Whether this member votes and keeps terms, but stores no state.</summary>
     public bool IsWitness => _node.ConfState.Witnesses.Contains(_node.Id);
 

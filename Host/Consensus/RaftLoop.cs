@@ -43,8 +43,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>Milliseconds since the loop was created. Deadlines use this clock.</summary>
     public long Now => _loop.Now;
 
-    /// <inheritdoc cref="ClockWatch.Zero"/>
-    public ulong TimeAtZero => _clock.Zero;
+    /// <summary>The time at the start of the loop's clock: that of the first group if it is known, or else that of the system.</summary>
+    public ulong TimeAtZero => _groups.All is [{ TimeAtZero: { } zero }, ..] ? zero : _clock.Zero;
 
     /// <summary>Why commands cannot be written to the disk of this node now; empty if they can. Safe for concurrent use.</summary>
     public string Trouble => DiskWatch.Describe(_log.Trouble);

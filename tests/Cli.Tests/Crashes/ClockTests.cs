@@ -92,6 +92,12 @@ public sealed class ClockTests : IDisposable
         var ack = QueueCommand.Transact(QueueOperation.Ack(queue.Id, held.Token));
         Assert.Equal(QueueStatus.Ok, (await client.Session.Queues.Commands.ExecuteAsync(ack, limit)).Status);
 
+        // A new group has the time of the cluster too.
+        await queue.PublishAsync("kept"u8.ToArray(), new PublishOptions { TimeToLive = TimeSpan.FromHours(1) }, limit);
+        (await Ww.RunAsync("group", "split", "1", "q", "--yes", "--join", node.Address)).Succeeded();
+        (await Ww.RunAsync("queue", "pub", "q", "last", "--join", node.Address)).Succeeded();
+        Assert.Contains("kept", (await Ww.RunAsync("queue", "peek", "q", "--join", node.Address)).Succeeded().OutputLines);
+
         async Task<QueueReply> LeaseAsync() =>
             await client.Session.Queues.Commands.ExecuteAsync(QueueCommand.Lease(queue.Id, 2, visibilityMilliseconds: 3_600_000), limit);
     }
