@@ -63,8 +63,7 @@ internal static partial class Log
     [LoggerMessage(
         84,
         LogLevel.Warning,
-        "the clock of this machine is {Behind} behind the time of the last start; correct it, "
-            + "because the cluster uses it if all nodes restart"
+        "the clock of this machine is {Behind} behind the time of the last start: it is wrong now, or it was wrong then"
     )]
     public static partial void ClockWentBack(ILogger logger, TimeSpan behind);
 

@@ -127,7 +127,7 @@ internal sealed class MembershipStack : IAsyncDisposable
         var first = _folder.NextSequence(TimeProvider.System.GetUtcNow(), out var behind);
         if (behind > TimeSpan.FromMinutes(1))
         {
-            Log.ClockWentBack(_logger, behind);
+            Log.ClockWentBack(_logger, TimeSpan.FromSeconds((long)behind.TotalSeconds));
         }
 
         var identity = new GossipIdentity

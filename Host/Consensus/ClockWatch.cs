@@ -3,16 +3,21 @@ using Microsoft.Extensions.Logging;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// Detects when the system's clock is set while the node runs. This has no effect on the node, but its operator should know.
+/// Detects when the system's clock is set while the node runs, or differs from the time of the cluster. This has no effect on the node, but
+/// its operator should know.
 /// </summary>
 /// <param name="system">The system's clock.</param>
-/// <param name="logger">The logger, which receives one line for each jump.</param>
+/// <param name="logger">The logger, which receives one line each time.</param>
 internal sealed class ClockWatch(TimeProvider system, ILogger logger)
 {
     /// <summary>The smallest jump that is reported. Time services correct smaller ones regularly.</summary>
     private const long JumpMillisecondsMin = 5_000;
 
+    /// <summary>The smallest difference to the time of the cluster that is reported.</summary>
+    private const long DifferenceMillisecondsMin = 60_000;
+
     private long _zero = system.GetUtcNow().ToUnixTimeMilliseconds();
+    private long _told;
 
     /// <summary>The time of the system's clock at the start of the loop's clock, in Unix milliseconds.</summary>
     public ulong Zero => (ulong)Math.Max(0, _zero);
@@ -27,7 +32,26 @@ internal sealed class ClockWatch(TimeProvider system, ILogger logger)
         _zero = zero;
         if (Math.Abs(jump) >= JumpMillisecondsMin)
         {
-            Log.ClockJumped(logger, TimeSpan.FromSeconds(Math.Round(Math.Abs(jump) / 1000.0)), jump > 0 ? "ahead" : "back");
+            Log.ClockJumped(logger, Rounded(jump), jump > 0 ? "ahead" : "back");
         }
     }
+
+    /// <summary>Compares the system's clock with the time of the cluster.</summary>
+    /// <param name="zero">The time of the cluster at the start of the loop's clock.</param>
+    public void Compare(ulong zero)
+    {
+        var difference = _zero - (long)zero;
+        if (Math.Abs(difference - _told) < DifferenceMillisecondsMin)
+        {
+            return;
+        }
+
+        _told = difference;
+        if (Math.Abs(difference) >= DifferenceMillisecondsMin)
+        {
+            Log.ClockDiffers(logger, Rounded(difference), difference > 0 ? "ahead of" : "behind");
+        }
+    }
+
+    private static TimeSpan Rounded(long milliseconds) => TimeSpan.FromSeconds(Math.Round(Math.Abs(milliseconds) / 1000.0));
 }

@@ -84,6 +84,14 @@ internal static partial class Log
     )]
     public static partial void ClockJumped(ILogger logger, TimeSpan jump, string direction);
 
+    [LoggerMessage(
+        85,
+        LogLevel.Warning,
+        "the clock of this machine is {Difference} {Direction} the time of the cluster; check it, because the cluster takes its time from "
+            + "the machines when all nodes restart"
+    )]
+    public static partial void ClockDiffers(ILogger logger, TimeSpan difference, string direction);
+
     [LoggerMessage(27, LogLevel.Information, "{Address} names no peer; to accept only the node that answered, append /p2p/{Peer}")]
     public static partial void Unpinned(ILogger logger, string address, string peer);
 

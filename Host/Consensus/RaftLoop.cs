@@ -287,6 +287,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         if (isTick)
         {
             _clock.Look(Now);
+            _clock.Compare(TimeAtZero);
         }
 
         if (_groups.Turn(_log, _queues, arrived, isTick, Now))

@@ -33,6 +33,8 @@ public sealed class ClockTests : IDisposable
         await after.StartAsync();
         await ListAsync(first, 2);
         Assert.NotNull(await after.StatusAsync());
+        var difference = off[0] == '-' ? "behind the time of the cluster" : "ahead of the time of the cluster";
+        await after.Log.FirstAsync(line => line.Contains(difference, StringComparison.Ordinal), "a word on the difference");
         if (off[0] == '-')
         {
             await after.Log.FirstAsync(

@@ -117,6 +117,18 @@ public class CommandClockTests
         Assert.Contains(expected, Assert.Single(log.Written), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_difference_to_the_time_of_the_cluster_is_logged_once()
+    {
+        var log = new Lines();
+        var watch = new ClockWatch(new SetClock(), log);
+        watch.Compare(watch.Zero + 1_000);
+        watch.Compare(watch.Zero - (9 * Hour));
+        watch.Compare(watch.Zero - (9 * Hour) + 1);
+        watch.Compare(watch.Zero);
+        Assert.Contains("09:00:00 ahead of", Assert.Single(log.Written), StringComparison.Ordinal);
+    }
+
     private sealed class SetClock : TimeProvider
     {
         public TimeSpan Shown { get; set; }
