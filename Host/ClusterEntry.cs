@@ -50,7 +50,7 @@ internal sealed class ClusterEntry(
         if (isFirstStart && membership.Told.Any())
         {
             // At the first start, the user must learn that the address is wrong. Later, the node waits for its peers.
-            await joiner.MeetAsync([.. membership.Told], AddressesOf, options.JoinTimeout, cancellationToken).ConfigureAwait(false);
+            await MeetAsync(joiner, cancellationToken).ConfigureAwait(false);
         }
 
         var lone = new LoneVoter(
@@ -82,14 +82,23 @@ internal sealed class ClusterEntry(
         {
             if (founds)
             {
-                await new Founder(consensus, _watch, table, logger).RunAsync(membership.Listening, stop).ConfigureAwait(false);
+                await new Founder(consensus, _watch, logger).RunAsync(membership.Listening, stop).ConfigureAwait(false);
             }
 
             await joiner.RunAsync(() => membership.Known, AddressesOf, consensus.Loop.Ended, stop).ConfigureAwait(false);
         }
-
-        IReadOnlyList<Multiaddr> AddressesOf(NodeId node) => membership.Find(node, group.Directory)?.Addresses ?? [];
     }
+
+    private Task MeetAsync(MemberJoiner joiner, CancellationToken cancellationToken) =>
+        joiner.MeetAsync(
+            [.. membership.Told],
+            AddressesOf,
+            isLastChance => _watch.IsExpectedAsync(isLastChance ? membership.Listening : TimeSpan.Zero, cancellationToken),
+            options.JoinTimeout,
+            cancellationToken
+        );
+
+    private IReadOnlyList<Multiaddr> AddressesOf(NodeId node) => membership.Find(node, consensus.Group.Directory)?.Addresses ?? [];
 
     /// <summary>Logs an unexpected end. The node continues without this work.</summary>
     private async Task ReportAsync(Task work)

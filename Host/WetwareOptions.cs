@@ -195,10 +195,11 @@ public sealed record WetwareOptions
     /// <summary>
     /// How long a node that was never a member tries to reach the configured peers if none of them answers, as on a busy machine. Each
     /// attempt has a longer timeout than the last, starting with <see cref="DialTimeout"/>. If the connections are refused, the node gives
-    /// up at once.
+    /// up, unless members find it within <see cref="FoundAfter"/>, because it is a machine of theirs that lost its disk.
     /// </summary>
     [Setting(
-        "How long to try to join at the first start while no configured peer answers. A refused connection ends it at once.",
+        "How long to try to join at the first start while no configured peer answers. "
+            + "A refused connection ends it, unless members find the node within --found-after.",
         Min = "1ms",
         Max = "1d"
     )]

@@ -18,6 +18,9 @@ internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, str
     /// <summary>Whether nodes answered, but none of them knows a leader.</summary>
     public bool IsUnled { get; init; }
 
+    /// <summary>Whether another node answered than the one that an address names.</summary>
+    public bool HasMetOther { get; init; }
+
     /// <summary>Adds an answer.</summary>
     /// <param name="why">Why this node is not admitted; empty if it is.</param>
     public JoinRound Heard(string why) => this with { IsHeard = true, Why = why };
@@ -27,6 +30,7 @@ internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, str
         this with
         {
             IsWorthWaiting = IsWorthWaiting || failure is UnansweredException,
+            HasMetOther = HasMetOther || failure is OtherPeerException,
             Why = IsHeard ? Why : failure.Message,
         };
 }

@@ -61,12 +61,17 @@ internal sealed class MemberJoiner(
     /// </summary>
     /// <param name="addresses">The addresses to ask.</param>
     /// <param name="find">Where a member is.</param>
+    /// <param name="isExpected">
+    /// Returns whether members have found this node by themselves. Then it needs none of the addresses. The argument says whether the node
+    /// gives up otherwise.
+    /// </param>
     /// <param name="timeout">The longest time to wait.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">No node answered. The message contains the reason for the last one.</exception>
     public async Task MeetAsync(
         IReadOnlyList<Multiaddr> addresses,
         Func<NodeId, IReadOnlyList<Multiaddr>> find,
+        Func<bool, Task<bool>> isExpected,
         TimeSpan timeout,
         CancellationToken cancellationToken
     )
@@ -85,7 +90,14 @@ internal sealed class MemberJoiner(
 
             left = timeout - TimeProvider.System.GetElapsedTime(started);
             var wait = Jittered(pause);
-            if (!round.IsWorthWaiting || left <= wait)
+            var isLast = !round.IsWorthWaiting || left <= wait;
+            // The gossip also meets a node that is not the one that an address names. This node must not join through it.
+            if (!round.HasMetOther && await isExpected(isLast).ConfigureAwait(false))
+            {
+                return;
+            }
+
+            if (isLast)
             {
                 throw new WetwareException(
                     $"cannot join: {round.Why}{(rounds > 1 ? $" (round {rounds} of asking, {timeout.TotalSeconds:0.#} s in all)" : "")}"

@@ -28,7 +28,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
     private long? _saidAt;
 
     /// <summary>Whether another node has the data of a cluster with this name. Safe for concurrent use.</summary>
-    public bool KnowsCluster => Others().Exists(static other => other.Profile.Lineage is { Id: not 0 });
+    private bool KnowsCluster => Others().Exists(static other => other.Profile.Lineage is { Id: not 0 });
 
     private Lineage Own
     {
@@ -71,6 +71,29 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
 
             Tell(evidence);
         } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+    }
+
+    /// <summary>Waits until a member of a cluster has found this node. Members look for a machine that lost its disk.</summary>
+    /// <returns>False if none has done so in this time.</returns>
+    public async Task<bool> IsExpectedAsync(TimeSpan listening, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(listening);
+        while (true)
+        {
+            var changed = table.Changed;
+            if (KnowsCluster)
+            {
+                return true;
+            }
+
+            await changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stop.ThrowIfCancellationRequested();
+            if (limit.IsCancellationRequested)
+            {
+                return false;
+            }
+        }
     }
 
     private async Task<bool> HasGivenWayAsync()

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
-using Wetware.Host.Membership;
 
 namespace Wetware.Host.Founding;
 
@@ -11,9 +10,8 @@ namespace Wetware.Host.Founding;
 /// </summary>
 /// <param name="consensus">The consensus of this node, which is not a member yet.</param>
 /// <param name="watch">Knows whether there is a cluster.</param>
-/// <param name="table">Changes when another node is found.</param>
 /// <param name="logger">The log.</param>
-internal sealed class Founder(ConsensusStack consensus, ClusterWatch watch, TableView table, ILogger logger)
+internal sealed class Founder(ConsensusStack consensus, ClusterWatch watch, ILogger logger)
 {
     /// <param name="listening">How long the node listens.</param>
     /// <param name="stop">Ends the work.</param>
@@ -42,25 +40,9 @@ internal sealed class Founder(ConsensusStack consensus, ClusterWatch watch, Tabl
 
     private void Call(Action action) => _ = consensus.Loop.Post(new RaftEvent(RaftEventKind.Call, consensus.Group.Id) { Subject = action });
 
-    private async Task<bool> IsExpectedAsync(TimeSpan listening, CancellationToken stop)
+    private Task<bool> IsExpectedAsync(TimeSpan listening, CancellationToken stop)
     {
         Log.Listens(logger, listening.TotalSeconds);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(listening);
-        while (true)
-        {
-            var changed = table.Changed;
-            if (watch.KnowsCluster)
-            {
-                return true;
-            }
-
-            await changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            stop.ThrowIfCancellationRequested();
-            if (limit.IsCancellationRequested)
-            {
-                return false;
-            }
-        }
+        return watch.IsExpectedAsync(listening, stop);
     }
 }

@@ -17,7 +17,8 @@ public class LostMachineTests
             lost.Kill();
             Directory.Delete(lost.Data, recursive: true);
             // Its identity was in the folder too, so it is a new peer at the same address.
-            await lost.StartAsync(others[0].Address);
+            // The address to join may be that of a machine that was retired long ago.
+            await lost.StartAsync(lost == trio.Nodes[2] ? "/ip4/127.0.0.1/tcp/1" : others[0].Address, "--found-after", "1m");
             foreach (var node in trio.Nodes)
             {
                 var status = await Patience.Until(

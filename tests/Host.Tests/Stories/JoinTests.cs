@@ -76,6 +76,17 @@ public sealed class JoinTests : IDisposable
         Assert.True(busy.Asked > 1);
     }
 
+    [Fact]
+    public async Task A_node_does_not_join_another_peer_than_the_address_names()
+    {
+        await using var one = await WetwareNode.StartAsync(Options("1"), cancellationToken: Limit);
+        using var other = Core.Identity.PeerKey.Create();
+        var address = one.Addresses[0].ToString().Replace(one.Peer.ToString(), other.Peer.ToString(), StringComparison.Ordinal);
+        // The Unix socket is a permanent address, at which members may look for the node.
+        var options = Options("2") with { Join = [address], Listen = ["/ip4/127.0.0.1/tcp/0", "/unix" + Path.Combine(_folder, "s")] };
+        await Assert.ThrowsAsync<WetwareException>(() => WetwareNode.StartAsync(options, cancellationToken: Limit));
+    }
+
     private WetwareOptions Options(string name) => WetwareOptions.Default with { DataFolder = Path.Combine(_folder, name) };
 
     /// <summary>Accepts some connections without an answer, and forwards later ones to a node.</summary>
