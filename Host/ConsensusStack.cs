@@ -175,6 +175,11 @@ internal sealed class ConsensusStack : IDisposable
                 stored.LatestSnapshot?.Metadata.Index.Value ?? 0,
                 log.Recovery.TornBytes
             );
+            foreach (var group in log.Groups.Where(static group => group.HasUnknown))
+            {
+                Log.EntriesDamaged(logger, group.Id.Value, group.Unknown().First().Index.Value);
+            }
+
             return Assemble(options, log, stored, folder, self, server, pool, find, zoneOf, repair.Unrepaired, logger);
         }
         catch (Exception failure)

@@ -67,6 +67,13 @@ internal static partial class Log
     )]
     public static partial void ClockWentBack(ILogger logger, TimeSpan behind);
 
+    [LoggerMessage(
+        249,
+        LogLevel.Error,
+        "group {Group}: entries of the log are damaged, from {First} on; the other members send them again. Check the disk"
+    )]
+    public static partial void EntriesDamaged(ILogger logger, ulong group, ulong first);
+
     [LoggerMessage(243, LogLevel.Error, "{Damage}; for up to {Seconds} s, the node looks for a leader that can send it all data")]
     public static partial void LogDamaged(ILogger logger, string damage, double seconds);
 

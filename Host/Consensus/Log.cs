@@ -135,8 +135,8 @@ internal static partial class Log
     [LoggerMessage(
         206,
         LogLevel.Error,
-        "group {Group}: this node had acknowledged entries up to {Acknowledged}, but has only those up to {Last}: its data folder is an "
-            + "older copy, or its disk has lost writes. Until its peers have sent them again, it does not vote or count"
+        "group {Group}: this node had acknowledged entries up to {Acknowledged}, but has only those up to {Last}: its data folder is "
+            + "damaged or an older copy. Until its peers have sent them again, it does not vote or count"
     )]
     public static partial void FolderIsOld(ILogger logger, ulong group, ulong acknowledged, ulong last);
 
@@ -144,7 +144,7 @@ internal static partial class Log
         207,
         LogLevel.Error,
         "group {Group}: member {Member} had acknowledged entries up to {Acknowledged}, but no longer has them: its data "
-            + "folder is an older copy, or its disk has lost writes. It counts again when it has them"
+            + "folder is damaged or an older copy. It counts again when it has them"
     )]
     public static partial void MemberIsOld(ILogger logger, ulong group, string member, ulong acknowledged);
 
@@ -164,7 +164,7 @@ internal static partial class Log
     public static partial void FolderIsFromAlone(ILogger logger);
 
     [LoggerMessage(
-        206,
+        215,
         LogLevel.Information,
         "the data folder says that this node is the only voter, but it was not in use until now and may be an older copy: for {Seconds} s, "
             + "the node listens for a leader before it leads"

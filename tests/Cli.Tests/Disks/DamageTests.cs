@@ -35,6 +35,7 @@ public sealed class DamageTests
         Assert.Contains("the other members send them again", verified.Output, StringComparison.Ordinal);
 
         await victim.StartAsync();
+        await victim.Log.FirstAsync(static line => line.Contains("entries of the log are damaged", StringComparison.Ordinal), "the damage");
         await trio.ConvergedAsync();
     }
 
