@@ -36,6 +36,7 @@ internal sealed class MembershipStack : IAsyncDisposable
     private readonly List<ListenerPair> _listeners = [];
     private readonly BootLoop _boot;
     private readonly Lock _saying = new();
+    private readonly LogPace _unsaved = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
     private Lineage? _lineage;
     private GossipLoop? _gossip;
     private IReadOnlyList<Multiaddr> _remembered = [];
@@ -316,7 +317,11 @@ internal sealed class MembershipStack : IAsyncDisposable
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            Log.PeersNotSaved(_logger, failure.Message);
+            if (_unsaved.TryTake(out _))
+            {
+                Log.PeersNotSaved(_logger, failure.Message);
+            }
+
             return saved;
         }
     }

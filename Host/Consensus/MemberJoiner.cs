@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Net;
 using Wetware.Protocol.Members;
 using Wetware.Rpc;
 
@@ -54,6 +55,9 @@ internal sealed class MemberJoiner(
 
     /// <summary>The peers that answered at addresses without a peer id, so that each is logged once.</summary>
     private readonly ConcurrentDictionary<Multiaddr, PeerId> _unpinned = new();
+
+    /// <summary>Two reasons can alternate in every round, such as a timeout and a failed relay.</summary>
+    private readonly LogPace _reasons = new(linesAtOnce: 5, secondsEach: 60, TimeProvider.System);
     private bool _isVoteTold;
 
     /// <summary>
@@ -147,7 +151,7 @@ internal sealed class MemberJoiner(
                 : group.Status.Leader == NodeId.None ? QuorumAdvice.WithoutLeader(group.Status.Voters.Length)
                 : "";
             note(reason.Length == 0 || (IsMember && !round.IsRefused) ? reason : $"not a member of the cluster: {reason}");
-            if (reason.Length > 0 && (reason != said || TimeProvider.System.GetElapsedTime(saidAt) >= s_repeat))
+            if (reason.Length > 0 && (reason != said || TimeProvider.System.GetElapsedTime(saidAt) >= s_repeat) && _reasons.TryTake(out _))
             {
                 (said, saidAt) = (reason, TimeProvider.System.GetTimestamp());
                 Tell(reason, round.IsRefused);

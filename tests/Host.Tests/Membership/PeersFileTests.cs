@@ -49,6 +49,21 @@ public sealed class PeersFileTests : IDisposable
         );
     }
 
+    [Fact]
+    public async Task A_file_that_cannot_be_written_is_not_reported_at_each_attempt()
+    {
+        Directory.CreateDirectory(Path.Combine(_folder, "1", "peers"));
+        using var logs = new Warnings();
+        await using (var one = await StartAsync("1", logs))
+        {
+            await using var two = await StartAsync("2", null, one.Addresses[0].ToString());
+            await logs.Unsaved.Task.WaitAsync(s_patience, Limit);
+        }
+
+        // The node has tried again when it stopped.
+        Assert.Single(logs.Lines, static line => line.Contains("could not be saved", StringComparison.Ordinal));
+    }
+
     private Task<WetwareNode> StartAsync(string name, ILoggerFactory? logs = null, params string[] join) =>
         WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = Path.Combine(_folder, name), Join = join }, logs, Limit);
 
@@ -91,6 +106,8 @@ public sealed class PeersFileTests : IDisposable
     {
         public ConcurrentQueue<string> Lines { get; } = new();
 
+        public TaskCompletionSource Unsaved { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
         public ILogger CreateLogger(string categoryName) => this;
 
         public void AddProvider(ILoggerProvider provider) { }
@@ -111,6 +128,11 @@ public sealed class PeersFileTests : IDisposable
             if (IsEnabled(logLevel))
             {
                 Lines.Enqueue(formatter(state, exception));
+            }
+
+            if (eventId.Name == nameof(Host.Log.PeersNotSaved))
+            {
+                Unsaved.TrySetResult();
             }
         }
 
