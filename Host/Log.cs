@@ -11,6 +11,9 @@ internal static partial class Log
     [LoggerMessage(2, LogLevel.Information, "listening on {Address}")]
     public static partial void Listening(ILogger logger, string address);
 
+    [LoggerMessage(4, LogLevel.Information, "others are told to connect to {Addresses}")]
+    public static partial void Advertising(ILogger logger, string addresses);
+
     [LoggerMessage(3, LogLevel.Information, "stopped")]
     public static partial void Stopped(ILogger logger);
 

@@ -111,9 +111,14 @@ internal sealed class MembershipStack : IAsyncDisposable
         }
 
         Addresses = Announced();
-        foreach (var address in Addresses)
+        foreach (var address in Bound())
         {
             Log.Listening(_logger, address.ToString());
+        }
+
+        if (_options.Advertise.Count > 0)
+        {
+            Log.Advertising(_logger, string.Join(' ', Addresses));
         }
     }
 
@@ -260,7 +265,9 @@ internal sealed class MembershipStack : IAsyncDisposable
     private List<Multiaddr> Announced() =>
         _options.Advertise.Count > 0
             ? [.. _options.Advertise.Select(text => Endpoints.ToPeer(Endpoints.ParseDial(text), _peer))]
-            : [.. Listeners.SelectMany(listener => LocalAddresses.Announced(listener.EndPoint, _peer))];
+            : [.. Bound()];
+
+    private IEnumerable<Multiaddr> Bound() => Listeners.SelectMany(listener => LocalAddresses.Announced(listener.EndPoint, _peer));
 
     private void Announce(IReadOnlyList<Multiaddr> addresses)
     {

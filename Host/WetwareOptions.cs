@@ -1,3 +1,4 @@
+using System.Net;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
@@ -313,11 +314,7 @@ public sealed record WetwareOptions
 
         foreach (var address in Advertise)
         {
-            Endpoints.ParseDial(address);
-            Require(
-                !Multiaddr.Parse(address).TryFind(MultiaddrProtocol.Tcp, out var tcp) || tcp.Port != 0,
-                $"Advertise '{address}': port 0 cannot be reached"
-            );
+            ValidateAdvertised(address);
         }
 
         foreach (var target in Discover)
@@ -356,6 +353,19 @@ public sealed record WetwareOptions
             var refusal = setting.Check(this);
             Require(refusal is null, refusal ?? "");
         }
+    }
+
+    private static void ValidateAdvertised(string address)
+    {
+        Require(
+            Endpoints.ToEndPoint(Endpoints.ParseDial(address)) is not IPEndPoint { Address: var ip }
+                || !(ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any)),
+            $"Advertise '{address}': this address names no machine"
+        );
+        Require(
+            !Multiaddr.Parse(address).TryFind(MultiaddrProtocol.Tcp, out var tcp) || tcp.Port != 0,
+            $"Advertise '{address}': port 0 cannot be reached"
+        );
     }
 
     private static void Require(bool holds, string what, params string[] options)

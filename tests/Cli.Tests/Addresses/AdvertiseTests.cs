@@ -18,10 +18,20 @@ public sealed class AdvertiseTests : IDisposable
         using var second = new WwNode("b", _folder.FullPath, first.Address) { Advertised = static port => $"/dns4/localhost/tcp/{port}" };
         await second.StartAsync();
         Assert.StartsWith("/dns4/localhost/tcp/", second.Address, StringComparison.Ordinal);
+        await second.Log.FirstAsync(
+            static line => line.Contains("listening on /ip4/127.0.0.1/", StringComparison.Ordinal),
+            "its own address"
+        );
         await Patience.Until(first.StatusAsync, static status => status?.Voters.Length == 2, "two voters");
         // Heartbeats are sent to the address of the name, and come from there.
         await Patience.Until(() => Ww.RunAsync("ls", "--join", second.Address), list => list.OutputLines.Count == 2, "both in the table");
     }
+
+    [Theory]
+    [InlineData("/ip4/0.0.0.0/tcp/9000")]
+    [InlineData("/ip6/::/tcp/9000")]
+    public async Task An_address_that_names_no_machine_cannot_be_advertised(string address) =>
+        (await Ww.RunAsync("config", "check", "--advertise", address)).Refused(2, "names no machine");
 
     [Fact]
     public async Task A_node_with_an_unreachable_address_gets_an_error_and_does_not_become_a_member()
