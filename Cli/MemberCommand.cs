@@ -2,6 +2,7 @@ using System.CommandLine;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Members;
+using Wetware.Protocol.Routing;
 
 namespace Wetware.Cli;
 
@@ -53,13 +54,33 @@ internal static class MemberCommand
 
     private static Command Add()
     {
-        var peer = new Argument<string>("peer") { Description = "Peer id of a running node. 'ww ls' lists them." };
+        var peer = new Argument<string>("peer") { Description = "Name or peer id of a running node. 'ww ls' lists both." };
         var command = new Command("add", "Add a node that was removed. New nodes join automatically.") { peer };
-        return WithClient(command, (parsed, client, timeout, stop) =>
-            PeerId.TryParse(parsed.GetValue(peer), out var id)
-                ? client.AddAsync(id, timeout, stop)
-                : throw new CommandException($"'{parsed.GetValue(peer)}' is not a peer id; 'ww ls' lists those of the nodes")
-        );
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
+        {
+            var text = parsed.GetValue(peer)!;
+            var id = PeerId.TryParse(text, out var given) ? given : await FindNodeAsync(client.Session, text, stop).ConfigureAwait(false);
+            await client.Session.Members.AddAsync(id, timeout, stop).ConfigureAwait(false);
+        });
+    }
+
+    private static async Task<PeerId> FindNodeAsync(WetwareSession session, string name, CancellationToken stop)
+    {
+        List<PeerId> found = [];
+        await foreach (var record in session.QueryAsync(Query.All, stop).ConfigureAwait(false))
+        {
+            if (NodeName.Of(record.Peer).StartsWith(name, StringComparison.OrdinalIgnoreCase))
+            {
+                found.Add(record.Peer);
+            }
+        }
+
+        return found switch
+        {
+            [var only] => only,
+            [] => throw new WetwareException(FailureReason.NotFound, $"there is no running node '{name}'; 'ww ls' lists them"),
+            _ => throw new CommandException($"'{name}' matches {found.Count} nodes: {string.Join(' ', found)}"),
+        };
     }
 
     private static Command Replace()

@@ -55,6 +55,7 @@ public class LostMachineTests
             "the removed node to say why it is not a member"
         );
         (await Ww.RunAsync(["member", "remove", leader.Peer, .. trio.Join])).Refused(4, $"there is no member '{leader.Peer}'");
+        (await Ww.RunAsync(["member", "add", Core.NodeName.Of(Core.PeerId.Parse(leader.Peer)), .. trio.Join])).Succeeded();
         (await Ww.RunAsync(["member", "add", leader.Peer, .. trio.Join])).Succeeded();
         (await Ww.RunAsync(["member", "promote", leader.Peer, .. trio.Join])).Succeeded();
         Assert.Equal(3, await CountVotersAsync(follower));
