@@ -130,7 +130,7 @@ public sealed class PeerKey : IDisposable
         catch (Exception failure) when (failure is CryptographicException or ArgumentException)
         {
             key.Dispose();
-            throw new FormatException("not an unencrypted PEM private key: " + failure.Message, failure);
+            throw new FormatException("not an unencrypted PEM private key", failure);
         }
 
         key.Dispose();

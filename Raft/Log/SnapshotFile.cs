@@ -29,7 +29,8 @@ public sealed class SnapshotFile : IDisposable
                 groups.Add(Read(new Tail(file, end), $"{path} after byte {end}"));
             }
 
-            return end != file.Length ? throw new LogFormatException($"{path} has {file.Length} bytes instead of {end}: it was cut")
+            var cause = end > file.Length ? "it was cut" : "something was appended to it";
+            return end != file.Length ? throw new LogFormatException($"{path} has {file.Length} bytes instead of {end}: {cause}")
                 : groups[^1].Group != new GroupId(1)
                     ? throw new LogFormatException($"{path} ends after group {groups[^1].Group}: it was cut")
                 : new SnapshotFile(file, groups);

@@ -54,7 +54,7 @@ public sealed class StartTests : IDisposable
     public async Task An_identity_file_without_a_key()
     {
         await File.WriteAllTextAsync(_folder.File("identity.pem"), "no key", TestContext.Current.CancellationToken);
-        (await StartAsync(_folder.FullPath)).Refused(1, _folder.File("identity.pem"), "not an unencrypted PEM private key");
+        (await StartAsync(_folder.FullPath)).Refused(1, _folder.File("identity.pem"), "not an unencrypted PEM private key; restore it");
         Assert.Equal("no key", await File.ReadAllTextAsync(_folder.File("identity.pem"), TestContext.Current.CancellationToken));
     }
 

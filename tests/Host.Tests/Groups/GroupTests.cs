@@ -319,6 +319,8 @@ public sealed class GroupTests
         {
             await File.WriteAllBytesAsync(file + ".cut", bytes[..(int)whole.Groups[0].FileBytes], Limit);
             Assert.Contains("it was cut", Assert.Single(Verifier.Verify(file + ".cut").Problems), StringComparison.Ordinal);
+            await File.WriteAllBytesAsync(file + ".long", [.. bytes, .. bytes], Limit);
+            Assert.Contains("was appended", Assert.Single(Verifier.Verify(file + ".long").Problems), StringComparison.Ordinal);
         }
 
         Restorer.Restore(file, options);
