@@ -229,6 +229,9 @@ internal sealed class MembershipStack : IAsyncDisposable
     public IReadOnlyList<Multiaddr> AddressesOf(PeerId peer) =>
         Gossip.Table.TryFind(peer, out var record) ? [.. record.Profile.Addresses] : [];
 
+    /// <summary>The addresses on which the node listens.</summary>
+    public IEnumerable<Multiaddr> Bound() => Listeners.SelectMany(listener => LocalAddresses.Announced(listener.EndPoint, _peer));
+
     /// <summary>Regularly saves the remembered peers, and announces the node's addresses if they have changed.</summary>
     public async Task FollowAsync(CancellationToken stop)
     {
@@ -264,10 +267,8 @@ internal sealed class MembershipStack : IAsyncDisposable
 
     private List<Multiaddr> Announced() =>
         _options.Advertise.Count > 0
-            ? [.. _options.Advertise.Select(text => Endpoints.ToPeer(Endpoints.ParseDial(text), _peer))]
+            ? [.. _options.Advertise.Select(text => Endpoints.ToPeer(Endpoints.ParseAdvertised(text), _peer))]
             : [.. Bound()];
-
-    private IEnumerable<Multiaddr> Bound() => Listeners.SelectMany(listener => LocalAddresses.Announced(listener.EndPoint, _peer));
 
     private void Announce(IReadOnlyList<Multiaddr> addresses)
     {

@@ -133,7 +133,10 @@ internal sealed class ServiceStack : IAsyncDisposable
                 .. NamesAndBlobs(server, hosts, service => new ReservedKeys(service, queues, query =>
                     groups.ReadAsync(query, isLinear: true)
                 )),
-                new ExtraServices([new RelayService(membership.AddressesOf, _options.DialTimeout), .. _options.Services]),
+                new ExtraServices([
+                    new RelayService(membership.AddressesOf, _options.DialTimeout, pool.Reservations),
+                    .. _options.Services,
+                ]),
                 // Anchors contain sessions, so they follow all other services of a session.
                 new AnchorsService(hosts),
             ]

@@ -233,6 +233,8 @@ public sealed class WetwareNode : IAsyncDisposable
         }
 
         _membership.Listen();
+        var relays = new Services.Relays.ReservationKeeper(Peer, _membership.Bound, _pool, _options.DialTimeout, _logger);
+        _tasks.Add(relays.RunAsync(Addresses, _stop.Token));
         _membership.Start(_key, Server, _pool, _services.Deliver);
         var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
         var reception = new Reception(_membership.Listeners, _security, repair, _logger, _stop.Token);

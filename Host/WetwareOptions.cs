@@ -47,7 +47,8 @@ public sealed record WetwareOptions
     /// </summary>
     [Setting(
         "Multiaddr where others reach this node, if it differs from --listen: behind NAT, in a container. Names "
-            + "(/dns4/a.example.org/tcp/9000) are resolved for each connection. Map TCP and UDP. Repeat for several.",
+            + "(/dns4/a.example.org/tcp/9000) are resolved for each connection. Map TCP and UDP. A node that accepts no "
+            + "connections names another one and /p2p-circuit. Repeat for several.",
         Value = "multiaddr"
     )]
     public IReadOnlyList<string> Advertise { get; init; } = [];
@@ -358,7 +359,7 @@ public sealed record WetwareOptions
     private static void ValidateAdvertised(string address)
     {
         Require(
-            Endpoints.ToEndPoint(Endpoints.ParseDial(address)) is not IPEndPoint { Address: var ip }
+            Endpoints.ToEndPoint(Endpoints.ParseAdvertised(address)) is not IPEndPoint { Address: var ip }
                 || !(ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any)),
             $"Advertise '{address}': this address names no machine"
         );

@@ -81,7 +81,7 @@ public static class Limits
     /// <summary>
     /// How many processes a node tells per second that another one has replaced their record. Each costs a connection. Others ask again.
     /// </summary>
-    public const int CorrectionsPerSecondMax = 1;
+    internal const int CorrectionsPerSecondMax = 1;
 
     /// <summary>
     /// How many membership changes can wait for the application: more than a large cluster has in a minute. Then the oldest is dropped.

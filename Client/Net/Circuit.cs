@@ -45,23 +45,25 @@ internal sealed class Circuit : Stream
     /// <param name="owned">Disposed of with the stream.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="RpcException">The relay refused the call, or could not reach the peer.</exception>
-    /// <exception cref="WetwareException">The relay grants no such thing.</exception>
     public static async Task<Circuit> OpenAsync(
-        HeldSession relay,
+        Relay.Client relay,
         PeerId peer,
         IAsyncDisposable? owned,
         CancellationToken cancellationToken
     )
     {
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: BufferedBytesMax, resumeWriterThreshold: BufferedBytesMax / 2));
-        var service = new WetwareSession(relay).GetService<Relay.Client>(ServiceName);
         using var back = Relay.Bytes.Client.Serve(new Inlet(pipe.Writer));
-        var request = service.ConnectRequest();
+        var request = relay.ConnectRequest();
         request.Params.SetPeer(peer.Bytes);
         request.Params.SetBack(back);
         using var answer = request.Send(cancellationToken);
         return new Circuit(pipe.Reader.AsStream(), (await answer.ConfigureAwait(false)).Forth.AddRef(), owned);
     }
+
+    /// <summary>The relay of a session. Borrowed.</summary>
+    /// <exception cref="WetwareException">The session has none.</exception>
+    public static Relay.Client RelayOf(HeldSession session) => new WetwareSession(session).GetService<Relay.Client>(ServiceName);
 
     /// <summary>The name of this service in sessions and policies.</summary>
     public const string ServiceName = "relay";

@@ -29,6 +29,9 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// <summary>Finds an open connection to a relay, which is used instead of a new one.</summary>
     public Func<PeerId, RemoteNode?> FindRelay { get; init; } = static _ => null;
 
+    /// <summary>Starts to connect to a peer that has a reservation at this node; null for other peers.</summary>
+    public Func<PeerId, CancellationToken, Task<Circuit>?> OpenReserved { get; init; } = static (_, _) => null;
+
     /// <summary>Creates the security for an option.</summary>
     public static IConnectionSecurity NewSecurity(PeerKey key, string ns, bool isInsecure, IAdmission? admission = null) =>
         isInsecure ? new PlainSecurity() : new TlsSecurity(key, ns, TimeProvider.System, admission);
@@ -52,13 +55,20 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
             return await Security.ConnectAsync(endPoint, expected, cancellationToken).ConfigureAwait(false);
         }
 
+        var opening = (way.Peer == Key.Peer ? OpenReserved(expected, cancellationToken) : null)
+            ?? AskRelayAsync(way, expected, cancellationToken);
+        var circuit = await opening.ConfigureAwait(false);
+        return await Security.ConnectAsync(circuit, address.ToString(), expected, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<Circuit> AskRelayAsync(Multiaddr way, PeerId expected, CancellationToken cancellationToken)
+    {
         var living = FindRelay(way.Peer);
         var relay = living ?? await DialAsync(way, PeerId.None, cancellationToken).ConfigureAwait(false);
-        Circuit circuit;
         try
         {
-            circuit = await Circuit
-                .OpenAsync(relay.Session, expected, living is null ? relay : null, cancellationToken)
+            return await Circuit
+                .OpenAsync(Circuit.RelayOf(relay.Session), expected, living is null ? relay : null, cancellationToken)
                 .ConfigureAwait(false);
         }
         catch when (living is null)
@@ -66,7 +76,5 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
             await relay.DisposeAsync().ConfigureAwait(false);
             throw;
         }
-
-        return await Security.ConnectAsync(circuit, address.ToString(), expected, cancellationToken).ConfigureAwait(false);
     }
 }

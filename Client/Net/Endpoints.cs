@@ -39,6 +39,16 @@ internal static class Endpoints
         return address;
     }
 
+    /// <summary>Reads an address that a node advertises. One behind a relay need not end with the node's own id.</summary>
+    /// <exception cref="WetwareOptionsException">The address is malformed, or others cannot dial it.</exception>
+    public static Multiaddr ParseAdvertised(string text)
+    {
+        var address = Parse(text, "address");
+        return !address.TrySplitCircuit(out var relay) ? ParseDial(text)
+            : ToEndPoint(relay) is not null && !relay.Peer.IsNone ? address
+            : throw new WetwareOptionsException($"address '{text}': name the relay, as in /ip4/10.0.0.1/tcp/9000/p2p/RELAY/p2p-circuit");
+    }
+
     /// <summary>The end point for a socket; null if this node does not support the address.</summary>
     public static EndPoint? ToEndPoint(Multiaddr address)
     {
@@ -81,6 +91,11 @@ internal static class Endpoints
 
         return found;
     }
+
+    /// <summary>Whether two lists have the same end points, and at least one. Addresses behind a relay have none.</summary>
+    public static bool AreSame(IEnumerable<Multiaddr> one, IEnumerable<Multiaddr> other) =>
+        one.Select(ToEndPoint).OfType<EndPoint>().ToHashSet() is { Count: > 0 } points
+        && points.SetEquals(other.Select(ToEndPoint).OfType<EndPoint>());
 
     /// <summary>The address of a bound socket, with its peer id.</summary>
     public static Multiaddr FromEndPoint(EndPoint endPoint, PeerId peer)

@@ -34,6 +34,11 @@ internal static class Exposure
         options.Authority is null && options.Allow.Count == 0 && ReferenceEquals(options.SessionPolicy, SessionPolicies.AllowAll)
             ? options.Listen.FirstOrDefault(static text =>
                 Endpoints.ToEndPoint(Endpoints.ParseListen(text)) is IPEndPoint { Address: var address } && !IPAddress.IsLoopback(address)
-            )
+            ) ?? options.Advertise.FirstOrDefault(IsBehindOtherMachine)
             : null;
+
+    /// <summary>A relay opens even a node that listens only on this machine.</summary>
+    private static bool IsBehindOtherMachine(string advertised) =>
+        Endpoints.ParseAdvertised(advertised).TrySplitCircuit(out var relay)
+        && !(Endpoints.ToEndPoint(relay) is IPEndPoint { Address: var address } && IPAddress.IsLoopback(address));
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Net;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Raft;
@@ -225,9 +224,7 @@ internal sealed class MemberPlan(RawNode node, MemberDirectory directory, Member
     /// prove nothing, because many machines have the same addresses in virtual networks.
     /// </summary>
     private static bool IsSameMachine(MemberInfo one, MemberInfo other) =>
-        one.Node != other.Node && (one.Peer == other.Peer || (one.Addresses.Length > 0 && EndPointsOf(one).SetEquals(EndPointsOf(other))));
-
-    private static HashSet<EndPoint?> EndPointsOf(MemberInfo member) => [.. member.Addresses.Select(Endpoints.ToEndPoint)];
+        one.Node != other.Node && (one.Peer == other.Peer || Endpoints.AreSame(one.Addresses, other.Addresses));
 
     private string ZoneOf(NodeId member) => directory.Find(member) is { } info ? policy.ZoneOf(info) : "";
 }

@@ -69,12 +69,7 @@ internal readonly record struct ClusterEvidence(Kinship Kinship, string Advice)
     }
 
     /// <summary>Whether a node listens where a voter did.</summary>
-    private static bool IsAt(MemberInfo voter, PeerRecord other) =>
-        voter.Addresses.Length > 0
-        && voter
-            .Addresses.Select(Endpoints.ToEndPoint)
-            .ToHashSet()
-            .SetEquals([.. other.Profile.Addresses.ToArray().Select(Endpoints.ToEndPoint)]);
+    private static bool IsAt(MemberInfo voter, PeerRecord other) => Endpoints.AreSame(voter.Addresses, other.Profile.Addresses.ToArray());
 
     private static string Name(string[] nodes) =>
         string.Join(", ", nodes.Order(StringComparer.Ordinal).Take(NamedMax))

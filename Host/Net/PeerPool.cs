@@ -24,7 +24,11 @@ internal sealed class PeerPool : IAsyncDisposable
     private readonly Dialer _dialer;
     private readonly ILogger _logger;
 
-    public PeerPool(Dialer dialer, ILogger logger) => (_dialer, _logger) = (dialer with { FindRelay = peer => Find(peer) }, logger);
+    public PeerPool(Dialer dialer, ILogger logger) =>
+        (_dialer, _logger) = (dialer with { FindRelay = peer => Find(peer), OpenReserved = Reservations.Open }, logger);
+
+    /// <summary>The peers that this node reaches over connections that they have opened.</summary>
+    public Reservations Reservations { get; } = new();
 
     /// <summary>
     /// Receives the address of a node that answers in the place of another one. It may have lost its disk, and not know its cluster.

@@ -45,7 +45,7 @@ internal sealed class WayBack(PeerPool pool, TimeProvider clock, ILogger logger)
 
         var addresses = string.Join(" or ", joiner.Addresses);
         Tell(way, $"node {joiner.Peer} does not become a member, because it cannot be reached at {addresses}", "start", why);
-        return $"the leader cannot reach this node at {addresses} ({why}); set its reachable address with '--advertise'";
+        return $"the leader cannot reach this node at {addresses} ({why}); set its reachable address or a relay with '--advertise'";
     }
 
     /// <summary>Tries to reach a member at its addresses, even if there is a connection to it.</summary>

@@ -3,14 +3,20 @@ using System.Net.Sockets;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Net;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Relays;
 
 /// <summary>Relays connections for one account, only to peers of the cluster.</summary>
-internal sealed class RelayServer(Func<PeerId, IReadOnlyList<Multiaddr>> find, TimeSpan timeout, RelayBudget budget, PeerId account)
-    : Relay.IServer
+internal sealed class RelayServer(
+    Func<PeerId, IReadOnlyList<Multiaddr>> find,
+    TimeSpan timeout,
+    RelayBudget budget,
+    Reservations reservations,
+    PeerId account
+) : Relay.IServer, IDisposable
 {
     public async ValueTask ConnectAsync(CallContext<Relay.ConnectParams.Reader, Relay.ConnectResults.Builder> call)
     {
@@ -25,10 +31,10 @@ internal sealed class RelayServer(Func<PeerId, IReadOnlyList<Multiaddr>> find, T
             throw new RpcException(RpcErrorType.Overloaded, refusal);
         }
 
-        Socket socket;
+        Stream stream;
         try
         {
-            socket = await DialAsync(peer, addresses, call.Cancellation).ConfigureAwait(false);
+            stream = await OpenAsync(peer, addresses, call.Cancellation).ConfigureAwait(false);
         }
         catch
         {
@@ -36,15 +42,39 @@ internal sealed class RelayServer(Func<PeerId, IReadOnlyList<Multiaddr>> find, T
             throw;
         }
 
-        var circuit = new RelayedCircuit(socket, back.AddRef(), budget, account);
+        var circuit = new RelayedCircuit(stream, back.AddRef(), budget, account);
         using var forth = Relay.Bytes.Client.Serve(circuit);
         call.Results.SetForth(forth);
         circuit.Start();
     }
 
+    public ValueTask ReserveAsync(CallContext<Relay.ReserveParams.Reader, Relay.ReserveResults.Builder> call)
+    {
+        reservations.Add(account, this, call.Params.Door.AddRef());
+        return default;
+    }
+
+    public void Dispose() => reservations.Remove(account, this);
+
+    private async Task<Stream> OpenAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(timeout);
+        try
+        {
+            return reservations.Open(peer, limit.Token) is { } opening
+                ? await opening.ConfigureAwait(false)
+                : new NetworkStream(await DialAsync(peer, addresses, cancellationToken).ConfigureAwait(false), ownsSocket: true);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new RpcException($"{peer} has a reservation at this relay, but did not answer within {timeout.TotalSeconds:0.#} s");
+        }
+    }
+
     private async Task<Socket> DialAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken cancellationToken)
     {
-        var why = "it has no address that can be dialed";
+        var why = "it has neither a reservation here nor an address that can be dialed";
         foreach (var endPoint in addresses.Select(Endpoints.ToEndPoint).Where(static one => one is IPEndPoint or DnsEndPoint))
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

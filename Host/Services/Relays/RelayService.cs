@@ -1,6 +1,7 @@
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Net;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -10,11 +11,13 @@ namespace Wetware.Host.Services.Relays;
 /// <summary>Connects sessions to peers of the cluster that they cannot reach directly.</summary>
 /// <param name="find">Returns the addresses of a peer in the cluster; empty if there is no such peer.</param>
 /// <param name="timeout">The timeout for reaching the peer.</param>
-internal sealed class RelayService(Func<PeerId, IReadOnlyList<Multiaddr>> find, TimeSpan timeout) : IWetwareService
+/// <param name="reservations">The peers that are not dialed.</param>
+internal sealed class RelayService(Func<PeerId, IReadOnlyList<Multiaddr>> find, TimeSpan timeout, Reservations reservations)
+    : IWetwareService
 {
     private readonly RelayBudget _budget = new(TimeProvider.System);
 
     public string Name => Circuit.ServiceName;
 
-    public Capability Open(PeerId account) => Relay.Client.Serve(new RelayServer(find, timeout, _budget, account)).Capability;
+    public Capability Open(PeerId account) => Relay.Client.Serve(new RelayServer(find, timeout, _budget, reservations, account)).Capability;
 }

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Wetware.Core;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -6,10 +5,10 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Relays;
 
 /// <summary>
-/// A relayed connection. Received bytes are written to the peer's socket, and the peer's bytes are sent back. Each direction has one part
+/// A relayed connection. Received bytes are written to the peer, and the peer's bytes are sent back. Each direction has one part
 /// in memory, and waits until it has been accepted. Ends when either side ends.
 /// </summary>
-internal sealed class RelayedCircuit(Socket socket, Relay.Bytes.Client back, RelayBudget budget, PeerId account)
+internal sealed class RelayedCircuit(Stream peer, Relay.Bytes.Client back, RelayBudget budget, PeerId account)
     : Relay.Bytes.IServer,
         IDisposable
 {
@@ -31,14 +30,10 @@ internal sealed class RelayedCircuit(Socket socket, Relay.Bytes.Client back, Rel
             if (bytes.Length > 0)
             {
                 await budget.PassAsync(bytes.Length, _end.Token).ConfigureAwait(false);
-            }
-
-            while (bytes.Length > 0)
-            {
-                bytes = bytes[await socket.SendAsync(bytes, SocketFlags.None, _end.Token).ConfigureAwait(false)..];
+                await peer.WriteAsync(bytes, _end.Token).ConfigureAwait(false);
             }
         }
-        catch (Exception failure) when (failure is SocketException or ObjectDisposedException or OperationCanceledException)
+        catch (Exception failure) when (failure is IOException or ObjectDisposedException or OperationCanceledException)
         {
             throw new RpcException(RpcErrorType.Disconnected, "the peer behind the relay closed the connection");
         }
@@ -52,19 +47,19 @@ internal sealed class RelayedCircuit(Socket socket, Relay.Bytes.Client back, Rel
         var piece = new byte[Limits.PieceBytesMax];
         try
         {
-            while (await socket.ReceiveAsync(piece, SocketFlags.None, _end.Token).ConfigureAwait(false) is > 0 and var count)
+            while (await peer.ReadAsync(piece, _end.Token).ConfigureAwait(false) is > 0 and var count)
             {
                 await budget.PassAsync(count, _end.Token).ConfigureAwait(false);
                 await back.WriteAsync(piece.AsSpan(0, count), _end.Token).ConfigureAwait(false);
             }
         }
-        catch (Exception failure) when (failure is SocketException or ObjectDisposedException or OperationCanceledException or RpcException)
+        catch (Exception failure) when (failure is IOException or ObjectDisposedException or OperationCanceledException or RpcException)
         {
             // One side has closed the connection or was lost. The other one notices the end of the stream.
         }
         finally
         {
-            socket.Dispose();
+            await peer.DisposeAsync().ConfigureAwait(false);
             back.Dispose();
             budget.Leave(account);
         }

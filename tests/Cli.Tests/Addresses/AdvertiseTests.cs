@@ -33,6 +33,31 @@ public sealed class AdvertiseTests : IDisposable
     public async Task An_address_that_names_no_machine_cannot_be_advertised(string address) =>
         (await Ww.RunAsync("config", "check", "--advertise", address)).Refused(2, "names no machine");
 
+    [Theory]
+    [InlineData("/ip4/127.0.0.1/tcp/9000/p2p-circuit", "name the relay")]
+    [InlineData("/ip4/192.0.2.1/tcp/9000/p2p/QmNUbnFYw7Zy8B2gq3Xr3f3bXTAmX1JfRAYr1EHVoAJCnz/p2p-circuit", "could join this cluster")]
+    public async Task A_relay_must_have_a_name_and_must_not_open_the_node_by_accident(string address, string why) =>
+        (await Ww.RunAsync("config", "check", "--advertise", address)).Refused(2, why);
+
+    [Fact]
+    public async Task Nodes_that_accept_no_connections_are_members_through_a_relay()
+    {
+        using var relay = new WwNode("relay", _folder.FullPath);
+        await relay.StartAsync();
+        // Their own ports are known to no other node.
+        using var first = new WwNode("a", _folder.FullPath, relay.Address) { Advertised = _ => relay.Address + "/p2p-circuit" };
+        using var second = new WwNode("b", _folder.FullPath, relay.Address) { Advertised = _ => relay.Address + "/p2p-circuit" };
+        await Task.WhenAll(first.StartAsync(), second.StartAsync());
+        await Patience.Until(relay.StatusAsync, static status => status?.Voters.Length == 3, "three voters");
+        await Patience.Until(() => Ww.RunAsync("ls", "--join", first.Address), list => list.OutputLines.Count == 3, "all in the table");
+        (await Ww.RunAsync("kv", "put", "a", "b", "--join", first.Address)).Succeeded();
+
+        // After a restart of the relay, the reservations are made again.
+        relay.Kill();
+        await relay.StartAsync();
+        await Patience.Until(() => Ww.RunAsync("kv", "get", "a", "--join", second.Address), static got => got.Code == 0, "the key");
+    }
+
     [Fact]
     public async Task A_node_with_an_unreachable_address_gets_an_error_and_does_not_become_a_member()
     {
