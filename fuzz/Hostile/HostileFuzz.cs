@@ -56,6 +56,7 @@ internal static class HostileFuzz
             only,
             from,
             traitor,
+            Attacker.Command(),
         };
         command.SetAction(
             (parsed, cancellationToken) =>
@@ -82,6 +83,8 @@ internal static class HostileFuzz
         CancellationToken cancellationToken
     )
     {
+        // The limit of the heap is for the nodes, so the attacker starts before it is set.
+        using var attacker = new Attacker();
         Environment.SetEnvironmentVariable("DOTNET_GCHeapHardLimit", HeapBytesMax.ToString("x", CultureInfo.InvariantCulture));
         using var cluster = new Cluster([], hasSmallDisks: false);
         try
@@ -92,11 +95,8 @@ internal static class HostileFuzz
             }
 
             var last = cluster.Add(hasClock: Machine.HasClocks && each == TimeSpan.Zero, descriptorsMax: FewDescriptors);
-            var attacks = RpcAttacks
-                .All.Concat(LineAttacks.All)
-                .Concat(GossipAttacks.All)
-                .Concat(ForgedMessages.All)
-                .Concat(each == TimeSpan.Zero ? ClockAttacks.All(last) : [])
+            var attacks = Attacker
+                .All.Concat(each == TimeSpan.Zero ? ClockAttacks.All(last) : [])
                 .Where(attack => only.Split('+', StringSplitOptions.TrimEntries).Any(attack.Name.Contains))
                 .SkipWhile(attack => from.Length > 0 && attack.Name != from)
                 .ToArray();
@@ -111,7 +111,7 @@ internal static class HostileFuzz
 
             await FillAsync(cluster, cancellationToken).ConfigureAwait(false);
             var rounds = each > TimeSpan.Zero ? InTurn(attacks, each, only.Contains('+')) : AtRandom(attacks, time, random.Fork());
-            await WithHonestClientsAsync(cluster, rounds, random, cancellationToken).ConfigureAwait(false);
+            await WithHonestClientsAsync(cluster, attacker, rounds, random, cancellationToken).ConfigureAwait(false);
             return 0;
         }
         catch (ProcessFailure failure)
@@ -160,6 +160,7 @@ internal static class HostileFuzz
 
     private static async Task WithHonestClientsAsync(
         Cluster cluster,
+        Attacker attacker,
         IEnumerable<Round> rounds,
         Prng random,
         CancellationToken cancellationToken
@@ -174,7 +175,8 @@ internal static class HostileFuzz
         Task[] all =
         [
             Task.Run(
-                async () => count = await AttackAsync(cluster, watches, rounds, excesses, random, end.Token).ConfigureAwait(false),
+                async () =>
+                    count = await AttackAsync(cluster, attacker, watches, rounds, excesses, random, end.Token).ConfigureAwait(false),
                 end.Token
             ),
             .. watches.Select(watch => Task.Run(() => watch.RunAsync(end.Token), end.Token)),
@@ -205,6 +207,7 @@ internal static class HostileFuzz
 
     private static async Task<int> AttackAsync(
         Cluster cluster,
+        Attacker attacker,
         Watch[] watches,
         IEnumerable<Round> rounds,
         List<string> excesses,
@@ -226,8 +229,9 @@ internal static class HostileFuzz
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(end);
             limit.CancelAfter(time);
             var target = cluster.Machines[random.Between(0, Nodes - 1)];
-            var running = attacks.Select(attack => Later(random.Fork(), draws => attack.RunAsync(target.Address, draws, limit.Token)));
-            await Task.WhenAll(running).WaitAsync(end).ConfigureAwait(false);
+            var remote = attacker.RunAsync(attacks.Where(Attacker.All.Contains), target.Address, random.Next(), time, end);
+            var local = Attack.RunAllAsync(attacks.Except(Attacker.All), target.Address, random.Fork(), limit.Token);
+            await Task.WhenAll(remote, local).WaitAsync(end).ConfigureAwait(false);
             slowdowns.Add(watches[cluster.Machines.IndexOf(target)].Slowdown);
             Console.WriteLine(
                 $"{string.Join(" + ", attacks.Select(static attack => attack.Name))} on {target.Number}: "

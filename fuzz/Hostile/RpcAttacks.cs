@@ -60,6 +60,7 @@ internal static class RpcAttacks
             new Attack("rpc.half-frames", HalfFramesAsync),
             new Attack("rpc.chains", static (address, _, end) => FloodAsync(address, s_login, reads: true, FillChain, end)),
             new Attack("rpc.recursion", static (address, _, end) => FloodAsync(address, s_login, reads: true, FillRecursion, end)),
+            new Attack("rpc.promises", static (address, _, end) => FloodAsync(address, way: null, reads: true, FillPromises, end)),
         ];
 
     private static IEnumerable<Attack> Methods(RpcInterfaceAttribute known)
@@ -170,6 +171,29 @@ internal static class RpcAttacks
         else
         {
             message.InitFinish().QuestionId = id - place;
+        }
+    }
+
+    /// <summary>Logs in with a promise as the signer, and resolves each promise to a new one.</summary>
+    private static void FillPromises(RawPeer _, Message.Builder message, uint id)
+    {
+        if (id == FirstQuestion)
+        {
+            message.InitBootstrap().QuestionId = 0;
+        }
+        else if (id == FirstQuestion + 1)
+        {
+            var parameters = Messages.FillCall(message, id, 0, Terminal.TypeId, 0);
+            parameters.Content.InitStruct(new Wetware.Capnp.StructSize(1, 1)).GetPointer(0).SetCapabilityIndex(0);
+            var signer = parameters.InitCapTable(1)[0];
+            signer.SenderPromise = id;
+        }
+        else
+        {
+            var resolve = message.InitResolve();
+            resolve.PromiseId = id - 1;
+            var next = resolve.InitCap();
+            next.SenderPromise = id;
         }
     }
 
