@@ -22,6 +22,10 @@ internal static class Answers
         {
             throw Late(timeout, failure, cancellationToken);
         }
+        catch (TimeoutException failure)
+        {
+            throw Late(timeout, failure, cancellationToken);
+        }
     }
 
     /// <summary>For answers in several parts. The timeout applies to each part.</summary>

@@ -20,6 +20,10 @@ internal static class Failures
             _ => null,
         };
 
+    /// <summary>Whether a node has accepted the connection, and then could not serve the command.</summary>
+    public static bool IsOutage(WetwareException failure) =>
+        failure is not ConnectException and { Reason: FailureReason.Unavailable or FailureReason.TimedOut or FailureReason.OutcomeUnknown };
+
     /// <summary>The exit code for a failure that <see cref="Explain"/> knows.</summary>
     public static async Task<int> CodeAsync(Exception failure, ParseResult parsed) =>
         failure switch
@@ -29,8 +33,8 @@ internal static class Failures
                 when ConnectOptions.Of(parsed.CommandResult.Command) is not null => ExitCode.NotFound,
             { InnerException: StorageException } => ExitCode.Failure,
             WetwareException { Reason: FailureReason.NotFound } or FileNotFoundException or DirectoryNotFoundException => ExitCode.NotFound,
-            WetwareException { Reason: FailureReason.Unavailable or FailureReason.TimedOut or FailureReason.OutcomeUnknown }
-                when ConnectOptions.Of(parsed.CommandResult.Command) is { } connect => await DiagnoseAsync(connect.Read(parsed)),
+            WetwareException outage when IsOutage(outage) && ConnectOptions.Of(parsed.CommandResult.Command) is { } connect =>
+                await DiagnoseAsync(connect.Read(parsed)),
             _ => ExitCode.Failure,
         };
 

@@ -27,7 +27,7 @@ internal static class RepeatedList
 
     public static bool IsAsked(ParseResult parsed) => parsed.GetResult(s_watch) is { Implicit: false } && parsed.GetValue(s_watch);
 
-    /// <summary>Repeats a command. Only a failure of its first run ends the watch, because an outage is what people watch for.</summary>
+    /// <summary>Repeats a command. People watch for outages, so only a first run with another failure ends the watch.</summary>
     public static async Task<int> RunAsync(Func<Task<int>> run, CancellationToken stop)
     {
         (string Output, string Error)? shown = null;
@@ -64,9 +64,9 @@ internal static class RepeatedList
             await run();
             return (output.ToString(), error.ToString());
         }
-        catch (WetwareException failure) when (!isFirst)
+        catch (WetwareException failure) when (!isFirst || Failures.IsOutage(failure))
         {
-            return ("", $"ww: {failure.Message}{Environment.NewLine}");
+            return (output.ToString(), $"{error}ww: {failure.Message}{Environment.NewLine}");
         }
         finally
         {

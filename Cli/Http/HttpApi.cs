@@ -54,7 +54,13 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, NodeT
                 await call.Context.Response.WriteAsJsonAsync(await ReadAsync(stop), stop);
             }
 
-            Task<object> ReadAsync(CancellationToken token) => Answers.WithinAsync(HttpLimits.ReadTimeout, end => read(call, end), token);
+            // A call within this process can outlast its token. Only the time ends the wait, so a client that leaves frees no room.
+            Task<object> ReadAsync(CancellationToken token) =>
+                Answers.WithinAsync(
+                    HttpLimits.ReadTimeout,
+                    end => read(call, end).WaitAsync(HttpLimits.ReadTimeout, CancellationToken.None),
+                    token
+                );
         });
 
     /// <summary>Adds a stream of server-sent events.</summary>

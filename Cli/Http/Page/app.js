@@ -114,7 +114,7 @@ function navigate() {
   }
   for (const input of $("filter").elements) input.value = page.parameters[input.name] ?? input.options?.[0].value ?? "";
   for (const id of ["view", "outcome", "problem"]) $(id).replaceChildren();
-  say("link", "", "");
+  say("link", ...(view.route(page.parameters) ? ["Loading", "badge"] : ["", ""]));
   $("freeze").ariaPressed = false;
   follow();
 }

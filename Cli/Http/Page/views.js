@@ -23,9 +23,10 @@ export const cluster = {
     const isBlind = first && !first.leader;
     const stateOf = ({ state, live }) => (isBlind && live ? badge("last seen up") : badge(state, state === "up" ? "good" : live ? "warn" : "bad"));
     const notes = new Set(groups.items.map((group) => group.note).filter((note) => note && !problem?.includes(note)));
+    const isExplained = [...notes].some((note) => note.startsWith(problem));
     return [
-      problem && notice(problem, "bad"),
-      [...notes].map((note) => notice(note, "warn")),
+      problem && !isExplained && notice(problem, "bad"),
+      [...notes].map((note) => notice(note, problem && note.startsWith(problem) ? "bad" : "warn")),
       tiles(
         problem ? tile("This node", "Not ready", null, "bad") : tile("This node", "Ready", "caught up, knows a leader", "good"),
         tile("Nodes up", `${isBlind ? "?" : up} of ${all}`, first && `voters: ${first.voters}, learners: ${first.learners}`, up < all ? "warn" : ""),
@@ -44,7 +45,7 @@ export const cluster = {
           ["Role", (node) => badge(node.role, node.role === "leader" ? "accent" : "")],
           count("Lag", (node) => node.behind),
           ["Version", (node) => node.version || "–"],
-          ["Zone", (node) => [node.zone || "–", node.labels.filter((label) => label !== `zone=${node.zone}`).map(small)]],
+          ["Zone", (node) => [node.zone || "–", node.labels.filter((label) => label !== `zone=${node.zone}`).map(small)], "wrap"],
           ["Host", (node) => [node.host ?? "–", node.addresses.map((address) => small(address.split("/p2p/")[0]))], "long"],
           ["Actions", (node) => mayChange && node.member && memberActions(node)],
         ],
