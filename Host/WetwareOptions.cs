@@ -8,6 +8,7 @@ using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
 using Wetware.Host.Settings;
 using Wetware.Membership.Boot;
+using Wetware.Protocol.Routing;
 
 namespace Wetware.Host;
 
@@ -308,7 +309,7 @@ public sealed record WetwareOptions
             Endpoints.ParseListen(address);
         }
 
-        foreach (var address in Join)
+        foreach (var address in Join.Concat(Advertise))
         {
             Endpoints.ParseDial(address);
         }
@@ -342,6 +343,7 @@ public sealed record WetwareOptions
         {
             Require(key.Length > 0 && !key.Contains('=', StringComparison.Ordinal), $"Meta key '{key}' must not be empty or contain '='");
             Require(key.Length + value.Length < Limits.MetaCharsMax, $"Meta '{key}' is longer than {Limits.MetaCharsMax} characters");
+            Require(Condition.IsLabelName(key), $"Meta key '{key}' has another meaning in queries; choose another one");
         }
 
         Require(

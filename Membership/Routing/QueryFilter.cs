@@ -29,6 +29,8 @@ internal static class QueryFilter
     {
         switch (condition.Scope.Kind)
         {
+            case IndexKind.Meta when condition.IsNodeName:
+                return condition.Matches(Encoding.UTF8.GetBytes("name=" + NodeName.Of(record.Peer)));
             case IndexKind.Peer:
                 return condition.Matches(record.Profile.Name.Bytes);
             case IndexKind.Host:
@@ -47,7 +49,7 @@ internal static class QueryFilter
             }
         }
 
-        return condition.IsNodeName && condition.Matches(Encoding.UTF8.GetBytes("name=" + NodeName.Of(record.Peer)));
+        return false;
     }
 
     private static bool Spans(this Query query, in PeerRecord record)

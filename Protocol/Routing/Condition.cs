@@ -9,27 +9,22 @@ namespace Wetware.Protocol.Routing;
 /// </summary>
 public sealed class Condition
 {
+    private const string NodeNameKey = "name";
+
     /// <summary>The operators, in the order of <see cref="Routing.Relation"/>.</summary>
     internal static readonly string[] Operators = ["=", "==", "!=", "<", "<=", ">", ">="];
 
     private readonly byte[] _value;
 
     /// <summary>Makes a condition.</summary>
-    /// <param name="name">The name of a label, or <c>peer</c>, <c>server</c>, <c>host</c>, or <c>meta</c> for whole labels.</param>
+    /// <param name="name">A label, <c>name</c>, <c>peer</c>, <c>server</c>, <c>host</c>, or <c>meta</c> for whole labels.</param>
     /// <param name="relation">How to compare.</param>
     /// <param name="value">The operand.</param>
     /// <exception cref="ArgumentException">No record can have such a name or value.</exception>
     public Condition(string name, Relation relation, string value)
     {
         (Name, Relation, Value, _value) = (name, relation, value, Encoding.UTF8.GetBytes(value));
-        var (kind, label) = name.ToUpperInvariant() switch
-        {
-            "PEER" or "ID" => (IndexKind.Peer, ""),
-            "SERVER" => (IndexKind.Server, ""),
-            "HOST" => (IndexKind.Host, ""),
-            "META" => (IndexKind.Meta, ""),
-            _ => (IndexKind.Meta, name + "="),
-        };
+        var (kind, label) = IndexOf(name);
         var (key, isPrefix) = (Encoding.UTF8.GetBytes(label + value), relation is not (Relation.Equal or Relation.NotEqual));
         if ((Enum.IsDefined(relation) ? IndexKey.Reject(kind, key, isPrefix) : "the relation is unknown") is { } reason)
         {
@@ -37,8 +32,8 @@ public sealed class Condition
         }
 
         (Key, Scope) = (IndexKey.Create(kind, key, isPrefix), IndexKey.Create(kind, label, prefix: true));
-        Number = label.Length > 0 ? ParseNumber(_value) : null;
-        IsNodeName = name == "name" && value.Length == 10 && value.All(char.IsAsciiHexDigitLower);
+        IsNodeName = name == NodeNameKey;
+        Number = IsLabelName(name) ? ParseNumber(_value) : null;
     }
 
     /// <summary>What is compared.</summary>
@@ -59,12 +54,15 @@ public sealed class Condition
     /// <summary>The operand, if it is a number for a label.</summary>
     internal decimal? Number { get; }
 
-    /// <summary>Whether the operand can be the short name of a node, which then counts as its label "name".</summary>
+    /// <summary>Whether the short name of a node is compared. It is in no index.</summary>
     internal bool IsNodeName { get; }
 
     /// <summary>The condition in the syntax of <see cref="QueryParser"/>.</summary>
     public override string ToString() =>
         (Name.All(char.IsAsciiLetterOrDigit) ? Name : Quote(Name)) + Operators[(int)Relation] + Quote(Value);
+
+    /// <summary>Whether a name means a label, and not something that every node has.</summary>
+    internal static bool IsLabelName(string name) => name != NodeNameKey && IndexOf(name).Label.Length > 0;
 
     internal static string Quote(string text) => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
@@ -91,6 +89,16 @@ public sealed class Condition
             _ => value.SequenceEqual(_value),
         };
     }
+
+    private static (IndexKind Kind, string Label) IndexOf(string name) =>
+        name.ToUpperInvariant() switch
+        {
+            "PEER" or "ID" => (IndexKind.Peer, ""),
+            "SERVER" => (IndexKind.Server, ""),
+            "HOST" => (IndexKind.Host, ""),
+            "META" => (IndexKind.Meta, ""),
+            _ => (IndexKind.Meta, name + "="),
+        };
 
     private static decimal? ParseNumber(ReadOnlySpan<byte> text) =>
         text is [.., not (byte)'.']

@@ -141,6 +141,10 @@ public static class QueryParser
             {
                 scanner.Fail(at, $"{keyword} needs = or ==; use WHERE for other comparisons");
             }
+            else if (bound.IsNodeName)
+            {
+                scanner.Fail(at, "nodes are not sorted by name; compare it after WHERE");
+            }
             else if (_from is not null && (_from.Scope.Kind != bound.Scope.Kind || !_from.Scope.Bytes.SequenceEqual(bound.Scope.Bytes)))
             {
                 scanner.Fail(at, $"TO must have the same key as FROM, which is {_from.Name}");

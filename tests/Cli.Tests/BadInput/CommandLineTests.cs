@@ -30,6 +30,7 @@ public class CommandLineTests
     [InlineData("queue pub", "<queue> is missing")]
     [InlineData("ls --join localhost:1", "write /dns4/localhost/tcp/1")]
     [InlineData("ls --join [::1]:1", "write /ip6/::1/tcp/1")]
+    [InlineData("start --meta name=85bba10425", "'name' has another meaning in queries")]
     [InlineData("demo --json --site http://", "not a valid URL")]
     public async Task An_error_says_what_to_type(string line, string advice) => (await Ww.RunAsync(line.Split(' '))).Refused(2, advice);
 

@@ -16,7 +16,8 @@ public class QueryParserTests
     [InlineData("FROM peer=Qma TO peer=Qmb", "FROM peer=\"Qma\" TO peer=\"Qmb\"")]
     [InlineData("  TO   peer=Qmb  reverse", "TO peer=\"Qmb\" REVERSE")]
     [InlineData("LIMIT 2 FROM host=a REVERSE", "FROM host=\"a\" LIMIT 2 REVERSE")]
-    [InlineData("WHERE name=\"two words\"", "WHERE meta=\"name=two words\"")]
+    [InlineData("WHERE city=\"two words\"", "WHERE meta=\"city=two words\"")]
+    [InlineData("WHERE name=85", "WHERE name=\"85\"")]
     [InlineData("WHERE meta=region", "WHERE meta=\"region\"")]
     [InlineData("WHERE server=00ff", "WHERE server=\"00ff\"")]
     public void Valid_text_is_parsed(string text, string canonical)
@@ -37,6 +38,7 @@ public class QueryParserTests
     [InlineData("AND a=b", 0)]
     [InlineData("FROM a=1 TO b=2", 12)]
     [InlineData("FROM a>1", 5)]
+    [InlineData("FROM name=85", 5)]
     [InlineData("LIMIT", 5)]
     [InlineData("LIMIT x", 6)]
     [InlineData("LIMIT 0", 6)]
