@@ -10,7 +10,7 @@ namespace Wetware.Cli;
 internal static class AnchorCommand
 {
     public static Command Create() =>
-        new("anchor", "Read and write anchors: registers of the nodes, shared by the whole cluster, at paths such as /<peer id>/some/name.")
+        new("anchor", "Read and write anchors: registers of the nodes, shared by the whole cluster, at paths such as /<node>/some/name.")
         {
             List(),
             Get(),
@@ -37,8 +37,9 @@ internal static class AnchorCommand
                         var above = parsed.GetValue(path)!.TrimEnd('/');
                         foreach (var name in await anchors.ListAsync(parsed.GetValue(path)!, stop).ConfigureAwait(false))
                         {
+                            var shown = above.Length == 0 && PeerId.TryParse(name, out var peer) ? NodeName.Of(peer) : name;
                             Console.WriteLine(
-                                parsed.GetValue(json) ? JsonSerializer.Serialize(new { path = $"{above}/{name}" }) : $"{above}/{name}"
+                                parsed.GetValue(json) ? JsonSerializer.Serialize(new { path = $"{above}/{name}" }) : $"{above}/{shown}"
                             );
                         }
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Wetware.Client;
+using Wetware.Core;
 
 namespace Wetware.Cli;
 
@@ -79,6 +80,7 @@ internal static class FindCommand
                         anchor = location.Anchor,
                         capability = location.Capability is not null,
                         meta = location.Meta,
+                        name = NodeName.Of(provider.Node),
                         node = provider.Node.ToString(),
                         account = provider.Account.ToString(),
                     }
@@ -93,6 +95,6 @@ internal static class FindCommand
                     ? $"<{AnchorKind.Capability}>"
                     : string.Join(',', location.Addresses.Select(static address => address.ToString()))
             );
-        Console.WriteLine(string.Join("  ", [place, "on " + provider.Node, .. location.Meta]));
+        Console.WriteLine(string.Join("  ", [place, "on " + NodeName.Of(provider.Node), .. location.Meta]));
     }
 }

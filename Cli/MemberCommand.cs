@@ -2,7 +2,6 @@ using System.CommandLine;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Members;
-using Wetware.Protocol.Routing;
 
 namespace Wetware.Cli;
 
@@ -54,33 +53,19 @@ internal static class MemberCommand
 
     private static Command Add()
     {
-        var peer = new Argument<string>("peer") { Description = "Name or peer id of a running node. 'ww ls' lists both." };
+        var peer = new Argument<string>("node") { Description = "Name or peer id of a running node. 'ww ls' lists them." };
         var command = new Command("add", "Add a node that was removed. New nodes join automatically.") { peer };
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
             var text = parsed.GetValue(peer)!;
-            var id = PeerId.TryParse(text, out var given) ? given : await FindNodeAsync(client.Session, text, stop).ConfigureAwait(false);
-            await client.Session.Members.AddAsync(id, timeout, stop).ConfigureAwait(false);
-        });
-    }
-
-    private static async Task<PeerId> FindNodeAsync(WetwareSession session, string name, CancellationToken stop)
-    {
-        List<PeerId> found = [];
-        await foreach (var record in session.QueryAsync(Query.All, stop).ConfigureAwait(false))
-        {
-            if (NodeName.Of(record.Peer).StartsWith(name, StringComparison.OrdinalIgnoreCase))
+            if (!PeerId.TryParse(text, out var id))
             {
-                found.Add(record.Peer);
+                id = (await KnownNodes.ReadAsync(client.Session, timeout, stop)).Find(text)?.Peer
+                    ?? throw new WetwareException(FailureReason.NotFound, $"there is no node '{text}'; 'ww ls' lists them");
             }
-        }
 
-        return found switch
-        {
-            [var only] => only,
-            [] => throw new WetwareException(FailureReason.NotFound, $"there is no running node '{name}'; 'ww ls' lists them"),
-            _ => throw new CommandException($"'{name}' matches {found.Count} nodes: {string.Join(' ', found)}"),
-        };
+            await client.Session.Members.AddAsync(id, timeout, stop);
+        });
     }
 
     private static Command Replace()

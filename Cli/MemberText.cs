@@ -37,9 +37,11 @@ internal static class MemberText
     /// <exception cref="CommandException">More than one matches.</exception>
     public static MemberStatus Find(IReadOnlyList<MemberStatus> members, string text)
     {
+        // 'ww ls' prints a slash before a name. An empty start would match the only member.
+        var start = text is ['/', _, ..] ? text[1..] : text;
         var found = members
             .Where(member =>
-                member.Node.ToFullString().StartsWith(text, StringComparison.OrdinalIgnoreCase)
+                member.Node.ToFullString().StartsWith(start, StringComparison.OrdinalIgnoreCase)
                 || member.Peer.ToString().StartsWith(text, StringComparison.Ordinal)
             )
             .ToArray();

@@ -38,29 +38,29 @@ internal static class RegistryCommand
             server = process.Node.ToString(),
         };
 
-    /// <summary>Reads a server id as <c>ww ls</c> prints it.</summary>
+    /// <summary>Reads a server id as <c>ww ls --json</c> prints it.</summary>
     public static ServerId ParseNode(string text) =>
         ulong.TryParse(text.TrimStart('/'), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
             ? new ServerId(id)
-            : throw new CommandException($"'{text}' is not a server id of up to 16 hex digits; 'ww ls' lists them");
+            : throw new CommandException($"'{text}' is not a server id of up to 16 hex digits; 'ww ls --json' lists them");
 
     private static Command Put(Option<string> environment)
     {
         var (name, pid) = (Name(), new Argument<ulong>("pid") { Description = "The process, as 'ww ps' lists it." });
         var node = new Option<string>("--node")
         {
-            Description = "The node of the process. [default: the node that answers]",
-            HelpName = "server id",
+            Description = "The node of the process: its name, peer id or server id. [default: the node that answers]",
+            HelpName = "node",
         };
         return ConnectOptions.Connected(
             new Command("put", "Name a running process, unless another one has the name.") { name, pid, node },
-            (parsed, client, _, stop) =>
+            async (parsed, client, timeout, stop) =>
             {
-                var process = new ProcessAddress(
-                    parsed.GetValue(node) is { } text ? ParseNode(text) : client.Session.Server,
-                    parsed.GetValue(pid)
-                );
-                return client.Session.Names.PutAsync(parsed.GetValue(name)!, process, parsed.GetValue(environment)!, stop);
+                var server = parsed.GetValue(node) is { } text
+                    ? (await KnownNodes.ReadAsync(client.Session, timeout, stop)).Find(text)?.Server ?? ParseNode(text)
+                    : client.Session.Server;
+                var process = new ProcessAddress(server, parsed.GetValue(pid));
+                await client.Session.Names.PutAsync(parsed.GetValue(name)!, process, parsed.GetValue(environment)!, stop);
             }
         );
     }
@@ -78,11 +78,9 @@ internal static class RegistryCommand
         {
             var (name, within) = (parsed.GetValue(argument)!, parsed.GetValue(environment)!);
             var found = await Answers.WithinAsync(timeout, limit => verb(client.Session.Names)(name, within, limit), stop);
-            Print(
-                name,
-                found ?? throw new CommandException($"there is no name '{name}' in the environment '{within}'"),
-                parsed.GetValue(json)
-            );
+            var process = found
+                ?? throw new WetwareException(FailureReason.NotFound, $"there is no name '{name}' in the environment '{within}'");
+            Print(name, process, await KnownNodes.ReadAsync(client.Session, timeout, stop), parsed.GetValue(json));
         });
     }
 
@@ -93,6 +91,7 @@ internal static class RegistryCommand
             new Command("ls", "List the names with their nodes and processes.") { json },
             async (parsed, client, timeout, stop) =>
             {
+                var nodes = await KnownNodes.ReadAsync(client.Session, timeout, stop);
                 foreach (
                     var (name, process) in await Answers.WithinAsync(
                         timeout,
@@ -101,7 +100,7 @@ internal static class RegistryCommand
                     )
                 )
                 {
-                    Print(name, process, parsed.GetValue(json));
+                    Print(name, process, nodes, parsed.GetValue(json));
                 }
             }
         );
@@ -109,6 +108,8 @@ internal static class RegistryCommand
 
     private static Argument<string> Name() => new("name") { Description = "1 to 255 bytes of UTF-8." };
 
-    private static void Print(string name, ProcessAddress process, bool json) =>
-        Console.WriteLine(json ? JsonSerializer.Serialize(Describe(name, process)) : $"{name}  /{process.Node}  {process.Process}");
+    private static void Print(string name, ProcessAddress process, KnownNodes nodes, bool json) =>
+        Console.WriteLine(
+            json ? JsonSerializer.Serialize(Describe(name, process)) : $"{name}  /{nodes.NameOf(process.Node)}  {process.Process}"
+        );
 }

@@ -309,7 +309,7 @@ public sealed record WetwareOptions
             Endpoints.ParseListen(address);
         }
 
-        foreach (var address in Join.Concat(Advertise))
+        foreach (var address in Join)
         {
             Endpoints.ParseDial(address);
         }

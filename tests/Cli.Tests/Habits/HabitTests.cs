@@ -16,6 +16,8 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
         string[] texts =
         [
             (await RunAsync("ls", "WHERE", $"name={name}")).Output,
+            (await RunAsync("ls", "WHERE", $"name={name[..4]}")).Output,
+            (await RunAsync("anchor", "ls")).Output,
             (await RunAsync("status")).Output,
             (await RunAsync("member", "ls")).Output,
             await ServedNode.ExpectAsync(200, served.Node, "GET /metrics"),
@@ -24,6 +26,16 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
         Assert.All(texts, text => Assert.Matches($@"\b{name}\b", text));
         (await RunAsync("anchor", "get", $"/{name}/absent")).Refused(4, "has no value");
         (await RunAsync("ls", "WHERE", "zoen=a b")).Refused(4, "no node has the label 'zoen'; did you mean 'zone'?");
+    }
+
+    [Fact]
+    public async Task A_name_is_an_argument_wherever_a_node_is_meant()
+    {
+        var name = NodeName.Of(served.Session.Peer);
+        (await RunAsync("member", "transfer", $"/{name}")).Succeeded();
+        (await RunAsync("member", "add", name)).Succeeded();
+        (await RunAsync("registry", "put", "boss", "99", "--node", name)).Refused(4, "process 99");
+        (await RunAsync("registry", "get", "boss")).Refused(4, "there is no name 'boss'");
     }
 
     [Fact]

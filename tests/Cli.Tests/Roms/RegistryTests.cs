@@ -1,4 +1,5 @@
 using Wetware.Cli.Tests.Programs;
+using Wetware.Core;
 
 namespace Wetware.Cli.Tests.Roms;
 
@@ -26,7 +27,10 @@ public sealed class RegistryTests : IDisposable
             await other.Error.FirstAsync(line => line == "ww: providing db", "the other registration");
             var found = (await Ww.RunAsync("find", "--join", one.Address, "db")).Succeeded().OutputLines;
             Assert.Equal(
-                [$"/ip4/192.0.2.1/tcp/5432  on {one.Peer}", $"/x/db  on {two.Peer}  role=main"],
+                [
+                    $"/ip4/192.0.2.1/tcp/5432  on {NodeName.Of(PeerId.Parse(one.Peer))}",
+                    $"/x/db  on {NodeName.Of(PeerId.Parse(two.Peer))}  role=main",
+                ],
                 found.Order(StringComparer.Ordinal)
             );
             Assert.Contains(
@@ -54,7 +58,7 @@ public sealed class RegistryTests : IDisposable
         (await Ww.RunAsync("find", "--join", one.Address, "s")).Succeeded();
         two.Pause();
         var found = (await Ww.RunAsync("find", "--join", one.Address, "s")).Succeeded();
-        Assert.Equal(["/x  on " + one.Peer], found.OutputLines);
+        Assert.Equal(["/x  on " + NodeName.Of(PeerId.Parse(one.Peer))], found.OutputLines);
 
         // On a slow machine, the silence may have lasted so long that the node was declared dead. Then it is not reported.
         if ((await Ww.RunAsync("anchor", "ls", "--join", one.Address)).Succeeded().OutputLines.Count == _nodes.Count)

@@ -1,0 +1,32 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Routing;
+
+namespace Wetware.Cli;
+
+/// <summary>The running nodes. Translates between their names, which people use, and the ids that calls need.</summary>
+internal sealed class KnownNodes(ClusterRecord[] records)
+{
+    /// <summary>Asks the node. A client that may not list the nodes knows none, and so uses ids.</summary>
+    public static async Task<KnownNodes> ReadAsync(WetwareSession session, TimeSpan timeout, CancellationToken stop)
+    {
+        try
+        {
+            return new(await Answers.WithinAsync(timeout, limit => session.QueryAsync(Query.All, limit), stop).ToArrayAsync(stop));
+        }
+        catch (WetwareException denial) when (denial.Reason == FailureReason.Denied)
+        {
+            return new([]);
+        }
+    }
+
+    /// <summary>The only node with this name or peer id; null if there is none.</summary>
+    public ClusterRecord? Find(string text) =>
+        Array.FindAll(records, one => NodeName.Of(one.Peer) == text.TrimStart('/') || one.Peer.ToString() == text) is [var found]
+            ? found
+            : null;
+
+    /// <summary>The name of a node; its server id if it is not known.</summary>
+    public string NameOf(ServerId server) =>
+        Array.Find(records, one => one.Server == server) is { } found ? NodeName.Of(found.Peer) : server.ToString();
+}
