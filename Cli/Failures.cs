@@ -30,7 +30,7 @@ internal static class Failures
         {
             ConnectException => ExitCode.CannotConnect,
             StorageException { InnerException: FileNotFoundException or DirectoryNotFoundException }
-                when ConnectOptions.Of(parsed.CommandResult.Command) is not null => ExitCode.NotFound,
+                when parsed.CommandResult.Command.Name != "start" => ExitCode.NotFound,
             { InnerException: StorageException } => ExitCode.Failure,
             WetwareException { Reason: FailureReason.NotFound } or FileNotFoundException or DirectoryNotFoundException => ExitCode.NotFound,
             WetwareException outage when IsOutage(outage) && ConnectOptions.Of(parsed.CommandResult.Command) is { } connect =>

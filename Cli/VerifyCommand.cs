@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Wetware.Core;
 using Wetware.Host.Backup;
 
 namespace Wetware.Cli;
@@ -27,7 +26,7 @@ internal static class VerifyCommand
     {
         if (!File.Exists(path) && !Directory.Exists(path))
         {
-            throw new WetwareException(FailureReason.NotFound, $"there is no {path}");
+            throw new FileNotFoundException(null, path);
         }
 
         Verifier result;

@@ -60,7 +60,7 @@ internal sealed class SchemaCompiler(
     public SourceText Open(string path) =>
         Read(path, NameOf(path))
         ?? (path.StartsWith('/') ? Standard(path[1..]) : null)
-        ?? throw new IOException($"there is no file '{path}'");
+        ?? throw new FileNotFoundException($"there is no file '{path}'");
 
     private string NameOf(string path)
     {

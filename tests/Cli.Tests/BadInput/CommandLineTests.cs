@@ -42,6 +42,13 @@ public class CommandLineTests
     public async Task A_missing_file_is_noticed_before_the_connection(string line) =>
         (await Ww.RunAsync([.. line.Split(' '), "absent.txt", "--join", "/ip4/127.0.0.1/tcp/1"])).Refused(4, "absent.txt");
 
+    [Theory]
+    [InlineData("auth id")]
+    [InlineData("capnp compile")]
+    [InlineData("verify")]
+    public async Task A_missing_file_is_not_found_without_a_cluster_too(string line) =>
+        (await Ww.RunAsync([.. line.Split(' '), "absent.txt"])).Refused(4, "absent.txt");
+
     [Fact]
     public async Task No_command() => (await Ww.RunAsync()).Refused(2, "ww --help");
 
