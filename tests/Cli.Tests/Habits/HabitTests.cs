@@ -39,6 +39,10 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
     }
 
     [Fact]
+    public async Task The_first_death_of_a_node_can_be_seen_as_an_increase() =>
+        Assert.Contains("event=\"died\"} 0\n", await ServedNode.ExpectAsync(200, served.Node, "GET /metrics"), StringComparison.Ordinal);
+
+    [Fact]
     public async Task A_context_replaces_the_address_and_a_flag_replaces_the_context()
     {
         using var folder = new Folder();
