@@ -15,3 +15,15 @@ tests:
         exp_alerts:
           - exp_labels: { job: wetware, severity: critical }
             exp_annotations: { summary: "No node leads, so nothing can be written. See 'ww status'." }
+  # A group without a leader is an alert, although another group has one.
+  - interval: 15s
+    input_series:
+      - { series: 'wetware_raft_leading{job="wetware",instance="a"}', values: 1x4 }
+      - { series: 'wetware_queue_leading{job="wetware",instance="a",messaging_destination_name="mails"}', values: 1x4 }
+      - { series: 'wetware_queue_leading{job="wetware",instance="b",messaging_destination_name="bills"}', values: 0x4 }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: WetwareQueueWithoutLeader
+        exp_alerts:
+          - exp_labels: { job: wetware, severity: critical, messaging_destination_name: bills }
+            exp_annotations: { summary: "The group of queue bills has no leader. See 'ww group ls'." }

@@ -12,6 +12,12 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations: { summary: "No node leads, so nothing can be written. See 'ww status'." }
+      # One placement group can lose its majority while the others have leaders.
+      - alert: WetwareQueueWithoutLeader
+        expr: sum by (job, messaging_destination_name) (wetware_queue_leading) == 0 and on (job) sum by (job) (wetware_raft_leading) > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations: { summary: "The group of queue {{ $labels.messaging_destination_name }} has no leader. See 'ww group ls'." }
       - alert: WetwareLeaderFlaps
         expr: max by (job) (increase(wetware_raft_leader_changes_total[15m])) > 5
         labels: { severity: warning }
