@@ -13,7 +13,7 @@ internal static class Logging
         builder.Services.Configure<ConsoleLoggerOptions>(options => options.LogToStandardErrorThreshold = LogLevel.Trace);
         if (json)
         {
-            builder.AddJsonConsole(options => options.UseUtcTimestamp = true);
+            builder.AddJsonConsole(options => (options.UseUtcTimestamp, options.TimestampFormat) = (true, "O"));
         }
         else
         {

@@ -43,6 +43,10 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
         Assert.Contains("event=\"died\"} 0\n", await ServedNode.ExpectAsync(200, served.Node, "GET /metrics"), StringComparison.Ordinal);
 
     [Fact]
+    public void A_log_line_in_JSON_has_its_time() =>
+        Assert.Contains("{\"Timestamp\":\"", served.Node.Log.ToString(), StringComparison.Ordinal);
+
+    [Fact]
     public async Task A_context_replaces_the_address_and_a_flag_replaces_the_context()
     {
         using var folder = new Folder();
