@@ -22,6 +22,7 @@ internal static class CompletionCommand
             found=(${(f)"$($words[1] completion zsh --line "${words[1,CURRENT-1]} $PREFIX" 2>/dev/null)"})
             if (( $#found )); then _describe ww found; else _files; fi
         }
+        (( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i -D; }
         if [[ $funcstack[1] == _ww ]]; then _ww "$@"; else compdef _ww ww; fi
         """;
 

@@ -82,6 +82,13 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
         Assert.StartsWith(words, (await Ww.RunAsync("completion", "bash", "--line", line)).Succeeded().Output, StringComparison.Ordinal);
 
     [Fact]
+    public async Task A_zsh_without_any_configuration_takes_the_script()
+    {
+        string[] shell = [Tools.Require("zsh"), "-fc", """source <("$0" "$@") && print $_comps[ww]"""];
+        Assert.Equal("_ww\n", (await Ww.RunUnderAsync(shell, "completion", "zsh")).Succeeded().Output);
+    }
+
+    [Fact]
     public async Task Man_pages_come_from_the_help()
     {
         using var folder = new Folder();
