@@ -71,7 +71,7 @@ internal static class Commands
             return await OnceAsync().ConfigureAwait(false);
         }
 
-        WaitNotice.Enable();
+        WaitNotice.Enable(Console.IsErrorRedirected ? null : Console.Error);
         if (RepeatedList.IsAsked(parsed))
         {
             return await RepeatedList.RunAsync(OnceAsync, interruption.Token).ConfigureAwait(false);
