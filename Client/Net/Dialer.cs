@@ -29,8 +29,8 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// <summary>Finds an open connection to a relay, which is used instead of a new one.</summary>
     public Func<PeerId, RemoteNode?> FindRelay { get; init; } = static _ => null;
 
-    /// <summary>Starts to connect to a peer that has a reservation at this node; null for other peers.</summary>
-    public Func<PeerId, CancellationToken, Task<Circuit>?> OpenReserved { get; init; } = static (_, _) => null;
+    /// <summary>Connects to a peer that has a reservation at this node; null for other peers.</summary>
+    public Func<PeerId, CancellationToken, Task<Circuit?>> OpenReserved { get; init; } = static (_, _) => Task.FromResult<Circuit?>(null);
 
     /// <summary>Creates the security for an option.</summary>
     public static IConnectionSecurity NewSecurity(PeerKey key, string ns, bool isInsecure, IAdmission? admission = null) =>
@@ -55,9 +55,8 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
             return await Security.ConnectAsync(endPoint, expected, cancellationToken).ConfigureAwait(false);
         }
 
-        var opening = (way.Peer == Key.Peer ? OpenReserved(expected, cancellationToken) : null)
-            ?? AskRelayAsync(way, expected, cancellationToken);
-        var circuit = await opening.ConfigureAwait(false);
+        var circuit = way.Peer == Key.Peer ? await OpenReserved(expected, cancellationToken).ConfigureAwait(false) : null;
+        circuit ??= await AskRelayAsync(way, expected, cancellationToken).ConfigureAwait(false);
         return await Security.ConnectAsync(circuit, address.ToString(), expected, cancellationToken).ConfigureAwait(false);
     }
 

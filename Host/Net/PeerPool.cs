@@ -25,7 +25,7 @@ internal sealed class PeerPool : IAsyncDisposable
     private readonly ILogger _logger;
 
     public PeerPool(Dialer dialer, ILogger logger) =>
-        (_dialer, _logger) = (dialer with { FindRelay = peer => Find(peer), OpenReserved = Reservations.Open }, logger);
+        (_dialer, _logger) = (dialer with { FindRelay = peer => Find(peer), OpenReserved = Reservations.OpenAsync }, logger);
 
     /// <summary>The peers that this node reaches over connections that they have opened.</summary>
     public Reservations Reservations { get; } = new();

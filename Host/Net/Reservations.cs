@@ -43,8 +43,8 @@ internal sealed class Reservations
         found.Door.Dispose();
     }
 
-    /// <summary>Starts to connect to a peer through its door; null if it has none.</summary>
-    public Task<Circuit>? Open(PeerId peer, CancellationToken cancellationToken)
+    /// <summary>Connects to a peer through its door; null if it has none.</summary>
+    public async Task<Circuit?> OpenAsync(PeerId peer, CancellationToken cancellationToken)
     {
         Relay.Client door;
         lock (_gate)
@@ -57,14 +57,9 @@ internal sealed class Reservations
             door = found.Door.AddRef();
         }
 
-        return OpenAsync();
-
-        async Task<Circuit> OpenAsync()
+        using (door)
         {
-            using (door)
-            {
-                return await Circuit.OpenAsync(door, peer, owned: null, cancellationToken).ConfigureAwait(false);
-            }
+            return await Circuit.OpenAsync(door, peer, owned: null, cancellationToken).ConfigureAwait(false);
         }
     }
 }

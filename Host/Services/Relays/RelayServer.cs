@@ -62,9 +62,8 @@ internal sealed class RelayServer(
         limit.CancelAfter(timeout);
         try
         {
-            return reservations.Open(peer, limit.Token) is { } opening
-                ? await opening.ConfigureAwait(false)
-                : new NetworkStream(await DialAsync(peer, addresses, cancellationToken).ConfigureAwait(false), ownsSocket: true);
+            return (Stream?)await reservations.OpenAsync(peer, limit.Token).ConfigureAwait(false)
+                ?? new NetworkStream(await DialAsync(peer, addresses, cancellationToken).ConfigureAwait(false), ownsSocket: true);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
