@@ -77,6 +77,9 @@ internal sealed class RomOptions
     /// <summary>Whether the program gets any services of a session.</summary>
     public bool IsGranted(ParseResult parsed) => parsed.GetValue(_grant) is { Length: > 0 };
 
+    /// <summary>The grants for a limited session; empty if all services are granted as a whole.</summary>
+    public string[] LimitedGrants(ParseResult parsed) => parsed.GetValue(_grant) is { } grants && grants.Any(IsLimited) ? grants : [];
+
     /// <summary>Returns the session for the program's services, which is a limited one if a service is granted only in part.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="client">The connection to the cluster.</param>
@@ -88,7 +91,7 @@ internal sealed class RomOptions
         WetwareSession whole,
         CancellationToken cancellationToken
     ) =>
-        parsed.GetValue(_grant) is { } grants && grants.Any(IsLimited)
+        LimitedGrants(parsed) is { Length: > 0 } grants
             ? await client.OpenSessionAsync(grants, cancellationToken).ConfigureAwait(false)
             : whole;
 

@@ -71,7 +71,11 @@ internal static class RunCommand
                 rom.IsGranted(parsed) || program.Bytecode is null ? await connect.Read(parsed).ConnectAsync(cancellationToken) : null;
             client?.KeepNode();
             var bytecode = program.Bytecode ?? await program.FetchAsync(client!.Session, cancellationToken);
-            var session = client is null ? null : await rom.SessionAsync(parsed, client, client.Session, cancellationToken);
+            await using var others = client is null ? null : new DirectNodes(client, rom.LimitedGrants(parsed));
+            using var held = client is null
+                ? null
+                : DirectAnchorServer.Into(await rom.SessionAsync(parsed, client, client.Session, cancellationToken), others!);
+            var session = held is null ? null : new WetwareSession(held);
             using var warnings = new WarningLines();
             await using var host = new ProcessHost(options, warnings);
             using var process = await host.Processes.StartAsync(bytecode, WithStreams(rom.Request(parsed, session)), cancellationToken);

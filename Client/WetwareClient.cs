@@ -44,6 +44,12 @@ public sealed class WetwareClient : IAsyncDisposable
     public IReadOnlyList<string> Addresses =>
         [.. _link.Learned.Select(static node => Endpoints.ToPeer(node.Address, node.Peer).ToString())];
 
+    /// <summary>The nodes of <see cref="Addresses"/>.</summary>
+    internal IReadOnlyList<(Multiaddr Address, PeerId Peer)> Learned => _link.Learned;
+
+    /// <summary>Opens further connections with the identity of this client. Borrowed.</summary>
+    internal Dialer Dialer => _dialer;
+
     /// <summary>Connects to the first of several nodes that answers.</summary>
     /// <param name="addresses">
     /// The multiaddrs of nodes. If an address ends in <c>/p2p/</c> and a peer id, only that peer is accepted.
