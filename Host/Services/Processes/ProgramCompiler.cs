@@ -115,10 +115,16 @@ internal sealed class ProgramCompiler
 
     private static WetwareException Rejected(IEngine engine, ModuleException refused)
     {
+        // Each engine has its own words for the instruction try, which clang emits by default.
+        var isLegacy = refused.Message.Contains(
+            engine is ManagedEngine ? "illegal opcode 06" : "legacy_exceptions",
+            StringComparison.Ordinal
+        );
         var advice =
-            engine is ManagedEngine && refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) }
+            isLegacy ? "; no engine runs the legacy form of exceptions: use clang 20 or later with -mllvm -wasm-use-legacy-eh=false"
+            : engine is ManagedEngine && refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) }
                 ? "; if it uses memory64, typed references, GC or relaxed SIMD, it needs --engine wasmtime"
-                : "";
+            : "";
         return new WetwareException(FailureReason.Invalid, $"the module was rejected: {ProcessEnd.Printable(refused.Message)}{advice}");
     }
 

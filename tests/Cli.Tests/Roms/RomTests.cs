@@ -34,6 +34,17 @@ public sealed class RomTests : IDisposable
         (await Ww.RunAsync("run", "--env", "MOOD", worker)).Refused(2, "--env must be NAME=value, not 'MOOD'");
     }
 
+    [Theory]
+    [InlineData("wasmtime")]
+    [InlineData("managed")]
+    public async Task A_program_with_legacy_exceptions_is_told_how_to_compile(string engine)
+    {
+        // Its _start has an empty try.
+        var module = Convert.FromHexString("0061736D0100000001040160000003020100070A01065F737461727400000A0701050006400B0B");
+        await File.WriteAllBytesAsync(_folder.File("try.wasm"), module, TestContext.Current.CancellationToken);
+        (await Ww.RunAsync("run", "--engine", engine, _folder.File("try.wasm"))).Refused(1, "-mllvm -wasm-use-legacy-eh=false");
+    }
+
     [Fact]
     public async Task A_program_ends_when_its_reader_leaves_and_at_its_time_limit_if_the_reader_stalls()
     {
