@@ -129,6 +129,17 @@ public sealed unsafe class Store : IDisposable, ITurnTaker
         }
     }
 
+    /// <summary>Charges the work of a host function, before it is done.</summary>
+    /// <exception cref="TrapException">The fuel is not enough.</exception>
+    internal void Burn(long cost)
+    {
+        if (Options.Fuel is not null && (Fuel.Left -= cost) < 0)
+        {
+            Fuel.Left = 0;
+            throw new TrapException(TrapKind.FuelExhausted, -1, "the program", 0);
+        }
+    }
+
     internal void Own(IDisposable part) => _owned.Add(part);
 
     /// <summary>Counts a new instance of any engine.</summary>

@@ -85,6 +85,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
         }
         catch (Exception thrown)
         {
+            self.ToGuest();
             self._thrown = thrown;
             return FaultApi.NewTrap("host", "host".Length);
         }

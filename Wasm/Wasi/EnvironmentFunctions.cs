@@ -87,6 +87,7 @@ internal sealed class EnvironmentFunctions(WasiOptions options, Clocks clocks)
             return Errno.Fault;
         }
 
+        guest.Store.Burn(target.Length);
         var buffer = new byte[Math.Min(target.Length, RandomBytesMax)];
         while (target.Length > 0)
         {

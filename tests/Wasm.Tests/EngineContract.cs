@@ -1,3 +1,5 @@
+using Wetware.Wasm.Wasi;
+
 namespace Wetware.Wasm.Tests;
 
 /// <summary>What every engine does.</summary>
@@ -205,6 +207,21 @@ public abstract class EngineContract(IEngine engine)
         instance.Call("go", Value.From(100));
         Assert.Equal(2, instance.Store.FuelLeft);
         Assert.Equal(TrapKind.FuelExhausted, Guests.TrapOf(() => instance.Call("go", Value.From(0))));
+    }
+
+    [Fact]
+    public void Fuel_pays_for_random_bytes()
+    {
+        const string Text = """
+            (import "wasi_snapshot_preview1" "random_get" (func $random (param i32 i32) (result i32))) (memory (export "memory") 1)
+            (func (export "go") (drop (call $random (i32.const 0) (i32.const 600))))
+            """;
+        using var wasi = new WasiProcess(new WasiOptions());
+        var instance = Start(Text, wasi.Define(new Imports()), new StoreOptions { Fuel = 1_000 });
+        instance.Call("go");
+        Assert.Equal(396, instance.Store.FuelLeft);
+        Assert.Equal(TrapKind.FuelExhausted, Guests.TrapOf(() => instance.Call("go")));
+        Assert.Equal(0, instance.Store.FuelLeft);
     }
 
     protected IInstance Start(string text, Imports? imports = null, StoreOptions? limits = null) =>
