@@ -33,12 +33,7 @@ internal static class Submission
     )
     {
         var form = await FormAsync(request, cancellationToken).ConfigureAwait(false);
-        foreach (var field in form.Keys)
-        {
-            Require(s_fields.Contains(field, StringComparer.Ordinal), $"there is no field '{field}'");
-            Require(field == "arg" || form[field].Count == 1, $"the field '{field}' is there more than once");
-        }
-
+        CheckFields(form);
         var program = await ProgramAsync(form.Files, cancellationToken).ConfigureAwait(false);
         var task = new TaskRecord
         {
@@ -107,6 +102,16 @@ internal static class Submission
         catch (Exception bad) when (bad is InvalidDataException or IOException)
         {
             throw new BadSubmissionException(StatusCodes.Status400BadRequest, "the form cannot be read: " + bad.Message);
+        }
+    }
+
+    private static void CheckFields(IFormCollection form)
+    {
+        foreach (var field in form.Keys)
+        {
+            Require(field != "wasm", "'wasm' must be a file, as in curl -F wasm=@program.wasm");
+            Require(s_fields.Contains(field, StringComparer.Ordinal), $"there is no field '{field}'");
+            Require(field == "arg" || form[field].Count == 1, $"the field '{field}' is there more than once");
         }
     }
 

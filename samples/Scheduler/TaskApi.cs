@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -137,6 +138,13 @@ internal sealed class TaskApi(TaskBook book, BearerTokens? guard, TimeProvider t
             {
                 // Without tokens, any web page could post a form to this machine.
                 throw new WetwareException(FailureReason.Denied, "requests from web sites are refused");
+            }
+            else if (
+                !IPAddress.TryParse(request.Host.Host, out _) && !request.Host.Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+            )
+            {
+                // The name of a web site can resolve to this machine. Its pages then read without an Origin.
+                throw new WetwareException(FailureReason.Denied, "without --authority, the host must be localhost or an IP address");
             }
         }
         catch (WetwareException refused) when (refused.Reason is FailureReason.Invalid or FailureReason.Denied)

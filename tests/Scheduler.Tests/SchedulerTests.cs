@@ -102,6 +102,11 @@ public sealed class SchedulerTests : IDisposable
         await AssertErrorAsync(HttpStatusCode.BadRequest, garbage);
         using var text = await _http.PostAsync(new Uri(scheduler.Url, "tasks"), new StringContent("{}"), Limit);
         await AssertErrorAsync(HttpStatusCode.BadRequest, text);
+        using var path = await SubmitAsync(scheduler, ("wasm", "worker.wasm"));
+        Assert.Contains("must be a file", await path.Content.ReadAsStringAsync(Limit), StringComparison.Ordinal);
+        using var rebound = new HttpRequestMessage(HttpMethod.Get, new Uri(scheduler.Url, "tasks")) { Headers = { Host = "site.example" } };
+        using var foreign = await _http.SendAsync(rebound, Limit);
+        await AssertErrorAsync(HttpStatusCode.Forbidden, foreign);
         using var put = await _http.PutAsync(new Uri(scheduler.Url, "tasks"), new StringContent("{}"), Limit);
         await AssertErrorAsync(HttpStatusCode.MethodNotAllowed, put);
         Assert.Empty((await JsonAsync(scheduler, "tasks")).EnumerateArray());
