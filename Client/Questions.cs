@@ -21,7 +21,7 @@ internal static class Questions
             var services = source.Current;
             try
             {
-                return await ask(services).ConfigureAwait(false);
+                return await UntilCanceledAsync(ask(services), cancellationToken).ConfigureAwait(false);
             }
             catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
             {
@@ -38,5 +38,18 @@ internal static class Questions
                 }
             }
         }
+    }
+
+    /// <summary>A call to a node in this process ends only with its handler, which can wait for a quorum. The caller need not.</summary>
+    private static Task<T> UntilCanceledAsync<T>(Task<T> asking, CancellationToken cancellationToken)
+    {
+        const TaskContinuationOptions OnFault = TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously;
+        if (cancellationToken.CanBeCanceled)
+        {
+            // A failure after the end of the wait is no unobserved exception.
+            _ = asking.ContinueWith(static failed => failed.Exception, CancellationToken.None, OnFault, TaskScheduler.Default);
+        }
+
+        return asking.WaitAsync(cancellationToken);
     }
 }

@@ -54,13 +54,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, NodeT
                 await call.Context.Response.WriteAsJsonAsync(await ReadAsync(stop), stop);
             }
 
-            // A call within this process can outlast its token. Only the time ends the wait, so a client that leaves frees no room.
-            Task<object> ReadAsync(CancellationToken token) =>
-                Answers.WithinAsync(
-                    HttpLimits.ReadTimeout,
-                    end => read(call, end).WaitAsync(HttpLimits.ReadTimeout, CancellationToken.None),
-                    token
-                );
+            Task<object> ReadAsync(CancellationToken token) => Answers.WithinAsync(HttpLimits.ReadTimeout, end => read(call, end), token);
         });
 
     /// <summary>Adds a stream of server-sent events.</summary>

@@ -24,6 +24,22 @@ public sealed class CancellationTests(QueueNode shared) : IClassFixture<QueueNod
     private WetwareSession Session => shared.Node.Session;
 
     [Fact]
+    public async Task A_token_ends_a_read_of_an_embedded_node_that_has_no_quorum()
+    {
+        await using var cluster = await LocalCluster.StartAsync(2, WetwareOptions.Default with { ProposalTimeout = 4 * s_patience });
+        var (node, keys) = (cluster.Nodes[0], cluster.Nodes[0].Session.Keys);
+        for (var changed = node.GroupsChanged; node.Groups[0].Voters.Length < 2; changed = node.GroupsChanged)
+        {
+            await changed.WaitAsync(s_patience, Limit);
+        }
+
+        await keys.PutAsync("a", "b"u8.ToArray(), cancellationToken: Limit);
+        await cluster.Nodes[1].StopAsync(Limit);
+        using var soon = new CancellationTokenSource(s_moment);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => keys.GetAsync("a", soon.Token).WaitAsync(s_patience, Limit));
+    }
+
+    [Fact]
     public async Task Every_method_of_the_client_heeds_a_token_that_is_cancelled_already()
     {
         var queue = await Session.Queues.OpenAsync("cancelled", cancellationToken: Limit);
@@ -145,6 +161,7 @@ public sealed class CancellationTests(QueueNode shared) : IClassFixture<QueueNod
                         : parameter.ParameterType == typeof(RemoteChannel) ? channel
                         : parameter.ParameterType == typeof(MessageQueue) ? queue
                         : parameter.ParameterType == typeof(Capability) ? channel.Capability
+                        : parameter.Name == "group" && parameter.ParameterType == typeof(string) ? "readers"
                         : Argument(parameter)
                     ),
             ],
