@@ -58,6 +58,8 @@ internal sealed class LoneVoter(RaftGroup group, LogIndex last, PeerPool pool, F
 
     private async Task<bool> MayLeadAsync(IEnumerable<Multiaddr> known, CancellationToken stop)
     {
+        // A leader that reaches this node changes its voters at any moment.
+        var wasAlone = IsAlone;
         var isOld = await IsContinuedAsync(known, stop).ConfigureAwait(false);
         if (!isOld && IsAlone && lastAlone() > s_recent)
         {
@@ -73,7 +75,7 @@ internal sealed class LoneVoter(RaftGroup group, LogIndex last, PeerPool pool, F
             isOld = group.Status.Leader != NodeId.None;
         }
 
-        if (isOld && IsAlone)
+        if (isOld && wasAlone)
         {
             Log.FolderIsFromAlone(logger);
         }
