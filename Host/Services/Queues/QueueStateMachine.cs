@@ -102,6 +102,11 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
         {
             throw new InvalidDataException(failure.Message, failure);
         }
+        finally
+        {
+            // The check has filled a cache of its own.
+            Heap.Released(loaded.BytesHeld);
+        }
     }
 
     public Action Load(IStoredBytes snapshot)

@@ -22,19 +22,27 @@ public sealed class MemoryTests
         await node.StartAsync();
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
         var (queue, payload) = (await client.Session.Queues.OpenAsync("jobs", default, Limit), new byte[250_000]);
-        var empty = await ResidentAsync();
+        var empty = await ResidentAsync(node);
         for (var i = 0; i < 700; i++)
         {
             await queue.PublishAsync(payload, default, Limit);
         }
 
-        Assert.InRange(await ResidentAsync(), empty + 120, long.MaxValue);
-        await client.Session.Queues.DeleteAsync("jobs", Limit);
-        await Patience.Until(ResidentAsync, megabytes => megabytes < empty + 80, $"about the {empty} MB of the start");
+        Assert.InRange(await ResidentAsync(node), empty + 120, long.MaxValue);
 
-        Task<long> ResidentAsync()
+        // A new member reads all payloads when it checks the snapshot.
+        using var late = new WwNode("b", folder.FullPath, node.Address);
+        await late.StartAsync();
+        await Patience.Until(late.StatusAsync, static status => status is { IsReady: true }, "a second member");
+        await client.Session.Queues.DeleteAsync("jobs", Limit);
+        foreach (var one in new[] { node, late })
         {
-            using var process = Process.GetProcessById(node.ProcessId);
+            await Patience.Until(() => ResidentAsync(one), megabytes => megabytes < empty + 80, $"about {empty} MB in {one.Name}");
+        }
+
+        static Task<long> ResidentAsync(WwNode one)
+        {
+            using var process = Process.GetProcessById(one.ProcessId);
             return Task.FromResult(process.WorkingSet64 >> 20);
         }
     }
