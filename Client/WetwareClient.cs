@@ -171,6 +171,11 @@ public sealed class WetwareClient : IAsyncDisposable
             {
                 last = failure;
             }
+            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+            {
+                // The attempt has the linked token, and the caller expects its own.
+                throw new OperationCanceledException(cancellationToken);
+            }
         }
 
         throw last;
