@@ -20,7 +20,7 @@ internal sealed class TwinSearch(PeerId self, PeerPool pool)
     /// <summary>The number of members that are asked for the addresses of this node. The first answer counts.</summary>
     private const int AskedMax = 8;
 
-    /// <summary>How long the search may delay a start. Nodes that do not answer in this time are ignored.</summary>
+    /// <summary>How long each of the two steps may delay a start. Nodes that do not answer in this time are ignored.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
     /// <summary>Returns if no such process was found.</summary>
@@ -47,9 +47,12 @@ internal sealed class TwinSearch(PeerId self, PeerPool pool)
             }
         }
 
+        // On a busy machine, the first handshakes of a process can use up the time of the first step.
+        using var second = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        second.CancelAfter(s_patience);
         foreach (var address in places)
         {
-            await RequireNobodyAsync(address, limit.Token).ConfigureAwait(false);
+            await RequireNobodyAsync(address, second.Token).ConfigureAwait(false);
         }
 
         cancellationToken.ThrowIfCancellationRequested();
