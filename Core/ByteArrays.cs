@@ -5,14 +5,12 @@ using System.Numerics;
 namespace Wetware.Core;
 
 /// <summary>
-/// Lends byte arrays, and keeps returned ones for reuse. Unlike <see cref="ArrayPool{T}.Shared"/>, which keeps some hundred arrays of each
-/// size, it keeps a limited number of bytes, so that a burst of large messages leaves little behind. Safe for concurrent use.
+/// Lends byte arrays, and keeps returned ones for reuse. <see cref="ArrayPool{T}.Shared"/> keeps 32 arrays of each size for each processor.
+/// That is too much after a burst of large messages, and too little for a stream of small ones. So this pool limits the bytes instead.
+/// Safe for concurrent use.
 /// </summary>
 internal static class ByteArrays
 {
-    /// <summary>Bytes of the largest arrays that are left to the shared pool, which is faster. All that it keeps is small.</summary>
-    private const int SharedBytesMax = 16 * 1024;
-
     /// <summary>The part of the memory of this process that the kept arrays can take, and its limits in bytes.</summary>
     private const int MemoryShare = 32;
     private const long KeptBytesLeast = 4L << 20;
@@ -24,19 +22,19 @@ internal static class ByteArrays
     private static readonly ConcurrentDictionary<int, ConcurrentQueue<byte[]>> s_kept = [];
     private static long s_keptBytes;
 
-    /// <summary>The most bytes that are kept.</summary>
+    /// <summary>The most bytes that are kept in large arrays.</summary>
     public static long KeptBytesMax { get; } =
         Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryShare, KeptBytesLeast, KeptBytesMost);
 
-    /// <summary>The bytes of the arrays that are kept now.</summary>
+    /// <summary>The bytes of the large arrays that are kept now.</summary>
     public static long KeptBytes => Volatile.Read(ref s_keptBytes);
 
     /// <summary>An array of undefined content that is at least so long. Return it, or leave it to the garbage collector.</summary>
     public static byte[] Rent(int length)
     {
-        if (length <= SharedBytesMax)
+        if (length <= SmallArrays.BytesMax)
         {
-            return ArrayPool<byte>.Shared.Rent(length);
+            return SmallArrays.Rent(length);
         }
 
         var size = SizeFor(length);
@@ -52,9 +50,9 @@ internal static class ByteArrays
     /// <summary>Takes back an array from <see cref="Rent"/>. There must be no other reference to it.</summary>
     public static void Return(byte[] array)
     {
-        if (array.Length <= SharedBytesMax)
+        if (array.Length <= SmallArrays.BytesMax)
         {
-            ArrayPool<byte>.Shared.Return(array);
+            SmallArrays.Return(array);
             return;
         }
 
@@ -72,6 +70,7 @@ internal static class ByteArrays
     /// <summary>Leaves all kept arrays to the garbage collector.</summary>
     public static void Clear()
     {
+        SmallArrays.Clear();
         foreach (var arrays in s_kept.Values)
         {
             while (arrays.TryDequeue(out var array))

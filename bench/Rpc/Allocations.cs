@@ -1,5 +1,6 @@
 using System.Net;
 using Wetware.Rpc;
+using Wetware.Rpc.Flow;
 
 namespace Wetware.Bench.Rpc;
 
@@ -15,6 +16,9 @@ internal static class Allocations
     // The smallest object has 24 bytes. A lower average per call means that a window or a pool has grown.
     private const double BytesPerCallMax = 8;
 
+    // A thousand calls in flight. The default window follows the timing, and a narrow one would hide pools that are too small.
+    private const int WindowBytes = 1 << 20;
+
     public static async Task<int> RunAsync()
     {
         using var listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
@@ -22,7 +26,7 @@ internal static class Allocations
         var accepting = listener.AcceptAsync();
         await using var client = RpcConnection.Start(
             await Wetware.Rpc.Transport.Transports.ConnectAsync(listener.EndPoint),
-            RpcOptions.Inline
+            RpcOptions.Inline with { FlowControl = static () => new FixedWindow(WindowBytes) }
         );
         await using var serving = RpcConnection.Start(
             Wetware.Rpc.Transport.Transports.FromSocket(await accepting),

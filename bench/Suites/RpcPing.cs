@@ -12,7 +12,8 @@ namespace Wetware.Bench.Suites;
 [BenchmarkCategory("rpc")]
 public class RpcPing : IDisposable
 {
-    private const int Pings = 10_000;
+    // A new thread of the pool allocates up to 20 KB once. Spread over so many pings, that is less than half a byte.
+    private const int Pings = 50_000;
 
     private RpcConnection? _server;
     private RpcConnection? _client;

@@ -3,7 +3,9 @@ namespace Wetware.Core.Tests;
 public sealed class ByteArraysTests
 {
     [Theory]
+    [InlineData(0)]
     [InlineData(1)]
+    [InlineData(17)]
     [InlineData(16 * 1024)]
     [InlineData((16 * 1024) + 1)]
     [InlineData(64 * 1024)]
@@ -13,6 +15,22 @@ public sealed class ByteArraysTests
         var array = ByteArrays.Rent(length);
         Assert.InRange(array.Length, length, Math.Max(length * 5 / 4, 16 * 1024));
         ByteArrays.Return(array);
+    }
+
+    [Fact]
+    public void The_small_arrays_of_a_wide_stream_are_used_again()
+    {
+        var window = Enumerable.Range(0, 500).Select(static _ => ByteArrays.Rent(1100)).ToArray();
+        Array.ForEach(window, ByteArrays.Return);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var i = 0; i < window.Length; i++)
+        {
+            window[i] = ByteArrays.Rent(1100);
+        }
+
+        // Other tests can take a few.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50 * 2048);
+        Assert.Equal(window.Length, window.Distinct().Count());
     }
 
     [Fact]

@@ -1,0 +1,108 @@
+using System.Collections.Concurrent;
+using System.Numerics;
+
+namespace Wetware.Core;
+
+/// <summary>
+/// The small arrays of <see cref="ByteArrays"/>. Their sizes are powers of two, and each size has its own limit. Each thread keeps one
+/// array of each size, which needs no synchronization. Safe for concurrent use.
+/// </summary>
+internal static class SmallArrays
+{
+    /// <summary>Bytes of the largest small array.</summary>
+    public const int BytesMax = BytesMin << (Sizes - 1);
+
+    private const int BytesMin = 16;
+    private const int Sizes = 11;
+
+    /// <summary>Kept arrays of one size. A busy connection has about as many calls open.</summary>
+    private const int CountMax = 4096;
+
+    /// <summary>The kept arrays of one size take at most this part of what the large ones may take.</summary>
+    private const int Share = 8;
+
+    private static readonly Shelf[] s_shelves = [.. Enumerable.Range(0, Sizes).Select(static size => new Shelf(BytesMin << size))];
+
+    [ThreadStatic]
+    private static byte[]?[]? t_own;
+
+    /// <inheritdoc cref="ByteArrays.Rent"/>
+    public static byte[] Rent(int length)
+    {
+        if (length == 0)
+        {
+            return [];
+        }
+
+        var size = SizeOf(length);
+        if (t_own is { } own && own[size] is { } array)
+        {
+            own[size] = null;
+            return array;
+        }
+
+        return s_shelves[size].TryTake() ?? GC.AllocateUninitializedArray<byte>(BytesMin << size);
+    }
+
+    /// <inheritdoc cref="ByteArrays.Return"/>
+    public static void Return(byte[] array)
+    {
+        if (array.Length == 0)
+        {
+            return;
+        }
+
+        var (size, own) = (SizeOf(array.Length), t_own ??= new byte[Sizes][]);
+        Invariant.Check(array.Length == BytesMin << size && own[size] != array);
+        if (own[size] is { } older)
+        {
+            s_shelves[size].Put(older);
+        }
+
+        own[size] = array;
+    }
+
+    /// <summary>Leaves the arrays that no thread keeps to the garbage collector.</summary>
+    public static void Clear()
+    {
+        foreach (var shelf in s_shelves)
+        {
+            while (shelf.TryTake() is not null)
+            {
+                // Taking it is enough.
+            }
+        }
+    }
+
+    private static int SizeOf(int length) => BitOperations.Log2((uint)(length - 1) | (BytesMin - 1)) + 1 - BitOperations.Log2(BytesMin);
+
+    /// <summary>The shared arrays of one size.</summary>
+    private sealed class Shelf(int bytes)
+    {
+        private readonly long _countMax = Math.Min(CountMax, ByteArrays.KeptBytesMax / Share / bytes);
+        private readonly ConcurrentQueue<byte[]> _arrays = [];
+        private int _count;
+
+        public byte[]? TryTake()
+        {
+            if (_arrays.TryDequeue(out var array))
+            {
+                Interlocked.Decrement(ref _count);
+            }
+
+            return array;
+        }
+
+        public void Put(byte[] array)
+        {
+            if (Interlocked.Increment(ref _count) <= _countMax)
+            {
+                _arrays.Enqueue(array);
+            }
+            else
+            {
+                Interlocked.Decrement(ref _count);
+            }
+        }
+    }
+}
