@@ -3,46 +3,91 @@ using Wetware.Core;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Slows down a peer whose calls do it no good: calls that fail, and calls that only add to a pile of more than 1,024 open ones. Beyond
-/// their rate, the connection stops reading for a while, so the peer waits and loses nothing. Other calls are not limited. It belongs to
-/// one connection over a socket, with or without TLS. Safe for concurrent use.
+/// Slows down a peer whose calls do it no good: calls that fail or are canceled, and calls that only add to a pile of more than 1,024 open
+/// ones. Beyond their rate, the connection pauses after every few of them, so the peer waits and loses nothing. Other calls are not
+/// limited. It belongs to one connection over a socket, with or without TLS. Safe for concurrent use.
 /// </summary>
-/// <param name="callsPerSecond">The rate of such calls. As many pass at once.</param>
-/// <param name="time">The clock.</param>
-public sealed class CallPace(int callsPerSecond, TimeProvider time)
+public sealed class CallPace
 {
     /// <summary>Open calls that cost nothing. A peer that needs more pays once for each.</summary>
     private const int FreeCalls = 1024;
 
+    /// <summary>A call on the pile counts once for so many bytes, because the garbage collector pauses all threads to move them.</summary>
+    private const int CallBytes = 2048;
+
+    /// <summary>A shorter pause is put off, because waking a thread for each call would cost more than the call.</summary>
+    private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(4);
+
     /// <summary>The connection notices its end after this time at the latest, and answers checks.</summary>
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(0.5);
 
-    private readonly int _rate = callsPerSecond > 0 ? callsPerSecond : throw new ArgumentOutOfRangeException(nameof(callsPerSecond));
+    private readonly Credit _credit;
     private int _failed;
 
     // Only the receiver uses these.
     private int _openMost = FreeCalls;
-    private double _credit = callsPerSecond;
-    private long _creditAt = time.GetTimestamp();
+    private long _bytesMost;
+
+    /// <summary>A pace with a rate of its own.</summary>
+    /// <param name="callsPerSecond">The rate of such calls. As many pass at once.</param>
+    /// <param name="time">The clock.</param>
+    public CallPace(int callsPerSecond, TimeProvider time)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(callsPerSecond);
+        ArgumentNullException.ThrowIfNull(time);
+        _credit = new Credit(callsPerSecond, time);
+    }
+
+    /// <summary>A pace for a further connection of the same peer. Both share one rate, so more connections gain nothing.</summary>
+    /// <param name="other">The pace of an earlier connection.</param>
+    public CallPace(CallPace other)
+    {
+        ArgumentNullException.ThrowIfNull(other);
+        _credit = other._credit;
+    }
 
     /// <summary>Called on the receiving thread before each pause. It returns false for a peer that must not wait.</summary>
     public Func<bool> MayPause { get; init; } = static () => true;
 
     internal void Failed() => Interlocked.Increment(ref _failed);
 
-    /// <summary>Called after each batch of received messages, with the number of open calls.</summary>
-    /// <returns>How long not to read.</returns>
-    internal TimeSpan NextPause(int open)
+    /// <summary>Whether <see cref="NextPause"/> must be called. Asked after each received message.</summary>
+    /// <param name="open">The number of open calls.</param>
+    internal bool IsDue(int open) => Volatile.Read(ref _failed) > 0 || open > _openMost;
+
+    /// <summary>Returns how long not to read.</summary>
+    /// <param name="open">The number of open calls.</param>
+    /// <param name="bytes">The memory that the peer holds.</param>
+    internal TimeSpan NextPause(int open, long bytes)
     {
-        if (Volatile.Read(ref _failed) == 0 && open <= _openMost)
+        long piled = Math.Max(0, open - _openMost);
+        if (piled > 0)
         {
-            return TimeSpan.Zero;
+            piled = Math.Max(piled, _bytesMost > 0 ? (bytes - _bytesMost) / CallBytes : 0);
+            (_openMost, _bytesMost) = (open, Math.Max(_bytesMost, bytes));
         }
 
-        var (now, calls) = (time.GetTimestamp(), Interlocked.Exchange(ref _failed, 0) + Math.Max(0, open - _openMost));
-        Invariant.Check(calls > 0);
-        var credit = Math.Min(_rate, _credit + (time.GetElapsedTime(_creditAt, now).TotalSeconds * _rate)) - calls;
-        (_credit, _creditAt, _openMost) = (Math.Max(credit, -_rate * s_pauseMax.TotalSeconds), now, Math.Max(_openMost, open));
-        return _credit < 0 && MayPause() ? TimeSpan.FromMilliseconds(Math.Ceiling(-_credit * 1000 / _rate)) : TimeSpan.Zero;
+        var debt = _credit.Spend(piled + Interlocked.Exchange(ref _failed, 0));
+        return debt >= s_pauseMin && MayPause() ? debt : TimeSpan.Zero;
+    }
+
+    private sealed class Credit(int rate, TimeProvider time)
+    {
+        private readonly Lock _gate = new();
+        private double _calls = rate;
+        private long _countedAt = time.GetTimestamp();
+
+        /// <returns>The time until the credit is no longer negative.</returns>
+        public TimeSpan Spend(long calls)
+        {
+            Invariant.Check(calls > 0);
+            lock (_gate)
+            {
+                var now = time.GetTimestamp();
+                var left = Math.Min(rate, _calls + (time.GetElapsedTime(_countedAt, now).TotalSeconds * rate)) - calls;
+                (_calls, _countedAt) = (Math.Max(left, -rate * s_pauseMax.TotalSeconds), now);
+                return TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, -_calls) * 1000 / rate));
+            }
+        }
     }
 }

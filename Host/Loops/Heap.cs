@@ -22,6 +22,18 @@ internal static class Heap
     /// <summary>Records that something large was in use and is garbage now. It is collected soon.</summary>
     public static void Released(long bytes) => Interlocked.Add(ref s_released, bytes);
 
+    /// <summary>
+    /// The same for memory that a peer can fill again at once. If it is much, the collection starts now, and not at the next look.
+    /// </summary>
+    public static void ReleasedByPeer(long bytes)
+    {
+        Released(bytes);
+        if (bytes > HeapRule.GarbageBytesMax && bytes > GC.GetTotalMemory(forceFullCollection: false) / HeapRule.LiveShare)
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+        }
+    }
+
     /// <summary>Records that an unknown part of the heap has become garbage. It is collected soon.</summary>
     public static void ExpectLess() => Released(GC.GetTotalMemory(forceFullCollection: false));
 

@@ -27,8 +27,10 @@ internal sealed class ConnectionServer(
     /// <summary>The pause before the next attempt while the process has too few file descriptors.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
-    private readonly ConcurrentDictionary<RpcConnection, (PeerId Peer, string Remote)> _connections = new();
+    private readonly ConcurrentDictionary<RpcConnection, (PeerId Peer, string Remote, CallPace Pace)> _connections = new();
     private readonly Strangers _strangers = new(Limits.StrangersPerAddressMax, Limits.StrangersMax);
+    private readonly Offenders _offenders = new(TimeProvider.System);
+    private readonly LogPace _offences = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
     private readonly LogPace _refusals = new(linesAtOnce: 20, secondsEach: 10, TimeProvider.System);
     private readonly LogPace _shortages = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
     private readonly LogPace _pauses = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
@@ -72,7 +74,7 @@ internal sealed class ConnectionServer(
     /// <summary>Closes the connections of peers that are now rejected.</summary>
     public void CloseRefused(IAdmission admission)
     {
-        foreach (var (connection, (peer, remote)) in _connections)
+        foreach (var (connection, (peer, remote, _)) in _connections)
         {
             if (!peer.IsNone && admission.Refuse(peer, default, asNode: false) is { } refusal)
             {
@@ -135,11 +137,13 @@ internal sealed class ConnectionServer(
         stranger.Expect(Limits.HandshakeSecondsMax);
         try
         {
+            await _offenders.WaitAsync(stranger.Address, stranger.Token).ConfigureAwait(false);
             return await security.AcceptAsync(socket, stranger.Token).ConfigureAwait(false);
         }
         catch (HandshakeException refused)
         {
             Refuse(remote, refused.Message);
+            Blame(stranger.Address);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
@@ -150,6 +154,7 @@ internal sealed class ConnectionServer(
             Log.ConnectionClosed(logger, remote, "the node stops");
         }
 
+        socket.Dispose();
         return null;
     }
 
@@ -158,6 +163,7 @@ internal sealed class ConnectionServer(
         RpcConnection connection;
         var login = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         var memory = PeerMemory.NewStranger(IsLink);
+        var pace = NewPace(secured.Peer, () => MayPause(remote, IsLink()));
         using (var bootstrap = terminal(secured, LogIn))
         {
             var options = RpcOptions.Inline with
@@ -167,12 +173,12 @@ internal sealed class ConnectionServer(
                 SilenceMax = TimeSpan.FromSeconds(Limits.SilenceSecondsMax),
                 SendQueueBytesMax = Limits.SendQueueBytesMax,
                 Memory = memory,
-                Pace = new CallPace(Limits.WastedCallsPerSecondMax, TimeProvider.System) { MayPause = () => MayPause(remote, IsLink()) },
+                Pace = pace,
             };
             connection = RpcConnection.Start(secured.Transport, options);
         }
 
-        Invariant.Check(_connections.TryAdd(connection, (secured.Peer, remote)));
+        Invariant.Check(_connections.TryAdd(connection, (secured.Peer, remote, pace)));
         Metrics.ConnectionsAccepted.Add(1);
         CloseIfUnwanted(connection, secured.Peer, remote, stop);
         stranger.Expect(Limits.LoginSecondsMax);
@@ -187,7 +193,14 @@ internal sealed class ConnectionServer(
 
         await WhileOpenAsync(connection, remote, isClient: login.Task is { IsCompletedSuccessfully: true, Result: false })
             .ConfigureAwait(false);
-        Heap.Released(memory.Bytes);
+        Heap.ReleasedByPeer(memory.Bytes);
+        if (
+            IsOfPeer((await connection.Closed.ConfigureAwait(false)).Kind)
+            || !(login.Task.IsCompleted || stranger.Token.IsCancellationRequested)
+        )
+        {
+            Blame(stranger.Address);
+        }
 
         bool IsLink() => login.Task is { IsCompletedSuccessfully: true, Result: true } && (secured.Peer.IsNone || IsMember(secured.Peer));
 
@@ -211,6 +224,24 @@ internal sealed class ConnectionServer(
         {
             Refuse(remote, $"peer {peer} already has {Limits.ConnectionsPerPeerMax} connections");
             connection.Dispose();
+        }
+    }
+
+    private CallPace NewPace(PeerId peer, Func<bool> mayPause) =>
+        !peer.IsNone && _connections.Values.FirstOrDefault(other => other.Peer == peer).Pace is { } earlier
+            ? new CallPace(earlier) { MayPause = mayPause }
+            : new CallPace(Limits.WastedCallsPerSecondMax, TimeProvider.System) { MayPause = mayPause };
+
+    /// <summary>Counts a connection that was of no use. Those that this node has dismissed do not count: they may be honest.</summary>
+    private void Blame(IPAddress address)
+    {
+        if (_offenders.Failed(address))
+        {
+            Metrics.Backoffs.Add(1);
+            if (_offences.TryTake(out _))
+            {
+                Log.BacksOff(logger, address, Offenders.FailuresPerSecond);
+            }
         }
     }
 

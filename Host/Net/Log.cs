@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Net;
@@ -33,4 +34,7 @@ internal static partial class Log
 
     [LoggerMessage(391, LogLevel.Warning, "connection from {Remote} is slowed down: more than {Rate} calls per second fail or pile up")]
     public static partial void Paused(ILogger logger, string remote, int rate);
+
+    [LoggerMessage(392, LogLevel.Warning, "new connections from {Address} wait in a line: more than {Rate} of them fail in a second")]
+    public static partial void BacksOff(ILogger logger, IPAddress address, int rate);
 }

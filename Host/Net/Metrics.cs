@@ -16,6 +16,13 @@ internal static class Metrics
             "Connections closed for a failed handshake, a protocol error or a refused login."
         );
 
+    public static Counter<long> Backoffs { get; } =
+        WetwareTelemetry.Meter.CreateCounter<long>(
+            "wetware.connection.backoffs",
+            "{backoff}",
+            "Times that the new connections of an address began to wait, because many had failed."
+        );
+
     public static Counter<long> Pauses { get; } =
         WetwareTelemetry.Meter.CreateCounter<long>(
             "wetware.connection.pauses",

@@ -80,7 +80,7 @@ internal sealed class CallTraffic(LinkCore core)
             results = null;
         }
 
-        if (error is not null && !call.IsCanceled)
+        if (error is not null)
         {
             core.Options.Pace?.Failed();
         }

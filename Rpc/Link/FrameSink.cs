@@ -73,7 +73,10 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
         core.Transport.Flush();
     }
 
-    public TimeSpan NextPause() => core.Options.Pace?.NextPause(core.Tables.Answers.Count) ?? TimeSpan.Zero;
+    public TimeSpan NextPause() =>
+        core.Options.Pace is { } pace && core.Tables.Answers.Count is var open && pace.IsDue(open)
+            ? pace.NextPause(open, core.HeapBytes)
+            : TimeSpan.Zero;
 
     public void Ended(CloseReason reason)
     {

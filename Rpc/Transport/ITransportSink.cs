@@ -23,7 +23,7 @@ internal interface ITransportSink
     /// <param name="partialBytes">The memory of the frame that has partly arrived.</param>
     void BatchEnds(int partialBytes);
 
-    /// <summary>Called after a batch. Returns how long not to receive.</summary>
+    /// <summary>Called after each frame. Returns how long not to receive. A pause ends the batch.</summary>
     TimeSpan NextPause();
 
     /// <summary>The transport has ended.</summary>

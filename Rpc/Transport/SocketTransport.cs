@@ -18,6 +18,9 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
     private bool _isClosing;
     private long _unwanted;
 
+    // Not zero if the last batch has ended early. Its remaining frames are handled after this time.
+    private TimeSpan _pause;
+
     public override string Peer { get; } = stream.Socket.RemoteEndPoint?.ToString() is { Length: > 0 } name ? name : "a Unix socket";
 
     internal override void Start(ITransportSink sink)
@@ -69,9 +72,9 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         CloseReason? reason;
         while ((reason = ReceiveBatch(frames)) is null)
         {
-            if (_sink!.NextPause() is { Ticks: > 0 } pause)
+            if (_pause.Ticks > 0)
             {
-                Thread.Sleep(pause);
+                Thread.Sleep(_pause);
             }
         }
 
@@ -89,17 +92,29 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         else
         {
             frames.Rest();
-            if (_sink!.NextPause() is { Ticks: > 0 } pause)
+            if (_pause.Ticks > 0)
             {
                 poller.Remove(stream.Socket);
-                _ = ReceiveLaterAsync(frames, pause);
+                _ = ReceiveLaterAsync(frames);
             }
         }
     }
 
-    private async Task ReceiveLaterAsync(FrameAssembler frames, TimeSpan pause)
+    private async Task ReceiveLaterAsync(FrameAssembler frames)
     {
-        await Task.Delay(pause).ConfigureAwait(false);
+        // Only a socket that is writable makes an event without new bytes, so the remaining frames are handled here.
+        while (_pause.Ticks > 0)
+        {
+            await Task.Delay(_pause).ConfigureAwait(false);
+            if (ReceiveBatch(frames) is { } reason)
+            {
+                End(frames, reason);
+                return;
+            }
+
+            frames.Rest();
+        }
+
         ReceiveShared(frames);
     }
 
@@ -109,10 +124,17 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         while (reason is null)
         {
             frames.Rest();
-            await Task.Delay(_sink!.NextPause()).ConfigureAwait(false);
             try
             {
-                _ = await stream.Socket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.None).ConfigureAwait(false);
+                if (_pause.Ticks > 0)
+                {
+                    await Task.Delay(_pause).ConfigureAwait(false);
+                }
+                else
+                {
+                    _ = await stream.Socket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.None).ConfigureAwait(false);
+                }
+
                 reason = ReceiveBatch(frames);
             }
             catch (Exception failure)
@@ -135,20 +157,21 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         });
     }
 
-    /// <summary>Handles all that one call of the system returns.</summary>
+    /// <summary>Handles all that one call of the system returns, until the sink asks for a pause.</summary>
     /// <returns>Null while the connection is open.</returns>
     private CloseReason? ReceiveBatch(FrameAssembler frames)
     {
         try
         {
-            var count = stream.Receive(frames.Free.Span, frames.Behind.Span);
-            if (count < 0)
+            var resumes = _pause.Ticks > 0;
+            var count = resumes ? -1 : stream.Receive(frames.Free.Span, frames.Behind.Span);
+            if (count < 0 && !resumes)
             {
                 return null;
             }
 
             _sink!.BatchStarts();
-            for (; count > 0; count = stream.HasMore ? stream.Receive(frames.Free.Span, frames.Behind.Span) : -1)
+            for (count = resumes ? Deliver(frames) : count; count > 0; count = Deliver(frames))
             {
                 if (Volatile.Read(ref _isClosing) && (_unwanted += count) > Limits.UnwantedBytesMax)
                 {
@@ -156,10 +179,6 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
                 }
 
                 frames.Filled(count);
-                while (frames.TryTake(out var frame))
-                {
-                    _sink.Received(frame!);
-                }
             }
 
             _sink.BatchEnds(frames.PartialBytes);
@@ -171,6 +190,23 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         {
             return Classify(failure);
         }
+    }
+
+    /// <summary>Hands the whole frames to the sink, and then receives what TLS has already decrypted.</summary>
+    /// <returns>As of <see cref="StreamSocket.Receive"/>; negative also before a pause.</returns>
+    private int Deliver(FrameAssembler frames)
+    {
+        _pause = TimeSpan.Zero;
+        while (frames.TryTake(out var frame))
+        {
+            _sink!.Received(frame!);
+            if ((_pause = _sink.NextPause()).Ticks > 0)
+            {
+                return -1;
+            }
+        }
+
+        return stream.HasMore ? stream.Receive(frames.Free.Span, frames.Behind.Span) : -1;
     }
 
     private CloseReason Classify(Exception failure) =>

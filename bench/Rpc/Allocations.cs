@@ -26,7 +26,10 @@ internal static class Allocations
         var accepting = listener.AcceptAsync();
         await using var client = RpcConnection.Start(
             await Wetware.Rpc.Transport.Transports.ConnectAsync(listener.EndPoint),
-            RpcOptions.Inline with { FlowControl = static () => new FixedWindow(WindowBytes) }
+            RpcOptions.Inline with
+            {
+                FlowControl = static () => new FixedWindow(WindowBytes),
+            }
         );
         await using var serving = RpcConnection.Start(
             Wetware.Rpc.Transport.Transports.FromSocket(await accepting),

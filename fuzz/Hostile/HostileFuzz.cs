@@ -38,7 +38,7 @@ internal static class HostileFuzz
         var each = new Option<double>("--each") { Description = "Runs every attack once, for so many seconds, instead of random ones." };
         var only = new Option<string?>("--only")
         {
-            Description = "Runs only attacks whose names contain this. With --each, A+B runs both at once.",
+            Description = "Runs only attacks whose names contain this. With --each, A+B runs both at once, and A,B in turn.",
         };
         var from = new Option<string?>("--from") { Description = "Leaves out the attacks before this one, to continue an earlier run." };
         var traitor = new Option<bool>("--traitor")
@@ -97,7 +97,7 @@ internal static class HostileFuzz
             var last = cluster.Add(hasClock: Machine.HasClocks && each == TimeSpan.Zero, descriptorsMax: FewDescriptors);
             var attacks = Attacker
                 .All.Concat(each == TimeSpan.Zero ? ClockAttacks.All(last) : [])
-                .Where(attack => only.Split('+', StringSplitOptions.TrimEntries).Any(attack.Name.Contains))
+                .Where(attack => only.Split(['+', ','], StringSplitOptions.TrimEntries).Any(attack.Name.Contains))
                 .SkipWhile(attack => from.Length > 0 && attack.Name != from)
                 .ToArray();
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"seed {seed}, {attacks.Length} attacks"));
@@ -218,7 +218,7 @@ internal static class HostileFuzz
         await Task.Delay(s_quiet, end).ConfigureAwait(false);
         // The first answers include the login and compilations, and would make the quiet node look slow.
         Array.ForEach(watches, static watch => watch.Begin());
-        await Task.Delay(s_quiet, end).ConfigureAwait(false);
+        await Task.Delay(TimeSpan.FromTicks(Math.Max(s_quiet.Ticks, rounds.FirstOrDefault()?.Time.Ticks ?? 0)), end).ConfigureAwait(false);
         Console.WriteLine("quiet: " + string.Join("; ", watches.AsEnumerable()));
         Array.ForEach(watches, static watch => watch.IsQuiet());
         var slowdowns = new List<double>();

@@ -7,6 +7,7 @@ internal static class LineAttacks
 {
     private const int SilentConnections = 1_200;
     private const int SlowConnections = 100;
+    private const int Handshakers = 16;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
     public static IEnumerable<Attack> All =>
@@ -28,6 +29,9 @@ internal static class LineAttacks
                     },
                     end
                 )),
+            new("line.handshakes", static (address, _, end) =>
+                Task.WhenAll(Enumerable.Range(0, Handshakers).Select(_ => ShakeHandsAsync(address, end)))
+            ),
             new("line.garbage", static (address, random, end) => ManyAsync(
                     SlowConnections,
                     address,
@@ -40,6 +44,22 @@ internal static class LineAttacks
                     end
                 )),
         ];
+
+    /// <summary>Completes handshakes with new keys, and leaves without a login.</summary>
+    private static async Task ShakeHandsAsync(string address, CancellationToken end)
+    {
+        while (!end.IsCancellationRequested)
+        {
+            try
+            {
+                (await RawPeer.ConnectAsync(address, end).ConfigureAwait(false)).Dispose();
+            }
+            catch (Exception failure) when (RawPeer.IsLost(failure))
+            {
+                // The node accepts none now.
+            }
+        }
+    }
 
     /// <summary>Keeps a number of connections open, and replaces each that the node closes.</summary>
     private static Task ManyAsync(int count, string address, Func<Socket, CancellationToken, Task> use, CancellationToken end) =>

@@ -57,6 +57,8 @@ internal static class RpcAttacks
                 .Cast<RpcInterfaceAttribute>()
                 .SelectMany(Methods),
             new Attack("rpc.wait", static (address, _, end) => FloodAsync(address, s_login, reads: true, FillFollow, end)),
+            new Attack("rpc.cancels", static (address, _, end) => FloodAsync(address, s_login, reads: true, FillCancel, end)),
+            new Attack("rpc.permitted", static (address, _, end) => FloodAsync(address, s_login, reads: true, FillPermitted, end)),
             new Attack("rpc.half-frames", HalfFramesAsync),
             new Attack("rpc.chains", static (address, _, end) => FloodAsync(address, s_login, reads: true, FillChain, end)),
             new Attack("rpc.recursion", static (address, _, end) => FloodAsync(address, s_login, reads: true, FillRecursion, end)),
@@ -137,6 +139,33 @@ internal static class RpcAttacks
 
         var follower = parameters.InitCapTable(1)[0];
         follower.SenderHosted = id;
+    }
+
+    /// <summary>Calls that wait, each canceled at once.</summary>
+    private static void FillCancel(RawPeer peer, Message.Builder message, uint id)
+    {
+        if (id % 2 == 0)
+        {
+            FillFollow(peer, message, id);
+        }
+        else
+        {
+            message.InitFinish().QuestionId = id - 1;
+        }
+    }
+
+    /// <summary>Calls that succeed and are finished. No limit applies to them.</summary>
+    private static void FillPermitted(RawPeer _, Message.Builder message, uint id)
+    {
+        const ushort Status = 2;
+        if (id % 2 == 0)
+        {
+            Messages.FillCall(message, id, RawPeer.LoginQuestion, MemberAdmin.TypeId, Status, 0, 4);
+        }
+        else
+        {
+            message.InitFinish().QuestionId = id - 1;
+        }
     }
 
     /// <summary>Each call goes to the future result of the one before it.</summary>
