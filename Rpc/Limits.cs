@@ -192,6 +192,9 @@ public static class Limits
     /// </summary>
     public const int TraceStateBytesMax = 512;
 
+    /// <summary>Milliseconds in which the peer of a WebSocket must answer the closing handshake. Then the socket is aborted.</summary>
+    internal const int ClosingHandshakeMilliseconds = 1000;
+
     /// <summary>Bytes of the smallest congestion window. A smaller one reduces throughput even on loopback.</summary>
     public const int WindowBytesMin = 64 * 1024;
 

@@ -12,6 +12,7 @@ namespace Wetware.Rpc.Transport;
 internal sealed class PipeTransport(IDuplexPipe pipe, string peer, bool isStream) : FrameTransport
 {
     private Task _pumping = Task.CompletedTask;
+    private Task _closingOutput = Task.CompletedTask;
     private List<FramedMessage> _batch = new(64);
     private ITransportSink? _sink;
     private int _sending;
@@ -19,6 +20,9 @@ internal sealed class PipeTransport(IDuplexPipe pipe, string peer, bool isStream
     private bool _hasFailedToSend;
 
     public override string Peer => peer;
+
+    /// <summary>Starts or answers a closing handshake, after which the peer ends the input. Null if the stream has none.</summary>
+    public Func<CancellationToken, Task>? CloseOutputAsync { get; init; }
 
     internal override void Start(ITransportSink sink)
     {
@@ -40,6 +44,28 @@ internal sealed class PipeTransport(IDuplexPipe pipe, string peer, bool isStream
         if (Interlocked.Exchange(ref _closing, 1) == 0)
         {
             Flush();
+            if (CloseOutputAsync is null)
+            {
+                pipe.Input.CancelPendingRead();
+            }
+            else
+            {
+                Volatile.Write(ref _closingOutput, ShakeHandsAsync(CloseOutputAsync));
+            }
+        }
+    }
+
+    // A canceled read would abort the stream. So the read is canceled only if the peer has not answered in time.
+    private async Task ShakeHandsAsync(Func<CancellationToken, Task> closeOutput)
+    {
+        _ = CancelReadLaterAsync();
+        using var limit = new CancellationTokenSource(Limits.ClosingHandshakeMilliseconds);
+        await Volatile.Read(ref _pumping).WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await closeOutput(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        async Task CancelReadLaterAsync()
+        {
+            await Task.Delay(Limits.ClosingHandshakeMilliseconds).ConfigureAwait(false);
             pipe.Input.CancelPendingRead();
         }
     }
@@ -215,6 +241,7 @@ internal sealed class PipeTransport(IDuplexPipe pipe, string peer, bool isStream
 
     private async Task StopAsync()
     {
+        await Volatile.Read(ref _closingOutput).ConfigureAwait(false);
         pipe.Output.CancelPendingFlush();
         await TakeRightToSendAsync().ConfigureAwait(false);
         await pipe.Input.CompleteAsync().ConfigureAwait(false);

@@ -35,7 +35,10 @@ public static class Transports
     public static FrameTransport FromWebSocket(WebSocket socket, string peer)
     {
         var input = WebSocketStream.Create(socket, WebSocketMessageType.Binary, closeTimeout: TimeSpan.Zero);
-        return new PipeTransport(new StreamPipe(input, new WebSocketOutput(socket)), peer, isStream: true);
+        return new PipeTransport(new StreamPipe(input, new WebSocketOutput(socket)), peer, isStream: true)
+        {
+            CloseOutputAsync = async limit => await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, limit).ConfigureAwait(false),
+        };
     }
 
     /// <summary>Creates a transport over a pipe. The transport owns the pipe.</summary>

@@ -41,5 +41,35 @@ public sealed class WebSocketTests
         answers.ForEach(static answer => answer.Dispose());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_connection_ends_with_the_closing_handshake(bool isPeerFirst)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
+        using var client = new TcpClient();
+        await client.ConnectAsync((IPEndPoint)listener.EndPoint, limit.Token);
+        using var peer = Open(new NetworkStream(await listener.AcceptAsync(limit.Token), ownsSocket: true), isServer: true);
+        await using var connection = RpcConnection.Start(Transports.FromWebSocket(Open(client.GetStream(), isServer: false), "peer"));
+        if (isPeerFirst)
+        {
+            await peer.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, limit.Token);
+        }
+        else
+        {
+            // This peer never answers, and the connection ends all the same.
+            await connection.DisposeAsync();
+        }
+
+        while ((await peer.ReceiveAsync(new byte[1024], limit.Token)).MessageType != WebSocketMessageType.Close)
+        {
+            // An abort message can come first.
+        }
+
+        Assert.Equal(WebSocketCloseStatus.NormalClosure, peer.CloseStatus);
+        Assert.Equal(isPeerFirst ? CloseKind.PeerClosed : CloseKind.Local, (await connection.Closed).Kind);
+    }
+
     private static WebSocket Open(Stream stream, bool isServer) => WebSocket.CreateFromStream(stream, new() { IsServer = isServer });
 }
