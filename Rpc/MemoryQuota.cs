@@ -27,6 +27,9 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
     /// <summary>Returns whether the connection can use the reserve of the shared quota. Called under a lock, when that is full.</summary>
     public Func<bool> IsPreferred { get; init; } = static () => false;
 
+    /// <summary>Who has the connection. In the shared quota, those with equal owners count together. Null if it counts alone.</summary>
+    public object? Owner { get; init; }
+
     /// <summary>The bytes that the peer holds, to the nearest 64 KiB. After the end of its connection, those that it held then.</summary>
     public long Bytes => Volatile.Read(ref _reported);
 
@@ -41,7 +44,7 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
         }
 
         _part = EndElsewhere;
-        shared?.Add(_part, IsPreferred);
+        shared?.Add(_part, IsPreferred, Owner);
     }
 
     /// <summary>The connection has ended.</summary>

@@ -3,16 +3,16 @@ using Wetware.Core;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Limits the memory that the peers of several connections can make this process hold together. When it is exceeded, the connection that
-/// holds the most ends, so that those that hold little continue. Three quarters are a reserve for preferred connections: others end first
-/// while these take no more. Safe for concurrent use.
+/// Limits the memory that the peers of several connections can make this process hold together. When it is exceeded, the owner that holds
+/// the most loses its largest connection, so that those that hold little continue. Three quarters are a reserve for preferred connections:
+/// others end first while these take no more. Safe for concurrent use.
 /// </summary>
 /// <param name="bytesMax">The limit in bytes.</param>
 public sealed class SharedMemoryQuota(long bytesMax)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<Action<string>, long> _parts = [];
-    private readonly Dictionary<Action<string>, Func<bool>> _isPreferred = [];
+    private readonly Dictionary<Action<string>, (Func<bool> IsPreferred, object Owner)> _traits = [];
     private long _bytes;
 
     /// <summary>The limit.</summary>
@@ -24,12 +24,13 @@ public sealed class SharedMemoryQuota(long bytesMax)
     /// <summary>Adds a connection.</summary>
     /// <param name="part">Ends the connection for a reason, on another thread. It also stands for the connection here.</param>
     /// <param name="isPreferred">Returns whether it can use the reserve.</param>
-    internal void Add(Action<string> part, Func<bool> isPreferred)
+    /// <param name="owner">Connections with equal owners count together; null if it counts alone.</param>
+    internal void Add(Action<string> part, Func<bool> isPreferred, object? owner = null)
     {
         lock (_gate)
         {
             _parts.Add(part, 0);
-            _isPreferred.Add(part, isPreferred);
+            _traits.Add(part, (isPreferred, owner ?? part));
         }
     }
 
@@ -42,11 +43,10 @@ public sealed class SharedMemoryQuota(long bytesMax)
         }
     }
 
-    /// <summary>Records what one connection holds now. Ends the one that holds the most if all hold too much.</summary>
+    /// <summary>Records what one connection holds now. Ends connections while all hold too much.</summary>
     internal void Update(Action<string> part, long bytes)
     {
-        Action<string>? largest = null;
-        long held = 0;
+        List<(Action<string> End, string Reason)>? ended = null;
         lock (_gate)
         {
             if (!_parts.TryGetValue(part, out var before))
@@ -56,16 +56,27 @@ public sealed class SharedMemoryQuota(long bytesMax)
 
             _parts[part] = bytes;
             Volatile.Write(ref _bytes, _bytes + bytes - before);
-            if (_bytes > bytesMax)
+            while (_bytes > bytesMax)
             {
-                var kinds = _parts.ToLookup(one => _isPreferred[one.Key]());
-                var isReserveFull = kinds[true].Sum(static one => one.Value) > bytesMax / 4 * 3;
-                (largest, held) = kinds[isReserveFull].MaxBy(static one => one.Value);
-                Take(largest);
+                (ended ??= []).Add(TakeLargest());
             }
         }
 
-        largest?.Invoke($"all connections together take more than {bytesMax} bytes here, and this one takes the most: {held}");
+        ended?.ForEach(static one => one.End(one.Reason));
+    }
+
+    private (Action<string> End, string Reason) TakeLargest()
+    {
+        var kinds = _parts.Where(static one => one.Value > 0).ToLookup(one => _traits[one.Key].IsPreferred());
+        var isReserveFull = kinds[true].Sum(static one => one.Value) > bytesMax / 4 * 3;
+        var owned = kinds[isReserveFull].GroupBy(one => _traits[one.Key].Owner).MaxBy(static all => all.Sum(static one => one.Value))!;
+        var largest = owned.MaxBy(static one => one.Value).Key;
+        var who = owned.Count() == 1 ? "this one takes" : $"the {owned.Count()} of this peer take";
+        Take(largest);
+        return (
+            largest,
+            $"all connections together take more than {bytesMax} bytes here, and {who} the most: {owned.Sum(static one => one.Value)}"
+        );
     }
 
     private void Take(Action<string> part)
@@ -73,7 +84,7 @@ public sealed class SharedMemoryQuota(long bytesMax)
         if (_parts.Remove(part, out var bytes))
         {
             Volatile.Write(ref _bytes, _bytes - bytes);
-            Invariant.Check(_isPreferred.Remove(part) && _bytes >= 0);
+            Invariant.Check(_traits.Remove(part) && _bytes >= 0);
         }
     }
 }

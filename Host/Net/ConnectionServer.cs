@@ -162,7 +162,7 @@ internal sealed class ConnectionServer(
     {
         RpcConnection connection;
         var login = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var memory = PeerMemory.NewStranger(IsLink);
+        var memory = PeerMemory.NewStranger(secured.Peer, IsLink);
         var pace = NewPace(secured.Peer, () => MayPause(remote, IsLink()));
         using (var bootstrap = terminal(secured, LogIn))
         {

@@ -36,8 +36,8 @@ internal static class Limits
     public const long SendQueueBytesMax = 48L << 20;
 
     /// <summary>
-    /// The share of the memory of this process that all connections can take together: one part in eight. Beyond it, the connection that
-    /// takes the most is closed.
+    /// The share of the memory of this process that all connections can take together: one part in eight. Beyond it, the peer that
+    /// takes the most loses its largest connection.
     /// </summary>
     public const int MemoryShare = 8;
 

@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Net;
@@ -9,11 +10,14 @@ internal static class PeerMemory
     public static SharedMemoryQuota All { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / Limits.MemoryShare);
 
     /// <summary>The quota of a connection without a login.</summary>
-    public static MemoryQuota NewStranger(Func<bool> isMember) => new(Limits.StrangerBytesMax, All) { IsPreferred = isMember };
+    public static MemoryQuota NewStranger(PeerId peer, Func<bool> isMember) =>
+        new(Limits.StrangerBytesMax, All) { IsPreferred = isMember, Owner = OwnerOf(peer) };
 
     /// <summary>The quota of a connection that this node opens to another one.</summary>
     public static MemoryQuota NewLink() => new(Limits.PeerBytesMax, All) { IsPreferred = static () => true };
 
-    /// <summary>The quota of a connection to a known peer.</summary>
-    public static MemoryQuota NewPeer() => new(Limits.PeerBytesMax, All);
+    /// <summary>The quota of a connection to a known peer, or to one of its programs.</summary>
+    public static MemoryQuota NewPeer(PeerId peer = default) => new(Limits.PeerBytesMax, All) { Owner = OwnerOf(peer) };
+
+    private static PeerId? OwnerOf(PeerId peer) => peer.IsNone ? null : peer;
 }

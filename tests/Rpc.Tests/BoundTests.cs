@@ -316,6 +316,22 @@ public sealed class BoundTests
         Assert.Equal(["client", "link"], ended);
     }
 
+    [Fact]
+    public void Many_small_connections_of_one_owner_end_before_a_large_one_of_another()
+    {
+        var (shared, ended) = (new SharedMemoryQuota(100), new List<(int Number, string Reason)>());
+        var quotas = Enumerable.Range(0, 11).Select(i => (Action<string>)(reason => ended.Add((i, reason)))).ToArray();
+        for (var i = 0; i < quotas.Length; i++)
+        {
+            shared.Add(quotas[i], static () => false, i < 10 ? "greedy" : "honest");
+            shared.Update(quotas[i], i < 10 ? 10 : 30);
+        }
+
+        Assert.Equal((3, 100), (ended.Count, shared.Bytes));
+        Assert.DoesNotContain(ended, static one => one.Number == 10);
+        Assert.EndsWith("the 10 of this peer take the most: 100", ended[0].Reason, StringComparison.Ordinal);
+    }
+
     private static async Task<string> AskForACapabilityAsync(ScriptedPeer peer, uint question)
     {
         await peer.SendAsync(message =>

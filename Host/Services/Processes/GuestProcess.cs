@@ -121,7 +121,10 @@ internal sealed class GuestProcess : IDisposable
             thread?.Store = _store;
             using var leases = new ExecutorLeases();
             using var vat = _spec.HasSocket
-                ? new GuestVat(new BootContextServer(this, _spec.Session, _spec.NewExecutor(Pid), _spec.HasExecutor, leases))
+                ? new GuestVat(
+                    new BootContextServer(this, _spec.Session, _spec.NewExecutor(Pid), _spec.HasExecutor, leases),
+                    Group.Budget.Account
+                )
                 : null;
             using var wasi = new WasiProcess(
                 new WasiOptions

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.IO.Pipelines;
+using Wetware.Core;
 using Wetware.Host.Net;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -27,7 +28,7 @@ internal sealed class GuestVat : IDisposable
 
     private readonly RpcConnection _connection;
 
-    public GuestVat(BootContextServer context)
+    public GuestVat(BootContextServer context, PeerId account)
     {
         var pipes = new PipeOptions(
             pauseWriterThreshold: PipeBytesMax,
@@ -43,7 +44,7 @@ internal sealed class GuestVat : IDisposable
             s_options with
             {
                 Bootstrap = bootstrap,
-                Memory = PeerMemory.NewPeer(),
+                Memory = PeerMemory.NewPeer(account),
                 Origin = Activity.Current,
             }
         );
