@@ -4,8 +4,13 @@ namespace Wetware.Host.Services.Relays;
 
 /// <summary>The limits that all relayed connections of a node share. Safe for concurrent use.</summary>
 /// <param name="clock">The clock for the rate limit.</param>
-internal sealed class RelayBudget(TimeProvider clock)
+/// <param name="accountCircuitsMax">The most connections of one account.</param>
+// A semaphore without a wait handle has no resources to release.
+#pragma warning disable CA1001
+internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
+#pragma warning restore CA1001
 {
+    private readonly SemaphoreSlim _line = new(1);
     private readonly Lock _gate = new();
     private readonly Dictionary<PeerId, int> _accounts = [];
     private readonly long _startedAt = clock.GetTimestamp();
@@ -19,9 +24,9 @@ internal sealed class RelayBudget(TimeProvider clock)
         lock (_gate)
         {
             var own = _accounts.GetValueOrDefault(account);
-            if (_circuits >= Limits.CircuitsMax || own >= Limits.AccountCircuitsMax)
+            if (_circuits >= Limits.CircuitsMax || own >= accountCircuitsMax)
             {
-                return own >= Limits.AccountCircuitsMax
+                return own >= accountCircuitsMax
                     ? $"this node already relays {own} connections for {account}"
                     : $"this node already relays {_circuits} connections";
             }
@@ -54,16 +59,19 @@ internal sealed class RelayBudget(TimeProvider clock)
         }
     }
 
-    /// <summary>Returns when this many bytes can be sent.</summary>
-    public Task PassAsync(int bytes, CancellationToken cancellationToken)
+    /// <summary>Returns when this many bytes can be sent. Bytes that are canceled while they wait in the line delay no others.</summary>
+    public async Task PassAsync(int bytes, CancellationToken cancellationToken)
     {
-        TimeSpan wait;
-        lock (_gate)
+        await _line.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
         {
-            wait = _bytes.Take(bytes, clock.GetElapsedTime(_startedAt));
+            // The first in the line cannot be canceled, so the debt is one piece at most.
+            await Task.Delay(_bytes.Take(bytes, clock.GetElapsedTime(_startedAt)), clock, CancellationToken.None).ConfigureAwait(false);
         }
-
-        return wait == TimeSpan.Zero ? Task.CompletedTask : Task.Delay(wait, cancellationToken);
+        finally
+        {
+            _line.Release();
+        }
     }
 
     /// <summary>Conservation: each connection counts for one account.</summary>

@@ -12,10 +12,15 @@ namespace Wetware.Host.Services.Relays;
 /// <param name="find">Returns the addresses of a peer in the cluster; empty if there is no such peer.</param>
 /// <param name="timeout">The timeout for reaching the peer.</param>
 /// <param name="reservations">The peers that are not dialed.</param>
-internal sealed class RelayService(Func<PeerId, IReadOnlyList<Multiaddr>> find, TimeSpan timeout, Reservations reservations)
-    : IWetwareService
+/// <param name="accountCircuitsMax">The most connections of one account.</param>
+internal sealed class RelayService(
+    Func<PeerId, IReadOnlyList<Multiaddr>> find,
+    TimeSpan timeout,
+    Reservations reservations,
+    int accountCircuitsMax = Limits.AccountCircuitsMax
+) : IWetwareService
 {
-    private readonly RelayBudget _budget = new(TimeProvider.System);
+    private readonly RelayBudget _budget = new(TimeProvider.System, accountCircuitsMax);
 
     public string Name => Circuit.ServiceName;
 

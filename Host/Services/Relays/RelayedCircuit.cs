@@ -59,6 +59,8 @@ internal sealed class RelayedCircuit(Stream peer, Relay.Bytes.Client back, Relay
         }
         finally
         {
+            // Without its place, the connection must not use the rate of the others.
+            await _end.CancelAsync().ConfigureAwait(false);
             await peer.DisposeAsync().ConfigureAwait(false);
             back.Dispose();
             budget.Leave(account);

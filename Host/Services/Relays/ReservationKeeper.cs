@@ -21,8 +21,6 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
     /// <summary>The pause before the next attempt. The pool adds longer ones while the relay cannot be dialed.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
 
-    private readonly RelayService _doors = new(peer => peer == self ? [.. bound()] : [], timeout, new Reservations());
-
     /// <summary>Runs until it is cancelled.</summary>
     /// <param name="advertised">The addresses of this node. Those without a relay are ignored.</param>
     /// <param name="stop">Ends it.</param>
@@ -32,11 +30,13 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
     private async Task KeepAsync(Multiaddr relay, CancellationToken stop)
     {
         var failures = new LogPace(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+        // The relay asks for all its clients, and has given each its share.
+        var doors = new RelayService(peer => peer == self ? [.. bound()] : [], timeout, new Reservations(), Limits.CircuitsMax);
         while (!stop.IsCancellationRequested)
         {
             try
             {
-                var remote = await ReserveAsync(relay, stop).ConfigureAwait(false);
+                var remote = await ReserveAsync(relay, doors, stop).ConfigureAwait(false);
                 Log.Reserved(logger, relay.ToString());
                 await remote.Closed.WaitAsync(stop).ConfigureAwait(false);
             }
@@ -52,12 +52,12 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
         }
     }
 
-    private async Task<RemoteNode> ReserveAsync(Multiaddr relay, CancellationToken stop)
+    private async Task<RemoteNode> ReserveAsync(Multiaddr relay, RelayService doors, CancellationToken stop)
     {
         var remote = await pool.MeetAsync(relay).WaitAsync(stop).ConfigureAwait(false);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(timeout);
-        using var door = new Relay.Client(_doors.Open(remote.Peer));
+        using var door = new Relay.Client(doors.Open(remote.Peer));
         var request = Circuit.RelayOf(remote.Session).ReserveRequest();
         request.Params.SetDoor(door);
         using var answer = request.Send(limit.Token);

@@ -1,7 +1,12 @@
 using Wetware.Client;
+using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Host.Services.Relays;
 using Wetware.Host.Sessions;
+using Wetware.Host.Tests.Admission;
 using Wetware.Host.Tests.Stories;
+using Wetware.Protocol.Wire;
+using RelayLimits = Wetware.Host.Services.Relays.Limits;
 
 namespace Wetware.Host.Tests.Net;
 
@@ -49,6 +54,46 @@ public sealed class RelayTests
         Assert.Contains("'relay'", failure.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_client_with_all_its_circuits_leaves_others_a_way_to_a_node_behind_the_relay()
+    {
+        await using var cluster = await LocalCluster.StartAsync(1);
+        var relay = cluster.Nodes[0];
+        var options = WetwareOptions.Default with
+        {
+            Votes = false,
+            DataFolder = Path.Combine(cluster.Folder, "behind"),
+            Join = [relay.Addresses[0].ToString()],
+            Advertise = [$"{relay.Addresses[0]}/p2p-circuit"],
+        };
+        await using var behind = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        await using var greedy = await ClosedCluster.ConnectAsync(relay, identity: null);
+        await ClosedCluster.UntilAsync(relay, 2);
+        var door = greedy.Session.GetService<Relay.Client>(Circuit.ServiceName);
+        var circuits = await Task.WhenAll(
+            Enumerable.Range(0, RelayLimits.AccountCircuitsMax).Select(_ => Circuit.OpenAsync(door, behind.Peer, owned: null, Limit))
+        );
+
+        await using var other = await ConnectAsync(relay, behind.Peer, isInsecure: false);
+        Assert.Equal(behind.Peer, other.Session.Peer);
+        Array.ForEach(circuits, static circuit => circuit.Dispose());
+    }
+
+    [Fact]
+    public async Task Bytes_that_are_canceled_delay_no_others()
+    {
+        var clock = new StoppedClock();
+        var budget = new RelayBudget(clock, RelayLimits.AccountCircuitsMax);
+        await budget.PassAsync(RelayLimits.BytesPerSecondMax, Limit);
+        using var stop = new CancellationTokenSource();
+        var pieces = Enumerable.Range(0, 1_000).Select(_ => budget.PassAsync(RelayLimits.PieceBytesMax, stop.Token)).ToArray();
+        await stop.CancelAsync();
+        await Task.WhenAll(pieces).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        var passed = pieces.Count(static piece => piece.IsCompletedSuccessfully);
+        await budget.PassAsync(RelayLimits.PieceBytesMax, Limit);
+        Assert.InRange(clock.Wait.TotalMilliseconds, 1, 4 * (passed + 1));
+    }
+
     private static Task<WetwareClient> ConnectAsync(WetwareNode relay, PeerId peer, bool isInsecure) =>
         WetwareClient.ConnectAsync(
             [$"{relay.Addresses[0]}/p2p-circuit/p2p/{peer}"],
@@ -58,6 +103,18 @@ public sealed class RelayTests
             },
             Limit
         );
+
+    /// <summary>Its time stands still, but its timers run.</summary>
+    private sealed class StoppedClock : TimeProvider
+    {
+        /// <summary>The time of the last timer.</summary>
+        public TimeSpan Wait { get; private set; }
+
+        public override long GetTimestamp() => 0;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, Wait = dueTime, period);
+    }
 
     private sealed class WithoutRelay : ISessionPolicy
     {
