@@ -20,6 +20,9 @@ internal sealed class AnswerTurns
     /// <summary>Answers of up to a megabyte, mostly of a few bytes, that are being made for an account. Further calls wait.</summary>
     private const int ItemsMax = 64;
 
+    /// <summary>Blocks that are searched on other nodes for an account: three quarters of all searches. Further calls wait.</summary>
+    private const int BlocksMax = 24;
+
     /// <summary>Accounts that can use all their turns at once in this process. Then calls wait.</summary>
     private const int BusyAccountsMax = 8;
 
@@ -33,6 +36,7 @@ internal sealed class AnswerTurns
     private readonly SemaphoreSlim _lists = new(ListsMax);
     private readonly SemaphoreSlim _items = new(ItemsMax);
     private readonly SemaphoreSlim _orders = new(ItemsMax);
+    private readonly SemaphoreSlim _blocks = new(BlocksMax);
     private int _waiting;
 
     /// <summary>
@@ -54,8 +58,11 @@ internal sealed class AnswerTurns
     /// <summary>Waits until a single value or the reply to a lease can be made.</summary>
     public ValueTask<Turn> ForItemAsync(CancellationToken stop) => TakeAsync(_items, s_items, stop);
 
+    /// <summary>Waits until a block can be searched. That can take seconds, so it takes no turn from single values.</summary>
+    public ValueTask<Turn> ForBlockAsync(CancellationToken stop) => TakeAsync(_blocks, all: null, stop);
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<Turn> TakeAsync(SemaphoreSlim own, SemaphoreSlim all, CancellationToken stop)
+    private async ValueTask<Turn> TakeAsync(SemaphoreSlim own, SemaphoreSlim? all, CancellationToken stop)
     {
         var (mine, total) = (Interlocked.Increment(ref _waiting), Interlocked.Increment(ref s_waiting));
         try
@@ -78,7 +85,7 @@ internal sealed class AnswerTurns
 
         try
         {
-            await all.WaitAsync(stop).ConfigureAwait(false);
+            await (all?.WaitAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
             return new Turn(own, all);
         }
         catch (OperationCanceledException)

@@ -37,7 +37,10 @@ internal sealed class BlobsServer(BlockFolder folder, BlockExchange exchange, Pi
     public async ValueTask GetAsync(CallContext<BlobStore.GetParams.Reader, BlobStore.GetResults.Builder> call)
     {
         var root = call.Params.Root.Span.IsEmpty ? default : Check(call.Params.Root.Span, GrantText.Read);
-        var block = await exchange.GetAsync(Check(call.Params.Cid.Span, GrantText.Read), root, call.Cancellation).ConfigureAwait(false);
+        var cid = Check(call.Params.Cid.Span, GrantText.Read);
+        // Other nodes ask without a root. They must not wait for searches that may wait for them.
+        using AnswerTurns.Turn? turn = root.IsNone ? null : await rights.Life.Turns.ForBlockAsync(call.Cancellation).ConfigureAwait(false);
+        var block = await exchange.GetAsync(cid, root, call.Cancellation).ConfigureAwait(false);
         call.Results.SetBlock(block);
     }
 

@@ -178,9 +178,10 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
         }
 
         // These let the client reach into the network of the nodes.
-        if (request.Fetch.AllowedNetworks.Count > 0 || request.Fetch.Proxy.Length > 0)
+        if ((request.Fetch.AllowedNetworks.Count > 0 || request.Fetch.Proxy.Length > 0) && !rights.IsOperator)
         {
-            rights.Require(ServiceNames.MemberAdmin, GrantText.Change, "");
+            var denied = rights.Denied($"{ServiceNames.MemberAdmin}.{GrantText.Change}").Message;
+            throw new WetwareException(FailureReason.Denied, $"{denied}; a crawl needs it for a proxy or an address that is not public");
         }
     }
 

@@ -54,6 +54,7 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
             throw new WetwareException(
                 FailureReason.NotFound,
                 $"bytecode {(cid.IsNone ? "of that id" : cid.ToString())} is not in the cache"
+                    + (readsBlobs || ReadBlob is null ? "" : "; to run a blob, a client needs 'blobs.read'")
             );
         }
 

@@ -1,6 +1,12 @@
 using Wetware.Client;
+using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Membership;
+using Wetware.Host.Services.Blobs;
+using Wetware.Host.Services.Processes;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -35,5 +41,50 @@ public sealed class BlobOwnerTests
         Assert.True(await node.Session.Blobs.RemoveAsync(cid));
     }
 
+    [Fact]
+    public async Task Many_searches_of_one_client_at_a_silent_node_leave_turns_to_others()
+    {
+        using var cluster = new ClosedCluster();
+        var (folder, cid) = (new BlockFolder(cluster.Folder, 1 << 20), Cid.Of([1]));
+        var silent = new SilentHosts(cluster.Authority.Peer);
+        var rights = new SessionRights(cluster.Authority.Peer, SessionGrant.All, "the test");
+        using var greedy = BlobStore.Client.Serve(new BlobsServer(folder, new BlockExchange(folder, silent), null!, null!, rights));
+        using var stop = new CancellationTokenSource();
+        var searches = Enumerable.Range(0, 200).Select(_ => BlobClient.BlockAsync(greedy, cid, cid, stop.Token)).ToArray();
+
+        var other = new BlockExchange(folder, new SilentHosts());
+        await Assert.ThrowsAnyAsync<WetwareException>(() => other.GetAsync(cid, cid, TestContext.Current.CancellationToken));
+        Assert.InRange(silent.Asked, 0, searches.Length / 2);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<Exception>(() => Task.WhenAll(searches));
+    }
+
+    [Fact]
+    public async Task A_client_learns_which_right_it_lacks_to_run_a_blob()
+    {
+        var store = new BytecodeStore(WetwareOptions.Default.Processes) { ReadBlob = static (_, _, _) => Task.FromResult<byte[]>([1]) };
+        var failure = await Assert.ThrowsAnyAsync<WetwareException>(() => store.FindAsync(Cid.Of([1]), readsBlobs: false, default));
+        Assert.Contains("'blobs.read'", failure.Message, StringComparison.Ordinal);
+    }
+
     private static Task<Cid> PutAsync(BlobClient blobs, int number) => blobs.PutAsync(new MemoryStream(new byte[(256 << 10) - number]));
+
+    private sealed class SilentHosts(params PeerId[] peers) : IHosts
+    {
+        private int _asked;
+
+        public int Asked => Volatile.Read(ref _asked);
+
+        public PeerId Self => PeerId.None;
+
+        public IReadOnlyList<PeerId> List() => peers;
+
+        public PeerId Resolve(string name) => PeerId.None;
+
+        public Task<RemoteNode> ConnectAsync(PeerId peer)
+        {
+            Interlocked.Increment(ref _asked);
+            return new TaskCompletionSource<RemoteNode>().Task;
+        }
+    }
 }

@@ -36,6 +36,7 @@ public sealed class CrawlRightsTests
             Assert.Equal(FailureReason.Denied, (await Assert.ThrowsAnyAsync<WetwareException>(() => call)).Reason);
         }
 
+        Assert.Contains("an address that is not public", calls[1].Exception!.InnerException!.Message, StringComparison.Ordinal);
         Assert.Empty(await other.ListAsync(Limit));
         Assert.Single(await owner.ListAsync(Limit));
         await node.Session.Crawls.DeleteAsync(id, Limit);
