@@ -3,6 +3,7 @@ using System.Globalization;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
+using Wetware.Host.Sessions;
 
 namespace Wetware.Cli;
 
@@ -91,9 +92,10 @@ internal static class AuthCommand
         };
         var roles = new Option<string[]>("--role", "-r")
         {
-            Description = "Role of the peer: 'node', 'admin' (an operator), or a name for policies. Repeat for several.",
+            Description =
+                "Role of the peer: 'node', 'admin' (an operator), or a name for policies. Repeat for several. [default: those of its last "
+                + "certificate; node for a new peer]",
             HelpName = "name",
-            DefaultValueFactory = _ => [MembershipCertificate.NodeRole],
         };
         var days = new Option<int>("--days")
         {
@@ -113,45 +115,90 @@ internal static class AuthCommand
         {
             using var authority = IdentityFile.Load(parsed.GetValue(key)!);
             var end = TimeProvider.System.GetUtcNow().AddDays(parsed.GetValue(days));
-            var file = PeerId.TryParse(parsed.GetValue(who), out var peer) ? null : parsed.GetValue(who)!;
-            if (file is not null)
-            {
-                using var own = IdentityFile.LoadOrCreate(file, parsed.GetValue(type));
-                peer = own.Peer;
-            }
-
             var ledger = new AuthorityLedger(parsed.GetValue(key)!);
-            CheckEarlier(ledger, peer, parsed.GetValue(roles)!);
-            var certificate = Convert.ToBase64String(
-                MembershipCertificate.Issue(authority, parsed.GetValue(ns)!, peer, end, parsed.GetValue(roles)!)
-            );
+            var (file, peer, shown) = ReadPeer(parsed.GetValue(who)!, parsed.GetValue(type), parsed.GetValue(ns)!);
+            // A renewal must not turn a client into a node, which has all rights.
+            var granted = parsed.GetValue(roles) is { Length: > 0 } named
+                ? named
+                : ledger.Roles().GetValueOrDefault(peer.ToString()) ?? shown ?? [MembershipCertificate.NodeRole];
+            var certificate = Sign(authority, parsed.GetValue(ns)!, peer, end, granted);
+            CheckEarlier(ledger, peer, granted, end);
             if (file is not null)
             {
                 PrivateFile.Write(IdentityFile.CertificateOf(file), certificate);
             }
 
             Console.WriteLine(file is null ? certificate : peer.ToString());
-            ledger.Add(peer, end, parsed.GetValue(roles)!);
+            ledger.Add(peer, end, granted);
             return ExitCode.Success;
         });
         return command;
     }
 
-    /// <summary>A new certificate ends no earlier one, and lifts no revocation.</summary>
-    private static void CheckEarlier(AuthorityLedger ledger, PeerId peer, string[] roles)
+    /// <summary>The peer of an id or a file, and the roles of the certificate next to that file.</summary>
+    private static (string? File, PeerId Peer, string[]? Roles) ReadPeer(string who, KeyKind kind, string ns)
+    {
+        if (PeerId.TryParse(who, out var peer))
+        {
+            return (null, peer, null);
+        }
+
+        using var own = IdentityFile.LoadOrCreate(who, kind);
+        var hasOne = MembershipCertificate.TryRead(own.Certificate.Span, ns, out var last) && last.Peer == own.Peer;
+        return (who, own.Peer, hasOne ? [.. last!.Roles] : null);
+    }
+
+    private static string Sign(PeerKey authority, string ns, PeerId peer, DateTimeOffset end, string[] roles)
+    {
+        if (Array.Exists(roles, static role => role.Length == 0 || role.Any(static one => one == ',' || char.IsControl(one))))
+        {
+            throw new WetwareOptionsException("a role is a name without commas and control characters; repeat --role for several");
+        }
+
+        try
+        {
+            return Convert.ToBase64String(MembershipCertificate.Issue(authority, ns, peer, end, roles));
+        }
+        catch (ArgumentException)
+        {
+            throw new WetwareOptionsException(
+                $"a certificate has at most {MembershipCertificate.RolesMax} roles and {MembershipCertificate.BytesMax} bytes"
+            );
+        }
+    }
+
+    /// <summary>A new certificate ends no earlier one, lifts no revocation, and does not lead into the account of another peer.</summary>
+    private static void CheckEarlier(AuthorityLedger ledger, PeerId peer, string[] roles, DateTimeOffset end)
     {
         if (ledger.IsRevoked(peer))
         {
             throw new CommandException($"peer {peer} is revoked, so no certificate lets it in; issue one for a new key");
         }
 
-        foreach (var earlier in ledger.Read(TimeProvider.System.GetUtcNow()))
+        var (known, number) = (ledger.Roles().Keys, SessionRights.NumberOf(peer));
+        if (
+            !known.Contains(peer.ToString())
+            && known.FirstOrDefault(other => PeerId.TryParse(other, out var id) && SessionRights.NumberOf(id) == number) is { } twin
+        )
         {
-            if (earlier.Peer == peer.ToString() && earlier.State == AuthorityLedger.Valid && earlier.Roles.Split(',').Except(roles).Any())
+            throw new CommandException($"peer {peer} would share the account of {twin}; issue a certificate for another key");
+        }
+
+        var all = ledger.Read(TimeProvider.System.GetUtcNow());
+        foreach (var earlier in all.Where(one => one.Peer == peer.ToString() && one.State == AuthorityLedger.Valid))
+        {
+            if (earlier.Roles.Split(',').Except(roles).Any())
             {
                 Console.Error.WriteLine(
                     $"ww: the earlier certificate with '{earlier.Roles}' stays valid until {earlier.End:u}; to take a role away, "
                         + $"run 'ww auth revoke {peer}' and issue a certificate for a new key"
+                );
+            }
+            else if (earlier.End > end && roles.Except(earlier.Roles.Split(',')).Any())
+            {
+                Console.Error.WriteLine(
+                    $"ww: nodes that know the certificate with '{earlier.Roles}' ignore this one, because that one ends later "
+                        + $"({earlier.End:u}); use more --days, or a new key"
                 );
             }
         }

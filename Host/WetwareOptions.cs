@@ -337,6 +337,8 @@ public sealed record WetwareOptions
             Require(PeerId.TryParse(peer, out _), $"'{peer}' is not a peer id; 'ww auth id' prints it");
         }
 
+        var twins = Allow.Select(PeerId.Parse).Distinct().GroupBy(SessionRights.NumberOf).FirstOrDefault(static same => same.Count() > 1);
+        Require(twins is null, $"{string.Join(" and ", twins?.ToArray() ?? [])} would share one account; replace the newer key");
         Require(KeyType is KeyKind.Ecdsa or KeyKind.Ed25519, "KeyType is ecdsa or ed25519");
         Require(DataFolder.Length > 0, "DataFolder must not be empty");
         foreach (var (key, value) in Meta)

@@ -42,7 +42,7 @@ internal sealed class SessionRights
     public PeerId Account { get; }
 
     /// <summary>The number by which the replicated state knows the account. It is never 0, which means the cluster itself.</summary>
-    public uint Number => Math.Max(1, (uint)(Account.Tail ^ (Account.Tail >> 32)));
+    public uint Number => NumberOf(Account);
 
     /// <summary>What decided about the rights, for people.</summary>
     public string Rule { get; }
@@ -70,6 +70,9 @@ internal sealed class SessionRights
 
     /// <summary>Whether the account can change the policy, and so could grant itself everything.</summary>
     public bool IsOperator => Allows(ServiceNames.MemberAdmin, GrantText.Change, "");
+
+    /// <summary>The number of an account. A search can find a key with the number of another, so only one may be admitted.</summary>
+    public static uint NumberOf(PeerId account) => Math.Max(1, (uint)(account.Tail ^ (account.Tail >> 32)));
 
     /// <summary>The same rights with another explanation.</summary>
     public SessionRights Explained(string rule, MembershipCertificate? certificate) =>

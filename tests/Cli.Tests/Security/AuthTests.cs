@@ -1,4 +1,6 @@
 using Wetware.Cli.Tests.Programs;
+using Wetware.Client.Identity;
+using Wetware.Core;
 
 namespace Wetware.Cli.Tests.Security;
 
@@ -64,6 +66,36 @@ public sealed class AuthTests : IDisposable
         Assert.Equal(told.Skip(4), (await Ww.RunAsync(["whoami", .. join])).Succeeded().OutputLines.Skip(7));
         (await Ww.RunAsync(["ps", .. join])).Refused(1, $"'processes' is not granted to peer {peer} by [role.shop] of ");
         (await Ww.RunAsync(["policy", "set", policy, .. join])).Refused(1, "'member-admin' is not granted");
+    }
+
+    [Fact]
+    public async Task A_renewal_keeps_the_roles_and_a_doubtful_certificate_is_refused_or_explained()
+    {
+        var (key, next, alice) = (_folder.File("authority.pem"), _folder.File("next.pem"), _folder.File("alice.pem"));
+        IdentityFile.LoadOrCreate(key).Dispose();
+        IdentityFile.LoadOrCreate(next).Dispose();
+        var peer = await IssueAsync(key, alice, "shop");
+        var (ledger, successor) = (new AuthorityLedger(key), new AuthorityLedger(next));
+        (await Ww.RunAsync("auth", "issue", alice, "--key", next)).Succeeded();
+        Assert.Equal("shop", Assert.Single(successor.Read(DateTimeOffset.UtcNow)).Roles);
+
+        File.Delete(Path.ChangeExtension(next, ".issued"));
+        successor.Inherit(ledger);
+        (await Ww.RunAsync("auth", "issue", peer, "--key", next)).Succeeded();
+        Assert.Equal("shop", Assert.Single(successor.Read(DateTimeOffset.UtcNow)).Roles);
+
+        var bytes = PeerId.Parse(peer).Bytes.ToArray();
+        bytes[^1] ^= 1;
+        bytes[^5] ^= 1;
+        Assert.True(PeerId.TryFromBytes(bytes, out var twin));
+        (await Ww.RunAsync("auth", "issue", twin.ToString(), "--key", next)).Refused(1, $"would share the account of {peer}");
+        (await Ww.RunAsync("config", "check", "--allow", peer, "--allow", twin.ToString())).Refused(2, "would share one account");
+
+        string[] again = ["auth", "issue", alice, "--key", key, "--role"];
+        (await Ww.RunAsync([.. again, "shop,admin"])).Refused(2, "repeat --role");
+        (await Ww.RunAsync([.. again, new string('x', 2_000)])).Refused(2, "at most 16 roles and 1024 bytes");
+        var shorter = await Ww.RunAsync([.. again, "shop", "--role", "admin", "--days", "1"]);
+        Assert.Contains("ignore this one", shorter.Error, StringComparison.Ordinal);
     }
 
     [Fact]
