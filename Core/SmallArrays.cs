@@ -4,7 +4,7 @@ using System.Numerics;
 namespace Wetware.Core;
 
 /// <summary>
-/// The small arrays of <see cref="ByteArrays"/>. Their sizes are powers of two, and each size has its own limit. Each thread keeps one
+/// The pool of small arrays. Their sizes are powers of two, and each size has its own limit. Each thread keeps one
 /// array of each size, which needs no synchronization. Safe for concurrent use.
 /// </summary>
 internal static class SmallArrays
@@ -18,15 +18,17 @@ internal static class SmallArrays
     /// <summary>Kept arrays of one size. A busy connection has about as many calls open.</summary>
     private const int CountMax = 4096;
 
-    /// <summary>The kept arrays of one size take at most this part of what the large ones may take.</summary>
-    private const int Share = 8;
+    /// <summary>The part of the memory of this process that the kept arrays of one size can take, and its limit in bytes.</summary>
+    private const int MemoryShare = 256;
+    private const long KeptBytesMost = 8L << 20;
 
+    private static readonly long s_keptBytesMax = Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryShare, KeptBytesMost);
     private static readonly Shelf[] s_shelves = [.. Enumerable.Range(0, Sizes).Select(static size => new Shelf(BytesMin << size))];
 
     [ThreadStatic]
     private static byte[]?[]? t_own;
 
-    /// <inheritdoc cref="ByteArrays.Rent"/>
+    /// <summary>An array of undefined content that is at least so long.</summary>
     public static byte[] Rent(int length)
     {
         if (length == 0)
@@ -44,7 +46,7 @@ internal static class SmallArrays
         return s_shelves[size].TryTake() ?? GC.AllocateUninitializedArray<byte>(BytesMin << size);
     }
 
-    /// <inheritdoc cref="ByteArrays.Return"/>
+    /// <summary>Takes back an array from <see cref="Rent"/>.</summary>
     public static void Return(byte[] array)
     {
         if (array.Length == 0)
@@ -79,7 +81,7 @@ internal static class SmallArrays
     /// <summary>The shared arrays of one size.</summary>
     private sealed class Shelf(int bytes)
     {
-        private readonly long _countMax = Math.Min(CountMax, ByteArrays.KeptBytesMax / Share / bytes);
+        private readonly long _countMax = Math.Min(CountMax, s_keptBytesMax / bytes);
         private readonly ConcurrentQueue<byte[]> _arrays = [];
         private int _count;
 

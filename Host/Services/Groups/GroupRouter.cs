@@ -30,6 +30,10 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
 
     /// <summary>Which of its holders a group is asked at. It changes after a failure, and is the first again after a move.</summary>
     private readonly ConcurrentDictionary<GroupId, (ulong Revision, int Turn, int Failures)> _turns = new();
+
+    // Each request to an unknown group reads the directory.
+    private readonly JoinedReads<List<GroupPlace>> _localPlaces = new(() => directory.ReadAsync(isLinear: false));
+    private readonly JoinedReads<List<GroupPlace>> _places = new(() => directory.ReadAsync());
     private long _waitingBytes;
 
     /// <summary>The first group. It must have been added.</summary>
@@ -124,8 +128,8 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     }
 
     private async Task<GroupPlace> FindAsync(GroupId group) =>
-        (await directory.ReadAsync(isLinear: false).ConfigureAwait(false)).Find(place => place.Id == group)
-        ?? (await directory.ReadAsync().ConfigureAwait(false)).Find(place => place.Id == group)
+        (await _localPlaces.ReadAsync().ConfigureAwait(false)).Find(place => place.Id == group)
+        ?? (await _places.ReadAsync().ConfigureAwait(false)).Find(place => place.Id == group)
         ?? throw new WetwareException(FailureReason.NotFound, $"there is no group {group}; 'ww group ls' lists them");
 
     private async Task<Outcome> PassOnAsync(GroupPlace place, GroupRequest request, CancellationToken stop)

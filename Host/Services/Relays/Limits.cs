@@ -6,6 +6,9 @@ internal static class Limits
     /// <summary>Connections that a node relays at the same time. Further ones are refused, and the caller tries another relay.</summary>
     public const int CircuitsMax = 128;
 
+    /// <summary>With so many relayed connections, those of further clients are refused. The rest is for nodes.</summary>
+    public const int ClientCircuitsMax = 96;
+
     /// <summary>Connections that a node relays at the same time for one account, so that one account cannot use all of them.</summary>
     public const int AccountCircuitsMax = 32;
 

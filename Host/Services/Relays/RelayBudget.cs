@@ -17,14 +17,15 @@ internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
     private TokenBucket _bytes = new(Limits.BytesPerSecondMax, Limits.BytesPerSecondMax, TimeSpan.Zero);
     private int _circuits;
 
-    /// <summary>Adds a connection, if the limits allow it.</summary>
+    /// <summary>Adds a connection, if the limits allow it. The last places are for nodes of the cluster.</summary>
     /// <returns>Why it is refused; null if it was added. Then <see cref="Leave"/> must follow.</returns>
-    public string? Enter(PeerId account)
+    public string? Enter(PeerId account, bool isNode)
     {
         lock (_gate)
         {
             var own = _accounts.GetValueOrDefault(account);
-            if (_circuits >= Limits.CircuitsMax || own >= accountCircuitsMax)
+            var max = isNode ? Limits.CircuitsMax : Math.Max(Limits.ClientCircuitsMax, accountCircuitsMax);
+            if (_circuits >= max || own >= accountCircuitsMax)
             {
                 return own >= accountCircuitsMax
                     ? $"this node already relays {own} connections for {account}"

@@ -26,7 +26,7 @@ internal sealed class RelayServer(
         }
 
         using var back = call.Params.Back.AddRef();
-        if (budget.Enter(account) is { } refusal)
+        if (budget.Enter(account, isNode: find(account).Count > 0) is { } refusal)
         {
             throw new RpcException(RpcErrorType.Overloaded, refusal);
         }

@@ -80,6 +80,21 @@ public sealed class RelayTests
     }
 
     [Fact]
+    public void Clients_leave_circuits_to_nodes()
+    {
+        var budget = new RelayBudget(TimeProvider.System, RelayLimits.AccountCircuitsMax);
+        Assert.All(Enumerable.Range(0, RelayLimits.ClientCircuitsMax), _ => Assert.Null(budget.Enter(NewPeer(), isNode: false)));
+        Assert.NotNull(budget.Enter(NewPeer(), isNode: false));
+        Assert.Null(budget.Enter(NewPeer(), isNode: true));
+
+        static PeerId NewPeer()
+        {
+            using var key = Core.Identity.PeerKey.Create();
+            return key.Peer;
+        }
+    }
+
+    [Fact]
     public async Task Bytes_that_are_canceled_delay_no_others()
     {
         var clock = new StoppedClock();
