@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using AngleSharp.Html.Parser;
 using FsCheck;
@@ -139,9 +138,10 @@ public class HtmlLinkTests
         foreach (var start in new[] { "", "<!--", "<script>", "<script><!--<script>", "<title>", "<a href=\"" })
         {
             var html = start + string.Concat(Enumerable.Repeat(piece, (1 << 20) / piece.Length));
-            var started = Stopwatch.StartNew();
+            var started = ThreadTime.Now;
             var page = Extract(html);
-            Assert.True(started.Elapsed < TimeSpan.FromSeconds(5), $"{start}{piece} took {started.Elapsed}");
+            var used = ThreadTime.Now - started;
+            Assert.True(used < TimeSpan.FromSeconds(5), $"{start}{piece} took {used}");
             Assert.True(page.Links.Count <= 1);
         }
     }

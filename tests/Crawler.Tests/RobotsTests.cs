@@ -126,8 +126,8 @@ public class RobotsTests
         }
 
         var rules = RobotsParser.Parse(Encoding.UTF8.GetBytes(text.ToString()), "wetware");
-        var started = System.Diagnostics.Stopwatch.StartNew();
+        var started = ThreadTime.Now;
         Assert.True(rules.Allows("/" + new string('a', 4000)));
-        Assert.True(started.Elapsed < TimeSpan.FromSeconds(5), $"took {started.Elapsed}");
+        Assert.InRange(ThreadTime.Now - started, TimeSpan.Zero, TimeSpan.FromSeconds(5));
     }
 }
