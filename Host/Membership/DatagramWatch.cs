@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Multiformats;
 
 namespace Wetware.Host.Membership;
 
@@ -7,7 +8,9 @@ namespace Wetware.Host.Membership;
 /// Notices that no datagram reaches this node, for example because only its TCP port is mapped. It then gossips over connections, and asks
 /// its peers to do the same. They still send empty datagrams, so it notices when those arrive again. Safe for concurrent use.
 /// </summary>
-internal sealed class DatagramWatch(ILogger logger)
+/// <param name="logger">Gets the warning.</param>
+/// <param name="advertised">The addresses of this node. If all are behind relays, it expects no datagram, and does not warn.</param>
+internal sealed class DatagramWatch(ILogger logger, IEnumerable<Multiaddr> advertised)
 {
     /// <summary>Milliseconds from a sent datagram until one must have arrived. Records live several times as long.</summary>
     private const ulong SilenceMs = 3_000;
@@ -23,6 +26,7 @@ internal sealed class DatagramWatch(ILogger logger)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<PeerId, ulong> _askedAt = [];
+    private readonly bool _hasOwnPort = advertised.Any(static address => !address.TrySplitCircuit(out _));
     private ulong? _waitsSince;
     private long _frames;
 
@@ -51,7 +55,7 @@ internal sealed class DatagramWatch(ILogger logger)
     {
         lock (_gate)
         {
-            if (now > _waitsSince + SilenceMs && ++_frames == FramesBeforeWarning)
+            if (_hasOwnPort && now > _waitsSince + SilenceMs && ++_frames == FramesBeforeWarning)
             {
                 Log.NoDatagrams(logger);
             }

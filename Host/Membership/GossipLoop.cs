@@ -41,7 +41,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     {
         _pool = pool;
         _logger = logger;
-        _datagrams = new DatagramWatch(logger);
+        _datagrams = new DatagramWatch(logger, [.. identity.Profile.Addresses]);
         _endpoint = new GossipEndpoint(identity, options, seed, now: 0);
         _loop = new EventLoop<GossipEvent>("gossip", this, TimeSpan.FromMilliseconds(options.TickMs), FramesMax);
         _news = new MemberNews(_endpoint, logger);

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Wetware.Host.Consensus;
 
 namespace Wetware.Host.Tests.Consensus;
@@ -100,7 +99,7 @@ public class CommandClockTests
     [InlineData(-2, "2:00:00 back")]
     public void Setting_the_clock_of_a_running_node_is_logged_once(int hours, string expected)
     {
-        var (clock, log) = (new SetClock(), new Lines());
+        var (clock, log) = (new SetClock(), new LogLines());
         var watch = new ClockWatch(clock, log);
         // A slow drift is not a jump.
         for (var now = 0L; now < 1_000_000; now += 1_000)
@@ -120,7 +119,7 @@ public class CommandClockTests
     [Fact]
     public void A_difference_to_the_time_of_the_cluster_is_logged_once()
     {
-        var log = new Lines();
+        var log = new LogLines();
         var watch = new ClockWatch(new SetClock(), log);
         watch.Compare(watch.Zero + 1_000);
         watch.Compare(watch.Zero - (9 * Hour));
@@ -134,18 +133,5 @@ public class CommandClockTests
         public TimeSpan Shown { get; set; }
 
         public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddDays(20_000) + Shown;
-    }
-
-    private sealed class Lines : ILogger
-    {
-        public List<string> Written { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(LogLevel logLevel, EventId id, TState state, Exception? failure, Func<TState, Exception?, string> text) =>
-            Written.Add(text(state, failure));
     }
 }
