@@ -14,7 +14,11 @@ internal static class Gauges
 
     private static readonly Instrument[] s_instruments =
     [
-        Create("wetware.gossip.members", "{member}", "Members that the node knows, including itself.", node => One(node, node.Members())),
+        Create("wetware.gossip.members", "{member}", "Members that the node knows, including itself.", node =>
+        {
+            RareCounters.Show();
+            return One(node, node.Members());
+        }),
         Create("wetware.membership.unreachable", "{node}", "1 while no other member can connect to the node.", node =>
             One(node, node.IsUnreached() ? 1 : 0)
         ),

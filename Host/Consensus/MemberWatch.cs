@@ -59,7 +59,7 @@ internal sealed class MemberWatch(GroupId group, RawNode node, ILogger logger)
             else if (_repairing.Add(member))
             {
                 Log.MemberIsOld(logger, group.Value, member.ToString(), progress.RepairsUpTo.Value);
-                Metrics.Repairs.Add(1, new KeyValuePair<string, object?>("seen_by", "leader"));
+                Metrics.Repairs.Add(1);
             }
         }
     }

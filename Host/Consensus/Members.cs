@@ -154,12 +154,12 @@ internal sealed class Members
         return false;
     }
 
+    public static void Count(MemberChangeReason reason, int changes) =>
+        Metrics.MemberChanges.Add(changes, new KeyValuePair<string, object?>("wetware.raft.member_change.reason", SpanErrors.Word(reason)));
+
     private void Tell(PlannedChange planned)
     {
-        Metrics.MemberChanges.Add(
-            1,
-            new KeyValuePair<string, object?>("wetware.raft.member_change.reason", SpanErrors.Word(planned.Reason))
-        );
+        Count(planned.Reason, 1);
         switch (planned.Reason)
         {
             case MemberChangeReason.Growth:

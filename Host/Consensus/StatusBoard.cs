@@ -111,7 +111,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
         if (node.IsRepairing && !_hasToldOfRepair)
         {
             Log.FolderIsOld(logger, id.Value, node.RepairsUpTo.Value, node.LastIndex.Value);
-            Metrics.Repairs.Add(1, new KeyValuePair<string, object?>("seen_by", "member"));
+            Metrics.Repairs.Add(1);
         }
 
         _hasToldOfRepair = node.IsRepairing;

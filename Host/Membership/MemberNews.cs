@@ -8,10 +8,14 @@ namespace Wetware.Host.Membership;
 /// <summary>Logs and counts the joins, leaves, suspicions and deaths that gossip has seen. Runs on the gossip's loop.</summary>
 internal sealed class MemberNews(GossipEndpoint endpoint, ILogger logger)
 {
-    private static readonly string[] s_kinds = ["joined", "left", "suspected", "died"];
+    public static readonly string[] Kinds = ["joined", "left", "suspected", "died"];
 
     /// <summary>A node that enters a large cluster sees thousands of joins at once. They must not use up the lines for deaths.</summary>
-    private readonly Dictionary<string, LogPace> _paces = s_kinds.ToDictionary(static kind => kind, Begin, StringComparer.Ordinal);
+    private readonly Dictionary<string, LogPace> _paces = Kinds.ToDictionary(
+        static kind => kind,
+        static _ => new LogPace(linesAtOnce: 50, secondsEach: 2, TimeProvider.System),
+        StringComparer.Ordinal
+    );
     private readonly HashSet<PeerId> _suspected = [];
     private readonly List<PeerId> _current = [];
 
@@ -47,14 +51,7 @@ internal sealed class MemberNews(GossipEndpoint endpoint, ILogger logger)
         Invariant.Check(_suspected.Count == _current.Count);
     }
 
-    /// <summary>A counter that appears with the value 1 shows no increase, so it must exist before its first event.</summary>
-    private static LogPace Begin(string kind)
-    {
-        Count(kind, 0);
-        return new LogPace(linesAtOnce: 50, secondsEach: 2, TimeProvider.System);
-    }
-
-    private static void Count(string kind, int events) =>
+    public static void Count(string kind, int events) =>
         Metrics.Events.Add(events, new KeyValuePair<string, object?>("wetware.membership.event", kind));
 
     private void Tell(LogLevel level, in PeerId peer, string kind, string text)

@@ -57,6 +57,7 @@ public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
         await (await served.Session.Queues.OpenAsync("a\"b\\c")).PublishAsync(new byte[3]);
         var text = await ExpectAsync(200, served.Node, "GET /metrics");
         Assert.Matches("""\nwetware_queue_size_bytes\{messaging_destination_name="a\\"b\\\\c",.*\} 3\n""", text);
+        Assert.Contains("\nwetware_cluster_others_total 0\n", text, StringComparison.Ordinal);
         Assert.Contains("wetware_log_sync_duration_seconds_bucket{le=\"+Inf\"} ", text, StringComparison.Ordinal);
         Assert.All(text.TrimEnd().Split('\n'), line =>
             Assert.Matches("""^(# (HELP|TYPE) .*|\w+(\{(\w+="([^"\\]|\\.)*",?)+\})? \S+)$""", line)

@@ -109,6 +109,12 @@ public sealed class TelemetryTests(ExportedStory story) : IClassFixture<Exported
         }
     }
 
+    [Theory]
+    [InlineData("wetware.cluster.others")]
+    [InlineData("wetware.raft.doubles")]
+    public void A_counter_is_exported_before_its_first_event(string name) =>
+        Assert.Contains(story.Metrics, point => point.Name == name && point.Value == 0);
+
     [Fact]
     public void The_nodes_agree_on_the_queues_and_on_their_number()
     {

@@ -1,0 +1,33 @@
+using System.Diagnostics.Metrics;
+using Wetware.Host.Consensus;
+
+namespace Wetware.Host;
+
+/// <summary>
+/// The counters that can stay at zero for long. A counter is exported only after its first use. If it appears with the value 1, it shows
+/// no increase, and an alert misses the event.
+/// </summary>
+internal static class RareCounters
+{
+    private static readonly Counter<long>[] s_plain =
+    [
+        Consensus.Metrics.Doubles,
+        Consensus.Metrics.LeaderChanges,
+        Consensus.Metrics.Repairs,
+        Founding.Metrics.OtherClusters,
+        Membership.Metrics.Twins,
+        Net.Metrics.ConnectionsRefused,
+        Net.Metrics.Pauses,
+        Services.Crawling.Metrics.PagesRetried,
+        Services.Processes.Metrics.OutputsLost,
+        Services.PubSub.Metrics.MessagesLost,
+    ];
+
+    /// <summary>Adds zero to each one. Called at each export, because an exporter can start after the node.</summary>
+    public static void Show()
+    {
+        Array.ForEach(s_plain, static counter => counter.Add(0));
+        Array.ForEach(Enum.GetValues<MemberChangeReason>(), static reason => Members.Count(reason, 0));
+        Array.ForEach(Membership.MemberNews.Kinds, static kind => Membership.MemberNews.Count(kind, 0));
+    }
+}
