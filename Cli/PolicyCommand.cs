@@ -115,6 +115,8 @@ internal static class PolicyCommand
         }
 
         using var own = IdentityFile.Load(key);
-        return (own.Peer, MembershipCertificate.TryRead(own.Certificate.Span, ns, out var certificate) ? certificate.Roles : []);
+        return own.Certificate.IsEmpty ? (own.Peer, [])
+            : MembershipCertificate.TryRead(own.Certificate.Span, ns, out var certificate) ? (own.Peer, certificate.Roles)
+            : throw new CommandException($"the certificate of {key} is not for namespace '{ns}'; name its own with --namespace");
     }
 }

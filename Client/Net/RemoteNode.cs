@@ -108,7 +108,7 @@ internal sealed class RemoteNode : IAsyncDisposable
             // In TLS 1.3 a client learns of the other side's verdict only after its own handshake.
             throw new WetwareException(
                 FailureReason.Unavailable,
-                $"{address} ended the connection: {failure.Message} (it may not let peer {dialer.Key.Peer} in, whose key this is)",
+                $"{address} ended the connection: {failure.Message} ({GuessRefusal(dialer)})",
                 failure
             );
         }
@@ -150,6 +150,11 @@ internal sealed class RemoteNode : IAsyncDisposable
 
     /// <summary>Ends the connection. The garbage collector frees the session, because calls may be reading it.</summary>
     public ValueTask CloseAsync() => _connection.DisposeAsync();
+
+    private static string GuessRefusal(Dialer dialer) =>
+        dialer.Key.Certificate.IsEmpty || MembershipCertificate.TryRead(dialer.Key.Certificate.Span, dialer.Namespace, out _)
+            ? $"it may not let peer {dialer.Key.Peer} in, whose key this is"
+            : $"the certificate of this key is not for namespace '{dialer.Namespace}'; see 'ww auth issue --namespace'";
 
     private static Answer<Terminal.LoginResults.Reader, Terminal.LoginResults.Pipeline> LogIn(
         RpcConnection connection,
@@ -203,7 +208,8 @@ internal sealed class RemoteNode : IAsyncDisposable
             {
                 throw new WetwareException(
                     FailureReason.Denied,
-                    $"{address} is not a node of this client's cluster: it has no certificate of authority {authority}; check the address"
+                    $"{address} is not a node of this client's cluster: it has no certificate of authority {authority} "
+                        + $"for namespace '{dialer.Namespace}'; check the address"
                 );
             }
 

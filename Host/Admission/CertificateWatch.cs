@@ -16,6 +16,7 @@ internal sealed class CertificateWatch(string identity, PeerKey key, string ns, 
     private readonly string _file = IdentityFile.CertificateOf(identity);
     private DateTime _written = File.GetLastWriteTimeUtc(IdentityFile.CertificateOf(identity));
     private DateTimeOffset _warned;
+    private bool _isForeign;
 
     /// <summary>Compares the file with the certificate in use.</summary>
     public void Check()
@@ -27,11 +28,15 @@ internal sealed class CertificateWatch(string identity, PeerKey key, string ns, 
             Take();
         }
 
-        if (
-            MembershipCertificate.TryRead(key.Certificate.Span, ns, out var used)
-            && used.End != _warned
-            && used.End - s_warning < clock.GetUtcNow()
-        )
+        if (!MembershipCertificate.TryRead(key.Certificate.Span, ns, out var used))
+        {
+            if (!key.Certificate.IsEmpty && !_isForeign)
+            {
+                _isForeign = true;
+                Log.OtherNamespace(logger, _file, ns);
+            }
+        }
+        else if (used.End != _warned && used.End - s_warning < clock.GetUtcNow())
         {
             _warned = used.End;
             Log.EndsSoon(logger, used.End);

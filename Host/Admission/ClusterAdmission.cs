@@ -117,11 +117,17 @@ internal sealed class ClusterAdmission : IAdmission
             return "it is not among the peers that this node allows";
         }
 
-        return Find(peer, certificate) is not { } found ? "it shows no certificate of this cluster's authority"
+        return Find(peer, certificate) is not { } found ? WhyUnknown(certificate)
             : found.End < _clock.GetUtcNow() ? $"its certificate ended at {found.End:u}"
             : asNode && !found.Roles.Contains(MembershipCertificate.NodeRole) ? "its certificate is not for a node"
             : null;
     }
+
+    /// <summary>The namespace is a part of what is signed, so a certificate of another one looks like a forged one.</summary>
+    private string WhyUnknown(ReadOnlySpan<byte> certificate) =>
+        !certificate.IsEmpty && Authorities.IndexOf(MembershipCertificate.SignerOf(certificate)) >= 0
+            ? $"its certificate is not for this peer in namespace '{_ns}'; see 'ww auth issue --namespace'"
+            : "it shows no certificate of this cluster's authority";
 
     /// <summary>The last valid certificate of a peer.</summary>
     private MembershipCertificate? Find(in PeerId peer, ReadOnlySpan<byte> certificate)

@@ -43,4 +43,7 @@ internal static partial class Log
 
     [LoggerMessage(98, LogLevel.Warning, "the certificate of this node ends at {End:u}; 'ww auth issue' renews it without a restart")]
     public static partial void EndsSoon(ILogger logger, DateTimeOffset end);
+
+    [LoggerMessage(1803, LogLevel.Warning, "the certificate in {File} is not for namespace '{Namespace}'; see 'ww auth issue --namespace'")]
+    public static partial void OtherNamespace(ILogger logger, string file, string @namespace);
 }

@@ -36,6 +36,24 @@ public sealed class AuthTests : IDisposable
     }
 
     [Fact]
+    public async Task A_certificate_of_another_namespace_is_named_as_such()
+    {
+        var key = _folder.File("authority.pem");
+        var authority = Assert.Single((await Ww.RunAsync("auth", "init", "--key", key)).Succeeded().OutputLines);
+        using var node = new WwNode("a", _folder.FullPath);
+        var (identity, alice, policy) = (Path.Combine(node.Data, "identity.pem"), _folder.File("alice.pem"), _folder.File("policy.toml"));
+        (await Ww.RunAsync("auth", "issue", identity, "--key", key, "--namespace", "lab")).Succeeded();
+        (await Ww.RunAsync("auth", "issue", alice, "--key", key, "--namespace", "lab")).Succeeded();
+        await File.WriteAllTextAsync(policy, "");
+        await node.StartAsync(null, "--authority", authority);
+
+        (await Ww.RunAsync("policy", "check", policy, "--as", alice)).Refused(1, "is not for namespace 'ww'");
+        (await Ww.RunAsync("ls", "--join", node.Address, "--timeout", "30", "--identity", alice)).Refused(3, "is not for namespace 'ww'");
+        string[] lines = ["identity.cert is not for namespace", "is not for this peer in namespace"];
+        await Patience.Until(() => Task.FromResult(node.Log.ToString()), log => lines.All(log.Contains), "both warnings");
+    }
+
+    [Fact]
     public async Task A_node_on_a_public_address_needs_an_access_policy()
     {
         string[] start = ["start", "--listen", "/ip4/0.0.0.0/tcp/0", "--data", _folder.File("b")];
