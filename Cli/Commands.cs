@@ -139,7 +139,7 @@ internal static class Commands
             new(null, HelpCommand.Create),
         ];
 
-    private static int Complain(string line, int code)
+    public static int Complain(string line, int code)
     {
         Console.Error.WriteLine(Paint.Error("ww: ") + line.ReplaceLineEndings(" "));
         return code;

@@ -22,7 +22,7 @@ internal static class SchemaCommands
         var files = new Argument<string[]>("schemas") { Description = "The .capnp files.", Arity = ArgumentArity.OneOrMore };
         var check = new Option<bool>("--check") { Description = "Change nothing. The exit code is 1 if a file would change." };
         var command = new Command("format", "Lay out schemas in place, and print the names of those that change.") { files, check };
-        return CapnpCommand.With(command, parsed => parsed.GetValue(files)!.Max(path => Format(path, parsed.GetValue(check))));
+        return CapnpCommand.With(command, parsed => parsed.GetValue(files)!.Max(path => FormatOrReport(path, parsed.GetValue(check))));
     }
 
     public static Command Diff()
@@ -46,6 +46,24 @@ internal static class SchemaCommands
             Console.WriteLine(changes.Count == 0 ? "compatible" : string.Join('\n', changes));
             return changes.Count == 0 ? ExitCode.Success : ExitCode.Failure;
         });
+    }
+
+    /// <summary>Reports a bad file, so that the following ones are still formatted.</summary>
+    private static int FormatOrReport(string path, bool check)
+    {
+        try
+        {
+            return Format(path, check);
+        }
+        catch (CompileException fault)
+        {
+            Console.Error.WriteLine(fault.Message);
+            return ExitCode.Failure;
+        }
+        catch (Exception failure) when (Failures.Explain(failure) is { } line)
+        {
+            return Commands.Complain(line, failure is FileNotFoundException ? ExitCode.NotFound : ExitCode.Failure);
+        }
     }
 
     private static int Format(string path, bool check)

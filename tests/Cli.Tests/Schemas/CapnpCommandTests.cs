@@ -22,6 +22,14 @@ public sealed class CapnpCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Format_reports_each_bad_file_and_lays_out_the_others()
+    {
+        var ended = await RunAsync("echo '}' | tee b.capnp > c.capnp; capnp format b.capnp absent.capnp c.capnp a.capnp 2>&1");
+        Assert.Equal(4, ended.Code);
+        Assert.Matches(@"^b\.capnp\(1,.*\nww: .*absent\.capnp.*\nc\.capnp\(1,.*\na\.capnp\n$", ended.Output);
+    }
+
+    [Fact]
     public async Task Messages_pass_through_pipes()
     {
         var ended = await RunAsync(
