@@ -14,7 +14,7 @@ internal static class ChannelCommand
         var command = new Command(
             "channel",
             "Pass values from senders to receivers, in order and each to exactly one, through a channel at an "
-                + "anchor such as /<peer id>/some/name."
+                + "anchor such as /<node>/some/name."
         )
         {
             Make(),
@@ -253,10 +253,7 @@ internal static class ChannelCommand
     }
 
     private static Argument<string> Path() =>
-        new("path")
-        {
-            Description = "The anchor of the channel, such as /<peer id>/some/name; a server id, as printed by 'ww ls', also works.",
-        };
+        new("path") { Description = "The anchor of the channel, such as /<node>/some/name, with a node's name or peer id from 'ww ls'." };
 
     private static Option<double?> Wait(string description)
     {

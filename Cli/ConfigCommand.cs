@@ -28,7 +28,7 @@ internal static class ConfigCommand
                 foreach (var (option, value) in values.Concat(http.All.Select(option => (option, Given(option, parsed)))))
                 {
                     Console.WriteLine(
-                        $"{option.Name[2..], -28} {(value.Length > 0 ? value : "-"), -32} {Origin(option, parsed, completion())}"
+                        $"{option.Name[2..], -32} {(value.Length > 0 ? value : "-"), -32} {Origin(option, parsed, completion())}"
                     );
                 }
             }),

@@ -28,8 +28,22 @@ internal static class FindCommand
         };
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(
-            (parsed, cancellationToken) =>
-                RunAsync(connect.Read(parsed), parsed.GetValue(service)!, parsed.GetValue(count), parsed.GetValue(json), cancellationToken)
+            async (parsed, cancellationToken) =>
+            {
+                // Nodes answer in any order, which a watch must not take for a change.
+                var watched = new List<string>();
+                Action<string> print = RepeatedList.IsAsked(parsed) ? watched.Add : Console.WriteLine;
+                var code = await RunAsync(
+                    connect.Read(parsed),
+                    parsed.GetValue(service)!,
+                    parsed.GetValue(count),
+                    provider => print(parsed.GetValue(json) ? Json(provider) : Line(provider)),
+                    cancellationToken
+                );
+                watched.Sort(StringComparer.Ordinal);
+                watched.ForEach(Console.WriteLine);
+                return code;
+            }
         );
         return command;
     }
@@ -38,7 +52,7 @@ internal static class FindCommand
         Connector connector,
         string service,
         ulong count,
-        bool json,
+        Action<FoundProvider> print,
         CancellationToken cancellationToken
     )
     {
@@ -49,7 +63,7 @@ internal static class FindCommand
         {
             using (provider)
             {
-                Print(provider, json);
+                print(provider);
             }
 
             if (++seen == count)
@@ -66,35 +80,30 @@ internal static class FindCommand
         return seen > 0 ? ExitCode.Success : ExitCode.NotFound;
     }
 
-    private static void Print(FoundProvider provider, bool json)
+    private static string Json(FoundProvider provider) =>
+        JsonSerializer.Serialize(
+            new
+            {
+                service = provider.Location.Service,
+                addresses = provider.Location.Addresses.Select(static address => address.ToString()),
+                anchor = provider.Location.Anchor,
+                capability = provider.Location.Capability is not null,
+                meta = provider.Location.Meta,
+                name = NodeName.Of(provider.Node),
+                peer = provider.Node.ToString(),
+                account = provider.Account.ToString(),
+            }
+        );
+
+    private static string Line(FoundProvider provider)
     {
         var location = provider.Location;
-        if (json)
-        {
-            Console.WriteLine(
-                JsonSerializer.Serialize(
-                    new
-                    {
-                        service = location.Service,
-                        addresses = location.Addresses.Select(static address => address.ToString()),
-                        anchor = location.Anchor,
-                        capability = location.Capability is not null,
-                        meta = location.Meta,
-                        name = NodeName.Of(provider.Node),
-                        node = provider.Node.ToString(),
-                        account = provider.Account.ToString(),
-                    }
-                )
-            );
-            return;
-        }
-
         var place = location.Anchor
             ?? (
                 location.Capability is not null
                     ? $"<{AnchorKind.Capability}>"
                     : string.Join(',', location.Addresses.Select(static address => address.ToString()))
             );
-        Console.WriteLine(string.Join("  ", [place, "on " + NodeName.Of(provider.Node), .. location.Meta]));
+        return string.Join("  ", [place, "on " + NodeName.Of(provider.Node), .. location.Meta]);
     }
 }

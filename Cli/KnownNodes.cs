@@ -20,9 +20,9 @@ internal sealed class KnownNodes(ClusterRecord[] records)
         }
     }
 
-    /// <summary>The only node with this name or peer id; null if there is none.</summary>
+    /// <summary>The only node with this name, start of a name, or peer id; null if there is none.</summary>
     public ClusterRecord? Find(string text) =>
-        Array.FindAll(records, one => NodeName.Of(one.Peer) == text.TrimStart('/') || one.Peer.ToString() == text) is [var found]
+        Array.FindAll(records, one => NodeName.Matches(one.Peer, text.TrimStart('/')) || one.Peer.ToString() == text) is [var found]
             ? found
             : null;
 

@@ -20,7 +20,7 @@ internal static class ProvideCommand
         };
         var anchor = new Option<string?>("--anchor")
         {
-            Description = "Anchor that contains the service, such as a channel: /<peer id>/some/name.",
+            Description = "Anchor that contains the service, such as a channel: /<node>/some/name.",
             HelpName = "path",
         };
         var meta = new Option<string[]>("--meta")

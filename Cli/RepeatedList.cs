@@ -17,7 +17,7 @@ internal static class RepeatedList
         foreach (var command in parent.Subcommands)
         {
             AddTo(command);
-            var isList = command.Name is "ls" or "ps" or "status" or "info" or "health" && ConnectOptions.Of(command) is not null;
+            var isList = command.Name is "ls" or "ps" or "status" or "info" or "health" or "find" && ConnectOptions.Of(command) is not null;
             if (isList && !command.Options.Any(static option => option.Name == s_watch.Name))
             {
                 command.Add(s_watch);

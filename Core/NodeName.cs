@@ -10,8 +10,15 @@ public static class NodeName
 {
     internal const int Bits = 40;
 
+    /// <summary>The digits of an abbreviated name. Fewer match no node, because a mistyped path would often choose one.</summary>
+    private const int DigitsMin = 4;
+
     /// <summary>Returns the name of a peer.</summary>
     public static string Of(in PeerId peer) => Format(peer.Tail & ((1UL << Bits) - 1));
+
+    /// <summary>Whether a text is the name of a peer, or its first four or more digits. Several peers can match.</summary>
+    public static bool Matches(in PeerId peer, ReadOnlySpan<char> text) =>
+        text.Length >= DigitsMin && Of(peer).AsSpan().StartsWith(text, StringComparison.OrdinalIgnoreCase);
 
     internal static string Format(ulong number)
     {

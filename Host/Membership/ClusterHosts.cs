@@ -33,7 +33,7 @@ internal sealed class ClusterHosts(PeerId self, TableView table, PeerPool pool) 
         if (name.Length != ServerIdChars)
         {
             // A name that two nodes share must not choose one of them.
-            return List().Where(one => NodeName.Of(one) == name).ToArray() is [var named] ? named : PeerId.None;
+            return List().Where(one => NodeName.Matches(one, name)).ToArray() is [var named] ? named : PeerId.None;
         }
 
         return

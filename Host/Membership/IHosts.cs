@@ -12,7 +12,7 @@ internal interface IHosts
     /// <summary>The nodes that are believed to be running, including this one, in the order of their names.</summary>
     IReadOnlyList<PeerId> List();
 
-    /// <summary>Finds a node by its peer id or server id. Returns <see cref="PeerId.None"/> if there is none.</summary>
+    /// <summary>Finds a node by its name, peer id or server id. Returns <see cref="PeerId.None"/> unless exactly one matches.</summary>
     PeerId Resolve(string name);
 
     /// <summary>Returns a connection to another node. Borrowed: the caller must not dispose it.</summary>

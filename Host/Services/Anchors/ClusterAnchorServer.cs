@@ -38,7 +38,9 @@ internal sealed class ClusterAnchorServer(AnchorScope scope) : Anchor.IServer, I
         var peer = _scope.Hosts.Resolve(name);
         if (peer.IsNone)
         {
-            throw new WetwareException(FailureReason.NotFound, $"there is no node {name} in the cluster");
+            throw _scope.Hosts.List().Count(one => NodeName.Matches(one, name)) > 1
+                ? new WetwareException($"{name} matches several nodes; use more digits or a peer id")
+                : new WetwareException(FailureReason.NotFound, $"there is no node {name} in the cluster");
         }
 
         using var found = await HostAnchorServer.WalkAsync(_scope, peer, path.Tail, call.Cancellation).ConfigureAwait(false);

@@ -23,6 +23,7 @@ public sealed class ConfigurationTests : IDisposable
                 "--election-ticks=40"
             )
         ).Succeeded();
+        Assert.All(shown.OutputLines, static line => Assert.Matches(@"^[a-z -]{32} \S", line));
         Assert.Equal(["join-timeout", "1s", $"{file}:1"], Line(shown, "join-timeout"));
         Assert.Equal(["heartbeat-ttl", "30s", "WW_HEARTBEAT_TTL"], Line(shown, "heartbeat-ttl"));
         Assert.Equal(["election-ticks", "40", "flag"], Line(shown, "election-ticks"));

@@ -1,5 +1,6 @@
 using Wetware.Cli.Tests.Http;
 using Wetware.Cli.Tests.Programs;
+using Wetware.Client;
 using Wetware.Core;
 
 namespace Wetware.Cli.Tests.Habits;
@@ -33,7 +34,9 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
     {
         var name = NodeName.Of(served.Session.Peer);
         (await RunAsync("member", "transfer", $"/{name}")).Succeeded();
-        (await RunAsync("member", "add", name)).Succeeded();
+        (await RunAsync("member", "add", name[..4])).Succeeded();
+        (await RunAsync("anchor", "get", $"/{name[..4]}/absent")).Refused(4, "has no value");
+        (await RunAsync("anchor", "get", $"/{name[..3]}/absent")).Refused(4, "there is no node");
         (await RunAsync("registry", "put", "boss", "99", "--node", name)).Refused(4, "process 99");
         (await RunAsync("registry", "get", "boss")).Refused(4, "there is no name 'boss'");
     }
@@ -72,6 +75,16 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
         await served.Session.Keys.PutAsync("k", "two"u8.ToArray());
         await watch.SaysAsync("k", "two");
         Assert.Equal(0, await watch.InterruptAsync());
+    }
+
+    [Fact]
+    public async Task A_watched_search_shows_its_providers_in_order()
+    {
+        using var later = await served.Session.Services.ProvideAsync(ServiceLocation.AtAnchor("watched", "/node/b"));
+        using var earlier = await served.Session.Services.ProvideAsync(ServiceLocation.AtAnchor("watched", "/node/a"));
+        using var watch = new WwWatch("find", "watched", "--watch", "--join", served.Node.Address);
+        Assert.StartsWith("/node/a", await watch.SaysAsync("/node/", "on"), StringComparison.Ordinal);
+        await watch.SaysAsync("/node/b", "on");
     }
 
     [Theory]
