@@ -257,7 +257,7 @@ internal static class ChannelCommand
 
     private static Option<double?> Wait(string description)
     {
-        var option = new Option<double?>("--wait") { Description = description, HelpName = "seconds" };
+        var option = Durations.Seconds("--wait", description);
         option.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<double?>() is { } seconds and not (> 0 and < 86_400))

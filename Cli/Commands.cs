@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using System.CommandLine.Parsing;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Help;
 using Wetware.Core;
@@ -96,7 +97,43 @@ internal static class Commands
         }
 
         RepeatedList.AddTo(root);
+        Guard(root);
         return root;
+    }
+
+    /// <summary>A validator throws if it reads a value that could not be parsed. That is an error of usage, and no bug.</summary>
+    private static void Guard(Command command)
+    {
+        Guard(command.Validators);
+        foreach (var option in command.Options)
+        {
+            Guard(option.Validators);
+        }
+
+        foreach (var below in command.Subcommands)
+        {
+            Guard(below);
+        }
+    }
+
+    private static void Guard<T>(List<Action<T>> validators)
+        where T : SymbolResult
+    {
+        for (var i = 0; i < validators.Count; i++)
+        {
+            var validate = validators[i];
+            validators[i] = result =>
+            {
+                try
+                {
+                    validate(result);
+                }
+                catch (InvalidOperationException failure)
+                {
+                    result.AddError(failure.Message);
+                }
+            };
+        }
     }
 
     private static Entry[] All(Func<Completion> completion) =>

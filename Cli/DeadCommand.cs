@@ -45,6 +45,7 @@ internal static class DeadCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         var command = new Command(name, description) { queue, offsets };
+        var result = new ResultLine(command);
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             var (named, count) = (parsed.GetValue(offsets)!, 0L);
@@ -54,7 +55,7 @@ internal static class DeadCommand
                 count += await ChangeAsync(queues, one, all, change, stop).ConfigureAwait(false);
             }
 
-            Console.WriteLine($"{done}: {count} messages");
+            result.Print(parsed, new { queue = found.Name, messages = count }, $"{done}: {count} messages");
         });
     }
 

@@ -73,10 +73,16 @@ internal static class GroupCommand
             count,
             replicas,
         };
+        var line = new ResultLine(command);
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
             await client.Session.Groups.GrowAsync(parsed.GetValue(count), parsed.GetValue(replicas), timeout, stop).ConfigureAwait(false);
-            Console.WriteLine($"the cluster has {parsed.GetValue(count)} groups; 'ww queue create' uses them with --partitions or --group");
+            var groups = parsed.GetValue(count);
+            line.Print(
+                parsed,
+                new { groups },
+                $"the cluster has {groups} groups; 'ww queue create' uses them with --partitions or --group"
+            );
         });
     }
 
@@ -92,10 +98,8 @@ internal static class GroupCommand
     {
         var group = new Argument<ulong?>("group") { Description = "The number of the group.", Arity = ArgumentArity.ZeroOrOne };
         var queues = new Argument<string[]>("queue") { Description = "The queues or partitions that move. [default: about half]" };
-        var (replicas, yes) = (
-            Replicas(),
-            new Option<bool>("--yes", "-y") { Description = "Do it. Otherwise, only show what would move." }
-        );
+        var replicas = Replicas();
+        var yes = new Option<bool>("--yes", "-y") { Description = "Do it. Otherwise, only show what would move." };
         var cancel = new Option<bool>("--cancel") { Description = "Cancel the split that is still copying." };
         var command = new Command("split", "Move queues of a group to a new one while their clients run. This cannot be undone.")
         {
@@ -105,6 +109,7 @@ internal static class GroupCommand
             yes,
             cancel,
         };
+        var line = new ResultLine(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(cancel) == result.GetResult(group) is { Tokens.Count: > 0 })
@@ -116,11 +121,10 @@ internal static class GroupCommand
         {
             if (parsed.GetValue(group) is not { } source)
             {
-                var wasSplitting = (await client.Session.Groups.ListAsync(stop).ConfigureAwait(false)).Any(static one =>
-                    one.SplitFrom is not null
-                );
-                await client.Session.Groups.CancelSplitAsync(stop).ConfigureAwait(false);
-                Console.WriteLine(wasSplitting ? "the split is cancelled" : "no split is in progress");
+                var cancelled = await Answers
+                    .WithinAsync(timeout, limit => CancelAsync(client.Session.Groups, limit), stop)
+                    .ConfigureAwait(false);
+                line.Print(parsed, new { cancelled }, cancelled ? "the split is cancelled" : "no split is in progress");
                 return;
             }
 
@@ -131,8 +135,14 @@ internal static class GroupCommand
                 IsDryRun = !parsed.GetValue(yes),
             };
             var (into, moved) = await SplitAsync(client.Session.Groups, new(source), options, timeout, stop).ConfigureAwait(false);
-            Console.WriteLine($"{(options.IsDryRun ? "would move" : "moved")} to group {into}:");
-            Console.WriteLine(string.Join('\n', moved.Select(static name => "  " + Printable.Of(name))));
+            var names = string.Concat(moved.Select(static name => "\n  " + Printable.Of(name)));
+            var fields = new
+            {
+                group = into.Value,
+                queues = moved,
+                moved = !options.IsDryRun,
+            };
+            line.Print(parsed, fields, $"{(options.IsDryRun ? "would move" : "moved")} to group {into}:{names}");
             if (options.IsDryRun)
             {
                 throw new CommandException(
@@ -140,6 +150,14 @@ internal static class GroupCommand
                 );
             }
         });
+    }
+
+    /// <returns>Whether a split was in progress.</returns>
+    private static async Task<bool> CancelAsync(GroupClient groups, CancellationToken stop)
+    {
+        var wasSplitting = (await groups.ListAsync(stop).ConfigureAwait(false)).Any(static one => one.SplitFrom is not null);
+        await groups.CancelSplitAsync(stop).ConfigureAwait(false);
+        return wasSplitting;
     }
 
     private static async Task<(GroupId Group, IReadOnlyList<string> Queues)> SplitAsync(
@@ -168,6 +186,7 @@ internal static class GroupCommand
             members,
             auto,
         };
+        var line = new ResultLine(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(auto) == result.GetValue(members) is [_, ..])
@@ -180,6 +199,7 @@ internal static class GroupCommand
             var all = await Answers.WithinAsync(timeout, client.Session.Members.ListAsync, stop).ConfigureAwait(false);
             NodeId[] wanted = [.. (parsed.GetValue(members) ?? []).Select(name => MemberText.Find(all, name).Node)];
             await client.Session.Groups.MoveAsync(new GroupId(parsed.GetValue(group)), wanted, timeout, stop).ConfigureAwait(false);
+            line.Print(parsed, new { group = parsed.GetValue(group), pinned = wanted.Length > 0 });
         });
     }
 

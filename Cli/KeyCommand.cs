@@ -34,46 +34,46 @@ internal static class KeyCommand
         });
     }
 
-    private static Command Put()
+    private static Command Put() => Write(new("put", "Set the value of a key, and print the revision."), expected: null);
+
+    private static Command Swap() =>
+        Write(
+            new("cas", "Set the value of a key if it has not changed since a revision, and print the new revision."),
+            new("revision") { Description = "The revision of the key's last change, as printed by --json; 0 if the key must not exist." }
+        );
+
+    private static Command Write(Command command, Argument<ulong>? expected)
     {
         var (key, value) = (Key(), Value());
-        var time = Durations.Option("--ttl", "Delete the key after this time.");
-        var command = new Command("put", "Set the value of a key, and print the revision.") { key, value, time };
+        var time = Durations.Limit("--ttl", "Delete the key after this time.");
+        foreach (var argument in new Argument?[] { key, expected, value }.OfType<Argument>())
+        {
+            command.Add(argument);
+        }
+
+        command.Add(time);
+        var result = new ResultLine(command);
         return WithKeys(command, async (parsed, keys, timeout, stop) =>
         {
-            var options = new PutOptions { TimeToLive = parsed.GetValue(time) };
-            await PutAsync(keys, parsed.GetValue(key)!, parsed.GetValue(value), options, stop).ConfigureAwait(false);
+            var name = parsed.GetValue(key)!;
+            var bytes = parsed.GetValue(value) is { } text
+                ? Encoding.UTF8.GetBytes(text)
+                : await StandardInput.ReadAllAsync(stop).ConfigureAwait(false);
+            var options = new PutOptions
+            {
+                TimeToLive = parsed.GetValue(time),
+                ExpectedRevision = expected is null ? null : parsed.GetValue(expected),
+            };
+            var revision = await keys.PutAsync(name, bytes, options, stop).ConfigureAwait(false);
+            result.Print(parsed, new { key = name, revision }, revision.ToString(CultureInfo.InvariantCulture));
         });
-    }
-
-    private static Command Swap()
-    {
-        var (key, value) = (Key(), Value());
-        var revision = new Argument<ulong>("revision")
-        {
-            Description = "The revision of the key's last change, as printed by --json; 0 if the key must not exist.",
-        };
-        var command = new Command("cas", "Set the value of a key if it has not changed since a revision, and print the new revision.")
-        {
-            key,
-            revision,
-            value,
-        };
-        return WithKeys(command, (parsed, keys, timeout, stop) =>
-            PutAsync(
-                keys,
-                parsed.GetValue(key)!,
-                parsed.GetValue(value),
-                new PutOptions { ExpectedRevision = parsed.GetValue(revision) },
-                stop
-            )
-        );
     }
 
     private static Command Remove()
     {
         var key = Key();
         var command = new Command("rm", "Delete a key.") { key };
+        var result = new ResultLine(command);
         return WithKeys(command, async (parsed, keys, timeout, stop) =>
         {
             var name = parsed.GetValue(key)!;
@@ -81,6 +81,8 @@ internal static class KeyCommand
             {
                 throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
             }
+
+            result.Print(parsed, new { key = name, deleted = true });
         });
     }
 
@@ -136,15 +138,6 @@ internal static class KeyCommand
             Arity = ArgumentArity.ZeroOrOne,
             DefaultValueFactory = static _ => "",
         };
-
-    private static async Task PutAsync(KeyClient keys, string key, string? value, PutOptions options, CancellationToken cancellationToken)
-    {
-        var bytes = value is null
-            ? await StandardInput.ReadAllAsync(cancellationToken).ConfigureAwait(false)
-            : Encoding.UTF8.GetBytes(value);
-        var revision = await keys.PutAsync(key, bytes, options, cancellationToken).ConfigureAwait(false);
-        Console.WriteLine(revision.ToString(CultureInfo.InvariantCulture));
-    }
 
     private static string Text(KeyChange change) =>
         change.Kind switch

@@ -16,9 +16,9 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
     private long _refused;
     private long _done;
 
-    /// <returns>The numbers of lines that the queue has not added.</returns>
+    /// <returns>The numbers of all lines, and of those that the queue has not added.</returns>
     /// <exception cref="WetwareException">A line has failed. The message says how many were published.</exception>
-    public async Task<(long Duplicates, long Refused)> RunAsync()
+    public async Task<(long All, long Duplicates, long Refused)> RunAsync()
     {
         using var progress = new ProgressLine();
         var (read, clock) = (0L, Stopwatch.StartNew());
@@ -42,7 +42,7 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
             }
         }
 
-        return (_duplicates, _refused);
+        return (_done, _duplicates, _refused);
     }
 
     private PublishOptions OptionsOf(byte[] line) => queue.Partitions[0].Options.Dedupe ? options with { Key = line } : options;

@@ -29,7 +29,7 @@ internal static class ProvideCommand
             HelpName = "key=value",
             DefaultValueFactory = _ => [],
         };
-        var ttl = new Option<double?>("--ttl") { Description = "Stop after this time. [default: when interrupted]", HelpName = "seconds" };
+        var ttl = Durations.Seconds("--ttl", "Stop after this time. [default: when interrupted]");
         var command = new Command(
             "provide",
             "Publish the location of a service while this command runs. 'ww find' finds it through every node."

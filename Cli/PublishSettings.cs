@@ -16,7 +16,7 @@ internal sealed class PublishSettings
 
     private readonly Option<TimeSpan> _delay = Durations.Option("--delay", "Deliver after this time.");
 
-    private readonly Option<TimeSpan> _timeToLive = Durations.Option("--ttl", "Remove it after this time, unless a consumer has it then.");
+    private readonly Option<TimeSpan> _timeToLive = Durations.Limit("--ttl", "Remove it after this time, unless a consumer has it then.");
 
     private readonly Option<int> _priority = new("--priority", "-p")
     {

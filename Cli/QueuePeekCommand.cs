@@ -20,11 +20,10 @@ internal static class QueuePeekCommand
     {
         var queue = QueuesCommand.Queue();
         var from = new Option<ulong>("--from") { Description = "Start at this offset, as printed by --json.", HelpName = "offset" };
-        var since = new Option<DateTimeOffset?>("--since")
-        {
-            Description = "Start with the messages from this time on, such as 2026-12-24T18:00Z, or up to a second before.",
-            HelpName = "time",
-        };
+        var since = Durations.Moment(
+            "--since",
+            "Start with the messages from this time on, or up to a second before: 2026-12-24T18:00Z, or 5m for five minutes ago."
+        );
         var group = new Option<string?>("--group")
         {
             Description = "Continue where the last reader with this name stopped, and remember the position. A new name starts at --from.",
@@ -68,7 +67,7 @@ internal static class QueuePeekCommand
 
     internal static Option<bool> Hex() => new("--hex") { Description = "Print messages in hexadecimal." };
 
-    internal static Option<ulong> Count(string description) => new("--count", "-n") { Description = description, HelpName = "messages" };
+    internal static Option<ulong> Count(string description) => SharedOptions.Limit("--count", description, "messages", "-n");
 
     /// <summary>Reads one partition after another.</summary>
     internal static async IAsyncEnumerable<ScannedMessage> ScanAsync(

@@ -34,22 +34,28 @@ internal static class QueuePublishCommand
             }
         });
         var settings = new PublishSettings(command);
+        var line = new ResultLine(command);
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             var options = settings.Read(parsed);
-            if (parsed.GetValue(message) is { } text)
-            {
-                await PublishAsync(found, Encoding.UTF8.GetBytes(text), options, stop).ConfigureAwait(false);
-            }
-            else if (parsed.GetValue(file) is { } path)
-            {
-                await PublishAsync(found, await ReadAsync(path, stop).ConfigureAwait(false), options, stop).ConfigureAwait(false);
-            }
-            else
-            {
-                var (duplicates, refused) = await new LinePublisher(queues, found, options, stop).RunAsync().ConfigureAwait(false);
-                Report(duplicates, refused);
-            }
+            var one =
+                parsed.GetValue(message) is { } text ? Encoding.UTF8.GetBytes(text)
+                : parsed.GetValue(file) is { } path ? await ReadAsync(path, stop).ConfigureAwait(false)
+                : null;
+            var (all, duplicates, refused) = one is null
+                ? await new LinePublisher(queues, found, options, stop).RunAsync().ConfigureAwait(false)
+                : await PublishAsync(found, one, options, stop).ConfigureAwait(false);
+            line.Print(
+                parsed,
+                new
+                {
+                    queue = found.Name,
+                    published = all - duplicates - refused,
+                    duplicates,
+                    refused,
+                }
+            );
+            Report(duplicates, refused);
         });
     }
 
@@ -59,7 +65,7 @@ internal static class QueuePublishCommand
         return await StandardInput.ReadAllAsync(input, cancellationToken).ConfigureAwait(false);
     }
 
-    private static async Task PublishAsync(
+    private static async Task<(long All, long Duplicates, long Refused)> PublishAsync(
         PartitionedQueue queue,
         byte[] payload,
         PublishOptions options,
@@ -67,7 +73,7 @@ internal static class QueuePublishCommand
     )
     {
         var result = await queue.PublishAsync(payload, options, cancellationToken).ConfigureAwait(false);
-        Report(result.Outcome == PublishOutcome.Duplicate ? 1 : 0, result.Outcome == PublishOutcome.LimitReached ? 1 : 0);
+        return (1, result.Outcome == PublishOutcome.Duplicate ? 1 : 0, result.Outcome == PublishOutcome.LimitReached ? 1 : 0);
     }
 
     /// <exception cref="CommandException">Some messages were refused.</exception>

@@ -8,13 +8,12 @@ internal sealed class QueueSettings
 {
     private readonly Option<bool> _dedupe = new("--dedupe") { Description = "Every message needs a key, and each key is accepted once." };
 
-    private readonly Option<TimeSpan> _dedupeFor = Durations.Option("--dedupe-for", "Like --dedupe, but forget each key after this time.");
+    private readonly Option<TimeSpan> _dedupeFor = Durations.Limit("--dedupe-for", "Like --dedupe, but forget each key after this time.");
 
-    private readonly Option<uint> _attempts = new("--attempts")
-    {
-        Description = "After this many leases without an ack, a message is dead and not delivered any more. [default: no limit]",
-        HelpName = "number",
-    };
+    private readonly Option<ulong> _attempts = Limit(
+        "--attempts",
+        "After this many leases without an ack, a message is dead and not delivered any more. [default: no limit]"
+    );
 
     private readonly Option<string> _deadLetters = new("--dead-letters")
     {
@@ -30,9 +29,10 @@ internal sealed class QueueSettings
         "Hold at most this many messages at the same time. [default: the limit of the cluster]"
     );
 
-    private readonly Option<ulong> _bytes = Limit(
+    private readonly Option<ulong> _bytes = SharedOptions.Limit(
         "--bytes",
-        "Hold at most this many bytes at the same time. [default: the limit of the cluster]"
+        "Hold at most this many bytes at the same time, such as 64MiB. [default: the limit of the cluster]",
+        "size"
     );
 
     private readonly Option<bool> _dropOldest = new("--drop-oldest")
@@ -40,10 +40,7 @@ internal sealed class QueueSettings
         Description = "When the queue is full, remove its oldest messages, and accept new ones.",
     };
 
-    private readonly Option<TimeSpan> _retention = Durations.Option(
-        "--retention",
-        "Remove messages after this time, whatever their state."
-    );
+    private readonly Option<TimeSpan> _retention = Durations.Limit("--retention", "Remove messages after this time, whatever their state.");
 
     /// <summary>Adds the options to a command.</summary>
     public QueueSettings(Command command)
@@ -68,7 +65,7 @@ internal sealed class QueueSettings
 
         command.Validators.Add(result =>
         {
-            if (result.GetValue(_dropOldest) && result.GetValue(_messages) == 0 && result.GetValue(_bytes) == 0)
+            if (result.GetValue(_dropOldest) && result.GetResult(_messages) is null && result.GetResult(_bytes) is null)
             {
                 result.AddError("--drop-oldest needs --messages or --bytes, which say when the queue is full.");
             }
@@ -80,7 +77,7 @@ internal sealed class QueueSettings
         new(
             parsed.GetValue(_dedupe) || parsed.GetValue(_dedupeFor) > TimeSpan.Zero,
             parsed.GetValue(_accepted),
-            parsed.GetValue(_attempts),
+            (uint)Math.Min(parsed.GetValue(_attempts), uint.MaxValue),
             parsed.GetValue(_messages)
         )
         {
@@ -91,5 +88,5 @@ internal sealed class QueueSettings
             DeadLetters = parsed.GetValue(_deadLetters)!,
         };
 
-    private static Option<ulong> Limit(string name, string description) => new(name) { Description = description, HelpName = "number" };
+    private static Option<ulong> Limit(string name, string description) => SharedOptions.Limit(name, description, "number");
 }

@@ -70,15 +70,22 @@ internal static class QueuesCommand
         };
         command.Add(partitions);
         command.Add(group);
-        return WithQueues(command, (parsed, queues, timeout, stop) =>
+        var result = new ResultLine(command);
+        return WithQueues(command, async (parsed, queues, timeout, stop) =>
         {
             var name = parsed.GetValue(queue)!;
             queues = (parsed.GetValue(group) ?? (parsed.GetValue(partitions) > 1 ? "any" : null)) is { } wanted
                 ? queues.Placed(Placement(wanted))
                 : queues;
-            return parsed.GetValue(partitions) is > 0 and <= PartitionedQueue.PartitionsMax and var count
-                ? Answers.WithinAsync(timeout, limit => queues.OpenPartitionedAsync(name, count, settings.Read(parsed), limit), stop)
+            var opened = parsed.GetValue(partitions) is > 0 and <= PartitionedQueue.PartitionsMax and var count
+                ? await Answers
+                    .WithinAsync(timeout, limit => queues.OpenPartitionedAsync(name, count, settings.Read(parsed), limit), stop)
+                    .ConfigureAwait(false)
                 : throw new CommandException($"--partitions must be between 1 and {PartitionedQueue.PartitionsMax}");
+            foreach (var partition in opened.Partitions)
+            {
+                result.Print(parsed, new { queue = partition.Name, group = partition.Group.Value });
+            }
         });
     }
 
@@ -138,11 +145,12 @@ internal static class QueuesCommand
     {
         var (queue, yes) = (Queue(), Yes());
         var command = new Command("purge", "Remove all messages that were published until now. Known keys stay known.") { queue, yes };
+        var result = new ResultLine(command);
         return WithPartitions(command, queue, async (parsed, _, found, timeout, stop) =>
         {
             await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false);
             var counts = await Task.WhenAll(found.Partitions.Select(partition => partition.PurgeAsync(stop))).ConfigureAwait(false);
-            Console.WriteLine($"removed {counts.Sum()} messages");
+            result.Print(parsed, new { queue = found.Name, removed = counts.Sum() }, $"removed {counts.Sum()} messages");
         });
     }
 
@@ -150,12 +158,14 @@ internal static class QueuesCommand
     {
         var (queue, yes) = (Queue(), Yes());
         var command = new Command("rm", "Delete a queue with its messages and keys.") { queue, yes };
+        var result = new ResultLine(command);
         return WithQueues(command, async (parsed, queues, timeout, stop) =>
         {
             var name = parsed.GetValue(queue)!;
             var found = await Answers.WithinAsync(timeout, limit => queues.FindRemainsAsync(name, limit), stop).ConfigureAwait(false);
             await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false);
             await Task.WhenAll(found.Partitions.Select(partition => queues.DeleteAsync(partition.Name, stop))).ConfigureAwait(false);
+            result.Print(parsed, new { queue = name, deleted = true });
         });
     }
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
-using System.Globalization;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Host.Membership.Boot;
+using Wetware.Host.Settings;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Cli;
@@ -71,7 +71,23 @@ internal static class SharedOptions
     public static Option<bool> Json() => new("--json") { Description = "Print JSON, one object per line." };
 
     public static Option<double> Timeout() =>
-        Seconds("--timeout", "How long to wait for a node to answer. If given, also how long to try other nodes, instead of a minute.", 15);
+        new("--timeout")
+        {
+            Description = "How long to wait for a node to answer. If given, also how long to try other nodes, instead of a minute.",
+            HelpName = "time",
+            DefaultValueFactory = static _ => 15,
+            CustomParser = static result =>
+            {
+                var text = result.Tokens[0].Value;
+                if (SettingText.ParseDuration(text) is { TotalSeconds: > 0 and < 86_400 } time)
+                {
+                    return time.TotalSeconds;
+                }
+
+                result.AddError($"--timeout must be between 0 and 86400 seconds, not '{text}'.");
+                return 0;
+            },
+        };
 
     /// <summary>Checks each value of an option together with the command line, so that an error names the option and its source.</summary>
     /// <param name="option">The option.</param>
@@ -92,25 +108,24 @@ internal static class SharedOptions
             }
         });
 
-    public static Option<double> Seconds(string name, string description, double otherwise)
-    {
-        var option = new Option<double>(name)
+    /// <summary>An option for a count or a size. Its default of zero stands for none, so a user cannot enter zero.</summary>
+    public static Option<ulong> Limit(string name, string description, string unit, params string[] aliases) =>
+        new(name, aliases)
         {
             Description = description,
-            HelpName = "seconds",
-            DefaultValueFactory = _ => otherwise,
-        };
-        option.Validators.Add(result =>
-        {
-            var text = result.Tokens.Count > 0 ? result.Tokens[0].Value : otherwise.ToString(CultureInfo.InvariantCulture);
-            if (
-                !double.TryParse(text, CultureInfo.InvariantCulture, out var seconds)
-                || (seconds != otherwise && seconds is not (> 0 and < 86_400))
-            )
+            HelpName = unit,
+            CustomParser = result =>
             {
-                result.AddError($"{name} must be between 0 and 86400 seconds, not '{text}'.");
-            }
-        });
-        return option;
-    }
+                var text = result.Tokens[0].Value;
+                var isSize = unit == "size";
+                if (SettingText.Parse(typeof(ulong), text) is ulong limit and > 0 && (isSize || char.IsDigit(text[^1])))
+                {
+                    return limit;
+                }
+
+                var wanted = isSize ? "a size above 0, such as 4096 or 64MiB" : "a whole number above 0";
+                result.AddError($"{name} must be {wanted}, not '{text}'; leave it out for no limit.");
+                return 0;
+            },
+        };
 }

@@ -72,6 +72,9 @@ public class CommandLineTests
     [InlineData("crawl", "http://127.0.0.1/", "--workers", "-1")]
     [InlineData("ls", "--timeout", "soon")]
     [InlineData("ls", "--timeout", "0")]
+    [InlineData("kv", "put", "k", "v", "--ttl", "0")]
+    [InlineData("queue", "sub", "q", "--count", "0")]
+    [InlineData("queue", "pub", "q", "--priority", "high")]
     [InlineData("crawl", "cancel", "all")]
     [InlineData("start", "--meta", "region")]
     public async Task A_value_of_the_wrong_kind(params string[] command) => (await Ww.RunAsync(command)).Refused(2, $"'{command[^1]}'");
