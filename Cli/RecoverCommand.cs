@@ -102,6 +102,11 @@ internal static class RecoverCommand
             Console.WriteLine($"{count} messages of queue '{queue}' are damaged, and will be lost.");
         }
 
+        foreach (var (group, key) in recovery.LostKeys)
+        {
+            Console.WriteLine($"The value of key '{Printable.Of(key)}' in group {group} is damaged, and the key will be lost.");
+        }
+
         if (recovery.Damaged > 0)
         {
             Console.WriteLine($"{recovery.Damaged} entries behind that are damaged, and will be lost.");

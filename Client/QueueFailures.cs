@@ -131,7 +131,7 @@ internal static class QueueFailures
                 FailureReason.Exhausted,
                 $"no room for '{queue}': all queues together are full ({QueueLimits.MessagesMax} messages or "
                     + $"{QueueLimits.PayloadBytesTotalMax >> 30} GiB), or all keys ({QueueLimits.KeyValuesMax} or "
-                    + $"{QueueLimits.KeyValueBytesTotalMax >> 20} MiB); delete some"
+                    + $"{QueueLimits.KeyValueBytesTotalMax >> 20} MiB in memory); delete some"
             ),
             QueueStatus.QueueMessagesFull => Full(queue, "messages", nameof(QueueOptions.MessagesMax), options.MessagesMax),
             QueueStatus.QueueBytesFull => Full(queue, "bytes", nameof(QueueOptions.BytesMax), options.BytesMax),

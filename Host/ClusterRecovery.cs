@@ -63,6 +63,9 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The queues with damaged messages, and their numbers. The new cluster will not have these messages.</summary>
     public IEnumerable<KeyValuePair<string, ulong>> LostMessages => _groups.LostMessages;
 
+    /// <summary>The keys whose values are damaged. The new cluster will not have these keys.</summary>
+    public IEnumerable<(GroupId Group, string Key)> LostKeys => _groups.LostKeys;
+
     /// <summary>Reads a data folder completely. Changes nothing.</summary>
     /// <param name="dataFolder">The data folder of a stopped node.</param>
     /// <param name="identityFile">The file of the node's key; null for the one in the data folder.</param>

@@ -181,10 +181,14 @@ public sealed record WetwareOptions
     public long SnapshotBytesPerSecond { get; init; } = 64 << 20;
 
     /// <summary>
-    /// Bytes of memory for the payloads of queued messages. Others are in files of the data folder, and are read when they are leased.
+    /// Bytes of memory for the payloads of queued messages and the large values of keys. Others are in files of the data folder.
     /// The node uses at most a fifth of its memory for them.
     /// </summary>
-    [Setting("Memory for queued messages. The others are in files of the data folder until they are leased.", Min = "1MiB", Max = "1TiB")]
+    [Setting(
+        "Memory for queued messages and large values of keys. The others are in files of the data folder.",
+        Min = "1MiB",
+        Max = "1TiB"
+    )]
     public long PayloadCacheBytes { get; init; } = 256 << 20;
 
     /// <summary>How long to wait for a proposal before its outcome is reported as unknown.</summary>

@@ -267,7 +267,9 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         Chunk? coldest = null;
         foreach (var chunk in _inMemory)
         {
-            if (!chunk.IsWriting && chunk != kept && chunk != alsoKept && (coldest is null || chunk.LastUse < coldest.LastUse))
+            // Without files, a chunk that is not stored can never leave, and must not keep the others in memory.
+            var canLeave = !chunk.IsWriting && (Files is not null || chunk.IsStored);
+            if (canLeave && chunk != kept && chunk != alsoKept && (coldest is null || chunk.LastUse < coldest.LastUse))
             {
                 coldest = chunk;
             }

@@ -44,21 +44,48 @@ internal static class Compaction
         for (var (start, left) = (0, chunk.Live); left > 0; )
         {
             var (queue, offset, bytes) = state.Payloads.ReadHeader(chunk, start);
-            var owner = state.Queues.FindAny(new QueueId((uint)Math.Abs((long)queue)));
-            var slot = (queue < 0 ? owner?.Backlog?.Blocks.Index : owner?.Index)?.Find(offset) ?? 0;
-            if (slot != 0 && state.Messages.Read(slot).Payload.IsAt(chunk.Number, start))
-            {
-                var payload = state.ReadPayload(slot);
-                left -= bytes;
-                if (isMoved)
-                {
-                    state.MovePayload(slot, payload);
-                }
-            }
-
+            var isLive =
+                queue == LargeValues.Queue
+                    ? ReadValue(state, chunk, start, isMoved)
+                    : ReadMessage(state, chunk, start, queue, offset, isMoved);
+            left -= isLive ? bytes : 0;
             start += bytes;
         }
 
         Core.Invariant.Check(!isMoved || chunk.Live == 0);
+    }
+
+    private static bool ReadMessage(QueueState state, Chunk chunk, int start, int queue, ulong offset, bool isMoved)
+    {
+        var owner = state.Queues.FindAny(new QueueId((uint)Math.Abs((long)queue)));
+        var slot = (queue < 0 ? owner?.Backlog?.Blocks.Index : owner?.Index)?.Find(offset) ?? 0;
+        if (slot == 0 || !state.Messages.Read(slot).Payload.IsAt(chunk.Number, start))
+        {
+            return false;
+        }
+
+        var payload = state.ReadPayload(slot);
+        if (isMoved)
+        {
+            state.MovePayload(slot, payload);
+        }
+
+        return true;
+    }
+
+    private static bool ReadValue(QueueState state, Chunk chunk, int start, bool isMoved)
+    {
+        if (state.Keys.Large.OwnerOf(chunk.Number, start) is not (> 0 and var slot))
+        {
+            return false;
+        }
+
+        var value = state.Keys.ValueOf(slot);
+        if (isMoved)
+        {
+            state.Keys.Move(slot, value);
+        }
+
+        return true;
     }
 }

@@ -68,7 +68,7 @@ internal sealed class FrozenPayloads
 
     /// <summary>The record of a payload. Valid until the next call.</summary>
     /// <exception cref="IOException">It cannot be read, or is damaged.</exception>
-    public ReadOnlySpan<byte> Read(in Message message, int queue, ulong offset)
+    public ReadOnlySpan<byte> Read(scoped in Message message, int queue, ulong offset)
     {
         var place = message.Payload;
         var length = PayloadRecord.Bytes(place.Length);

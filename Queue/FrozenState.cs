@@ -9,8 +9,8 @@ namespace Wetware.Queue;
 /// <param name="Revision">The revision of the last change of a key.</param>
 /// <param name="KeyCount">The number of keys with values.</param>
 /// <param name="Keys">The slots of keys. Those without a revision are free.</param>
-/// <param name="KeyBytes">The keys and their values.</param>
-/// <param name="Payloads">The payloads of the messages.</param>
+/// <param name="KeyBytes">The keys and their small values.</param>
+/// <param name="Payloads">The payloads of the messages, and the large values.</param>
 internal sealed record FrozenState(
     ulong Clock,
     int LastNumber,

@@ -10,11 +10,14 @@ internal sealed class KeyOperations(QueueState state)
     private int _added;
     private uint _account;
 
-    /// <summary>The bytes that the checked operations add.</summary>
+    /// <summary>The bytes that the checked operations add to memory.</summary>
     public long BytesAdded { get; private set; }
 
+    /// <summary>The bytes that they add to the payloads.</summary>
+    public long LargeBytesAdded { get; private set; }
+
     /// <param name="account">The account that gave the command; 0 for the cluster itself.</param>
-    public void Begin(uint account) => (_added, BytesAdded, _account) = (0, 0, account);
+    public void Begin(uint account) => (_added, BytesAdded, LargeBytesAdded, _account) = (0, 0, 0, account);
 
     public QueueStatus CheckExpect(ReadOnlySpan<byte> key, ulong revision)
     {
@@ -50,7 +53,9 @@ internal sealed class KeyOperations(QueueState state)
         }
 
         // The old value is freed only afterwards, so there must be room for both.
-        BytesAdded += key.Length + valueLength;
+        var large = LargeValues.Takes(key, valueLength) ? valueLength : 0;
+        BytesAdded += key.Length + valueLength - large;
+        LargeBytesAdded += large;
         var owner = slot == 0 ? _account : state.Keys[slot].Account;
         return owner != 0 && state.Keys.BytesOf(owner) + BytesAdded > QueueLimits.AccountKeyBytesMax
             ? QueueStatus.AccountFull

@@ -13,6 +13,9 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
     /// </summary>
     private const int PassedMax = QueueLimits.KeyAnswerCountMax - QueueLimits.OperationsMax;
 
+    /// <summary>Values that a list reads from the disk, one by one, so that it delays commands only a little.</summary>
+    private const int ReadsMax = 64;
+
     public void Get(ReadOnlySpan<byte> key)
     {
         var slot = key.Length > QueueLimits.KeyNameBytesMax ? 0 : state.Keys.Find(key);
@@ -31,7 +34,7 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
 
         var isAfter = after.SequenceCompareTo(prefix) >= 0 && !after.IsEmpty;
         var bytesMax = BytesMax(query.Bytes);
-        var (found, bytes, isLast) = (new List<int>(), 0L, true);
+        var (found, bytes, reads, isLast) = (new List<int>(), 0L, 0, true);
         foreach (var slot in state.Keys.From(isAfter ? after : prefix, isAfter))
         {
             ref readonly var record = ref state.Keys[slot];
@@ -46,8 +49,9 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
                 continue;
             }
 
-            bytes += record.Key.Length + record.Value.Length;
-            if (found.Count > 0 && (bytes > bytesMax || found.Count == PassedMax))
+            bytes += record.Key.Length + record.ValueLength;
+            reads += state.Keys.Large.IsOnDisk(record) ? 1 : 0;
+            if (found.Count > 0 && (bytes > bytesMax || reads > ReadsMax || found.Count == PassedMax))
             {
                 isLast = false;
                 break;
@@ -111,7 +115,7 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
             ref readonly var record = ref state.Keys[slots[i]];
             var wire = list[i];
             wire.SetKey(state.KeyBytes.Read(record.Key));
-            wire.SetValue(state.KeyBytes.Read(record.Value));
+            wire.SetValue(state.Keys.ValueOf(slots[i]));
             (wire.Revision, wire.Expires) = (record.Revision, record.Expires);
         }
     }

@@ -4,7 +4,14 @@ namespace Wetware.Queue;
 internal struct KeyRecord
 {
     public Block Key;
+
+    /// <summary>The value, unless it is <see cref="Large"/>.</summary>
     public Block Value;
+
+    /// <summary>Where the value is among the <see cref="LargeValues"/>; empty if it is not there.</summary>
+    public PayloadPlace Large;
+
+    public ulong ValueHash;
 
     /// <summary>The revision of the last change.</summary>
     public ulong Revision;
@@ -20,4 +27,9 @@ internal struct KeyRecord
 
     /// <summary>Who created the key; 0 for the cluster itself.</summary>
     public uint Account;
+
+    public readonly int ValueLength => Value.Length + Large.Length;
+
+    /// <summary>What the store of payloads needs to find and verify a large value.</summary>
+    public readonly Message AsMessage => new() { Payload = Large, PayloadHash = (uint)ValueHash };
 }

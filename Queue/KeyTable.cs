@@ -9,12 +9,16 @@ namespace Wetware.Queue;
 /// of its own. The slot of a key is not replicated state.
 /// Invariant: <see cref="HashSum"/> is the sum of the hashes of all keys.
 /// </summary>
-/// <param name="bytes">Stores the keys and values.</param>
+/// <param name="bytes">Stores the keys and the small values.</param>
+/// <param name="large">Stores the other values.</param>
 /// <param name="changes">Records their changes.</param>
-internal sealed class KeyTable(Arena bytes, ChangeLog changes)
+internal sealed class KeyTable(Arena bytes, LargeValues large, ChangeLog changes)
 {
     /// <summary>Bytes of memory for the record of a key and its place in the order.</summary>
-    public const long OverheadBytes = 104;
+    private const long OverheadBytes = 120;
+
+    /// <summary>Bytes of memory that a large value takes while it is on disk.</summary>
+    private const long LargeOverheadBytes = 40;
 
     private readonly PagedArray<KeyRecord> _slots = new(PagedArray<KeyRecord>.PageLength);
     private readonly byte[] _probe = new byte[QueueLimits.KeyNameBytesMax + 1];
@@ -30,6 +34,8 @@ internal sealed class KeyTable(Arena bytes, ChangeLog changes)
     /// <summary>The recent changes of this replica.</summary>
     public ChangeLog Changes { get; } = changes;
 
+    public LargeValues Large => large;
+
     public int Count { get; private set; }
 
     /// <summary>The revision of the last change.</summary>
@@ -38,6 +44,9 @@ internal sealed class KeyTable(Arena bytes, ChangeLog changes)
     public ulong HashSum { get; private set; }
 
     public long BytesHeld => ((long)_slots.Length * Unsafe.SizeOf<KeyRecord>()) + Changes.BytesHeld;
+
+    /// <summary>About how many bytes of memory the keys need.</summary>
+    public long BytesNeeded => bytes.BytesUsed + (Count * OverheadBytes) + (large.Count * LargeOverheadBytes);
 
     /// <summary>When the next key expires; 0 for never.</summary>
     public ulong NextDue => _byTime is { Count: > 0 } ? _slots[_byTime.Min].Expires : 0;
@@ -51,7 +60,7 @@ internal sealed class KeyTable(Arena bytes, ChangeLog changes)
     /// <summary>The number of keys that an account has created.</summary>
     public int CountOf(uint account) => _byAccount.GetValueOrDefault(account);
 
-    /// <summary>The bytes of these keys and their values.</summary>
+    /// <summary>The bytes of these keys and their values in memory.</summary>
     public long BytesOf(uint account) => _bytesByAccount.GetValueOrDefault(account);
 
     /// <summary>The slot of a key; 0 if it does not exist.</summary>
@@ -59,6 +68,21 @@ internal sealed class KeyTable(Arena bytes, ChangeLog changes)
     {
         Probe(key);
         return ByKey.TryGetValue(0, out var slot) ? slot : 0;
+    }
+
+    /// <summary>The value of a key. Valid until the next change, and until the next value or payload is read.</summary>
+    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    public ReadOnlySpan<byte> ValueOf(int slot) =>
+        _slots[slot].Large.Length > 0 ? large.Read(_slots[slot]) : bytes.Read(_slots[slot].Value);
+
+    /// <summary>Stores a copy of a large value, and frees its old place.</summary>
+    public void Move(int slot, ReadOnlySpan<byte> value)
+    {
+        ref var record = ref _slots.Own(slot);
+        var place = large.Add(record.Revision, value);
+        large.Free(record);
+        record.Large = place;
+        Invariant.Check(large.Claim(slot, record));
     }
 
     /// <summary>The slots from a key on, in order. Valid until the next change or search.</summary>
@@ -95,16 +119,10 @@ internal sealed class KeyTable(Arena bytes, ChangeLog changes)
         }
 
         ref var record = ref _slots.Own(slot);
-        Invariant.Check(record is { Hash: 0, Value.Length: 0 } && record.Revision <= Revision);
-        record.Value = bytes.Store(value);
-        record.Expires = expires;
-        record.Revision = Revision;
-        Seal(ref record);
-        if (expires > 0)
-        {
-            ByTime.Add(slot);
-        }
-
+        Invariant.Check(record is { Hash: 0, ValueLength: 0 } && record.Revision <= Revision);
+        (record.Revision, record.Expires) = (Revision, expires);
+        Store(ref record, key, value);
+        Invariant.Check(Seal(slot, ref record));
         Changes.Add(Revision, key, value, expires, isDeleted: false);
     }
 
@@ -156,14 +174,24 @@ internal sealed class KeyTable(Arena bytes, ChangeLog changes)
 
         var slot = Add(key, account);
         ref var record = ref _slots.Own(slot);
-        (record.Value, record.Revision, record.Expires) = (bytes.Store(value), revision, expires);
-        Seal(ref record);
-        if (expires > 0)
+        (record.Revision, record.Expires) = (revision, expires);
+        Store(ref record, key, value);
+        return Seal(slot, ref record);
+    }
+
+    /// <summary>Adds a key from a snapshot, whose large value stays there.</summary>
+    /// <returns>False if the table contains the key or its value already.</returns>
+    public bool Restore(ReadOnlySpan<byte> key, in KeyRecord saved)
+    {
+        if (Find(key) != 0)
         {
-            ByTime.Add(slot);
+            return false;
         }
 
-        return true;
+        var slot = Add(key, saved.Account);
+        ref var record = ref _slots.Own(slot);
+        record = saved with { Key = record.Key };
+        return Seal(slot, ref record);
     }
 
     /// <summary>Sets the revision from a snapshot. Earlier changes are unknown.</summary>
@@ -234,15 +262,41 @@ internal sealed class KeyTable(Arena bytes, ChangeLog changes)
         HashSum -= record.Hash;
         Charge(record.Account, -record.Key.Length - record.Value.Length);
         bytes.Free(record.Value);
-        (record.Value, record.Hash) = (Block.Empty, 0);
+        if (record.Large.Length > 0)
+        {
+            large.Free(record);
+        }
+
+        (record.Value, record.Large, record.Hash) = (Block.Empty, default, 0);
     }
 
-    private void Seal(ref KeyRecord record)
+    private void Store(ref KeyRecord record, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        var hash = StateHash.Mix(StateHash.Of(bytes.Read(record.Key)), StateHash.Of(bytes.Read(record.Value)));
+        record.ValueHash = StateHash.Of(value);
+        if (LargeValues.Takes(key, value.Length))
+        {
+            record.Large = large.Add(record.Revision, value);
+        }
+        else
+        {
+            record.Value = bytes.Store(value);
+        }
+    }
+
+    /// <summary>Undoes <see cref="Forget"/> for a new value.</summary>
+    /// <returns>False if that belongs to another key.</returns>
+    private bool Seal(int slot, ref KeyRecord record)
+    {
+        var hash = StateHash.Mix(StateHash.Of(bytes.Read(record.Key)), record.ValueHash);
         record.Hash = StateHash.Mix(hash ^ record.Revision, record.Expires ^ ((ulong)record.Account << 32));
         HashSum += record.Hash;
         Charge(record.Account, record.Key.Length + record.Value.Length);
+        if (record.Expires > 0)
+        {
+            ByTime.Add(slot);
+        }
+
+        return record.Large.Length == 0 || large.Claim(slot, record);
     }
 
     private void Charge(uint account, int change)

@@ -28,7 +28,7 @@ internal static class PayloadRecord
 
     /// <summary>Returns the payload of a record that was in a file, after a comparison with its message.</summary>
     /// <exception cref="IOException">The file is damaged.</exception>
-    public static ReadOnlySpan<byte> Open(ReadOnlySpan<byte> record, int queue, ulong offset, in Message message)
+    public static ReadOnlySpan<byte> Open(ReadOnlySpan<byte> record, int queue, ulong offset, scoped in Message message)
     {
         Span<byte> header = stackalloc byte[HeaderBytes];
         WriteHeader(header, queue, offset, message.Payload.Length);
@@ -38,7 +38,11 @@ internal static class PayloadRecord
             && (uint)StateHash.Of(payload) == message.PayloadHash
             && !record[(HeaderBytes + payload.Length)..].ContainsAnyExcept((byte)0)
             ? payload
-            : throw new IOException($"the stored payload of message {offset} in queue {queue} is damaged");
+            : throw new IOException(
+                queue == LargeValues.Queue
+                    ? $"the stored value of a key with revision {offset} is damaged"
+                    : $"the stored payload of message {offset} in queue {queue} is damaged"
+            );
     }
 
     /// <summary>Reads whose payload a record contains, and its length.</summary>

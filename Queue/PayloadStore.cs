@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The payloads of all messages, in chunks that are filled one after another. So the messages of a backlog leave a chunk together. The
-/// place of a payload is not replicated state.
+/// The payloads of all messages and the large values of keys, in chunks that are filled one after another. So the messages of a backlog
+/// leave a chunk together. The place of a payload is not replicated state.
 /// Invariant: a chunk without live records is reused at once, unless a frozen copy can read it.
 /// </summary>
 internal sealed class PayloadStore(PayloadOptions options) : IDisposable
@@ -170,7 +170,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 
     /// <summary>A payload. Valid until the next call of any method.</summary>
     /// <exception cref="IOException">The file with the payload cannot be read.</exception>
-    public ReadOnlySpan<byte> Read(in Message message, int queue, ulong offset)
+    public ReadOnlySpan<byte> Read(scoped in Message message, int queue, ulong offset)
     {
         var place = message.Payload;
         if (place.Length == 0)
@@ -197,7 +197,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 
     /// <summary>Reads and verifies one payload of a stored chunk. Valid until the next call.</summary>
     /// <exception cref="IOException">It is damaged, or cannot be read.</exception>
-    public ReadOnlySpan<byte> ReadRecord(in Message message, int queue, ulong offset)
+    public ReadOnlySpan<byte> ReadRecord(scoped in Message message, int queue, ulong offset)
     {
         var (chunk, bytes) = (_chunks[message.Payload.Chunk], PayloadRecord.Bytes(message.Payload.Length));
         // A read that has failed can still write to its memory.
@@ -208,7 +208,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     }
 
     /// <summary>Like <see cref="Read"/>, for a payload whose neighbours are not needed soon. Its chunk stays on the disk.</summary>
-    public ReadOnlySpan<byte> ReadAlone(in Message message, int queue, ulong offset)
+    public ReadOnlySpan<byte> ReadAlone(scoped in Message message, int queue, ulong offset)
     {
         try
         {

@@ -33,7 +33,7 @@ internal sealed class QueryHandler : IDisposable
                 Scan(state, query.Scan);
                 break;
             case Wire.Query.Which.Queues:
-                Queues(state);
+                Queues(state, query.Account);
                 break;
             case Wire.Query.Which.Lanes:
                 Lanes(state, query.Lanes);
@@ -158,9 +158,11 @@ internal sealed class QueryHandler : IDisposable
         _output.Finish();
     }
 
-    private void Queues(QueueState state)
+    private void Queues(QueueState state, uint account)
     {
-        var list = Begin(state).InitQueues(state.Queues.All.Count);
+        var answer = Begin(state);
+        answer.ValueBytes = (ulong)state.Keys.Large.BytesOf(account);
+        var list = answer.InitQueues(state.Queues.All.Count);
         for (var i = 0; i < state.Queues.All.Count; i++)
         {
             Fill(list[i], state.Queues.All[i]);

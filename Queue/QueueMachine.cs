@@ -68,7 +68,7 @@ public sealed class QueueMachine : IDisposable
     public long ReplyBytes => _sessions.Bytes;
 
     /// <summary>About how many bytes of memory the keys and the index of messages need. Unlike payloads, they cannot be on disk.</summary>
-    public long BytesNeeded => _state.KeyBytes.BytesUsed + (KeyCount * KeyTable.OverheadBytes) + _state.Messages.BytesNeeded;
+    public long BytesNeeded => _state.Keys.BytesNeeded + _state.Messages.BytesNeeded;
 
     /// <summary>The queues that the last command changed. Valid until the next command.</summary>
     public IReadOnlyList<QueueId> Changed => _state.Changed;
@@ -190,16 +190,19 @@ public sealed class QueueMachine : IDisposable
     public QueueUsage? UsageOf(QueueId queue) => _state.Queues.Find(queue) is { } found ? QueueUsage.Of(_state, found) : null;
 
     /// <summary>
-    /// Continues without the messages whose payloads are damaged. Only for the last copy of a state, because it then differs from others.
+    /// Continues without the messages and keys that are damaged. Only for the last copy of a state, because it then differs from others.
     /// </summary>
     /// <param name="replay">Applies the rest of the log to this machine.</param>
+    /// <param name="lostKeys">Receives the removed keys.</param>
     /// <returns>How many messages were removed from which queue.</returns>
     /// <exception cref="IOException">The rest of the log needs a damaged block of a packed queue.</exception>
-    public IReadOnlyDictionary<string, ulong> DropDamaged(Action replay)
+    public IReadOnlyDictionary<string, ulong> DropDamaged(Action replay, ICollection<string> lostKeys)
     {
         ArgumentNullException.ThrowIfNull(replay);
+        ArgumentNullException.ThrowIfNull(lostKeys);
         Salvage.Begin(_state);
         replay();
+        Salvage.DropKeys(_state, lostKeys);
         return Salvage.End(_state, _sessions);
     }
 
@@ -247,7 +250,7 @@ public sealed class QueueMachine : IDisposable
         _commands = new CommandHandler(state, sessions, _reply, _incoming);
     }
 
-    /// <summary>Reads the payloads of all messages, also those that are still in the snapshot.</summary>
+    /// <summary>Reads all payloads and large values, also those that are still in the snapshot.</summary>
     /// <exception cref="IOException">One is damaged, or cannot be read.</exception>
     public void VerifyPayloads() => Compaction.ReadAll(_state, areMoved: false);
 

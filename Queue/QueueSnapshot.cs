@@ -6,13 +6,13 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// Writes the machine's replicated state: first the full chunks of a large state, which are parts of the snapshot, and then all other
-/// payloads as records, queue by queue in the order of their offsets. Then follow the lengths of those chunks, clock, queues with their
-/// keys and messages, keys with values, sessions with their replies, the position where these fields start, and their checksum. So a
-/// machine can be loaded without its payloads.
+/// payloads as records, queue by queue in the order of their offsets, and the other large values. Then follow the lengths of those
+/// chunks, clock, queues with their keys and messages, keys with values, sessions with their replies, the position where these fields
+/// start, and their checksum. So a machine can be loaded without its payloads.
 /// </summary>
 internal static class QueueSnapshot
 {
-    public const uint Magic = 0x3651_5757; // "WWQ6"
+    public const uint Magic = 0x3751_5757; // "WWQ7"
     public const int Format = (int)(Magic >> 24) - '0';
     public const int QueueBytesMin = 80;
     public const int SpanBytes = 24;
@@ -21,6 +21,10 @@ internal static class QueueSnapshot
     public const int KeySets = 2;
 
     public const int KeyBytesMin = 25;
+
+    /// <summary>Bytes that say where a large value is: its chunk, start and hash.</summary>
+    private const int LargeValueBytes = 16;
+
     public const int SessionBytesMin = 16 + (12 * QueueLimits.SessionWindow);
 
     public static void Save(LogIndex applied, FrozenState state, FrozenSessions sessions, ulong digest, IBufferWriter<byte> output)
@@ -48,7 +52,7 @@ internal static class QueueSnapshot
             SaveQueue(ref writer, state, queue, chunks);
         }
 
-        SaveKeys(ref writer, state);
+        SaveKeys(ref writer, state, chunks);
         SaveSessions(ref writer, sessions);
         writer.UInt64((ulong)start);
         writer.Seal();
@@ -61,7 +65,8 @@ internal static class QueueSnapshot
             state.Payloads.BytesStored
             + state.KeyBytes.BytesUsed
             + ((long)state.Messages.Count * SavedMessageFormat.BytesUsual)
-            + ((long)state.Keys.Count * KeyBytesMin);
+            + ((long)state.Keys.Count * (KeyBytesMin + sizeof(uint)))
+            + ((long)state.Keys.Large.Count * LargeValueBytes);
         foreach (var queue in state.Queues.All)
         {
             bytes += QueueBytesMin + (16L * (queue.Keys?.Count ?? 0)) + (LaneSnapshot.LaneBytesMin * (queue.Lanes?.All.Count ?? 0));
@@ -85,6 +90,17 @@ internal static class QueueSnapshot
                     writer.Unchecked(record);
                     written += record.Length;
                 }
+            }
+        }
+
+        for (var slot = 1; slot < state.Keys.Length; slot++)
+        {
+            ref readonly var key = ref state.Keys[slot];
+            if (Locate(key.Large, chunks) is { Chunk: 0, Length: > 0 })
+            {
+                var record = state.Payloads.Read(key.AsMessage, LargeValues.Queue, key.Revision);
+                writer.Unchecked(record);
+                written += record.Length;
             }
         }
 
@@ -148,7 +164,7 @@ internal static class QueueSnapshot
         }
     }
 
-    private static void SaveKeys(ref SnapshotWriter writer, FrozenState state)
+    private static void SaveKeys(ref SnapshotWriter writer, FrozenState state, int[] chunks)
     {
         writer.UInt64(state.Revision);
         writer.UInt32((uint)state.KeyCount);
@@ -162,6 +178,13 @@ internal static class QueueSnapshot
                 writer.UInt64(record.Revision);
                 writer.UInt64(record.Expires);
                 writer.UInt32(record.Account);
+                writer.UInt32((uint)record.Large.Length);
+                if (Locate(record.Large, chunks) is { Length: > 0 } place)
+                {
+                    writer.UInt32(place.Chunk);
+                    writer.UInt32(place.Start);
+                    writer.UInt64(record.ValueHash);
+                }
             }
         }
     }

@@ -19,10 +19,13 @@ internal sealed partial class QueueState
     private ulong _queueHash;
 
     /// <param name="payloads">Where the payloads of messages are stored.</param>
-    public QueueState(PayloadOptions payloads) =>
-        (Timers, Payloads, Keys) = (new TimerHeap(Messages), new PayloadStore(payloads), new KeyTable(KeyBytes, new(payloads)));
+    public QueueState(PayloadOptions payloads)
+    {
+        (Timers, Payloads) = (new TimerHeap(Messages), new PayloadStore(payloads));
+        Keys = new KeyTable(KeyBytes, new LargeValues(Payloads), new ChangeLog(payloads));
+    }
 
-    /// <summary>The keys and their values, which are in memory.</summary>
+    /// <summary>The keys and their small values, which are in memory.</summary>
     public Arena KeyBytes { get; } = new();
 
     public TimerHeap Timers { get; }

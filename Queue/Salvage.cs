@@ -30,6 +30,30 @@ internal static class Salvage
                 // It is lost.
             }
         }
+
+        foreach (var slot in UnreadableKeys(state))
+        {
+            var record = state.Keys[slot];
+            try
+            {
+                state.Keys.Move(slot, state.Payloads.ReadRecord(record.AsMessage, LargeValues.Queue, record.Revision));
+            }
+            catch (IOException)
+            {
+                // It is lost, unless the rest of the log has a newer value.
+            }
+        }
+    }
+
+    /// <summary>Deletes the keys whose values are lost. Must be followed by <see cref="End"/>.</summary>
+    public static void DropKeys(QueueState state, ICollection<string> lost)
+    {
+        foreach (var slot in UnreadableKeys(state))
+        {
+            var key = state.KeyBytes.Read(state.Keys[slot].Key).ToArray();
+            Invariant.Check(state.Keys.Delete(key));
+            lost.Add(System.Text.Encoding.UTF8.GetString(key));
+        }
     }
 
     /// <summary>Removes the lost messages. Returns their number for each queue that had some.</summary>
@@ -69,6 +93,13 @@ internal static class Salvage
         state.Seal();
         return counts;
     }
+
+    private static List<int> UnreadableKeys(QueueState state) =>
+        [
+            .. state
+                .Keys.From([], isAfter: false)
+                .Where(slot => state.Keys[slot].Large is { Length: > 0 } place && state.Payloads.Chunks[place.Chunk].IsUnreadable),
+        ];
 
     private static List<int> Unreadable(QueueState state, OffsetIndex? index)
     {

@@ -22,6 +22,8 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
     /// <summary>The digit of the magic number. The older formats are still read, so that older data folders stay usable.</summary>
     private int _format;
 
+    private bool HasLargeValues => _format >= 7;
+
     private bool HasChunks => _format >= 6;
 
     private bool HasRetention => _format >= 5;
@@ -212,10 +214,35 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
                 key.Length > 0 && revision > 0 && revision <= last && (expires == 0 || expires > state.Clock),
                 "the snapshot contains a key in an impossible state"
             );
-            SnapshotReader.Require(state.Keys.Restore(key, value, revision, expires, account), "the snapshot contains a key twice");
+            var isNew =
+                HasLargeValues && _reader.UInt32() is > 0 and var length
+                    ? LoadLarge(
+                        key,
+                        value,
+                        length,
+                        new KeyRecord
+                        {
+                            Revision = revision,
+                            Expires = expires,
+                            Account = account,
+                        }
+                    )
+                    : state.Keys.Restore(key, value, revision, expires, account);
+            SnapshotReader.Require(isNew, "the snapshot contains a key or its value twice");
         }
 
         state.Keys.RestoreRevision(last);
+    }
+
+    private bool LoadLarge(byte[] key, byte[] small, uint length, KeyRecord saved)
+    {
+        SnapshotReader.Require(
+            small.Length == 0 && length <= QueueLimits.ValueBytesMax && LargeValues.Takes(key, (int)length),
+            "the snapshot contains a key in an impossible state"
+        );
+        saved.Large = _payloads.Add(new RecordPlace(_reader.UInt32(), _reader.UInt32(), length), hasHeaders: false);
+        saved.ValueHash = _reader.UInt64();
+        return state.Keys.Restore(key, saved);
     }
 
     private void LoadSessions(ulong clock)

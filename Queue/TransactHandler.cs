@@ -73,7 +73,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         }
 
         failed = 0;
-        return _transaction.CheckRoom(_keys.BytesAdded);
+        return _transaction.CheckRoom(_keys.BytesAdded, _keys.LargeBytesAdded);
     }
 
     private QueueStatus Check(in OperationReader operation) =>

@@ -393,6 +393,9 @@ struct Query {
     transfer @20 :Transfer;
     # Reads a part of a queue. The answer has one entry, with the fields as its headers.
   }
+
+  account @21 :UInt32;
+  # For `queues`: the account whose large values are counted.
 }
 
 struct KeyValue {
@@ -434,6 +437,9 @@ struct Answer {
     }
     lanes @11 :Lanes;
   }
+
+  valueBytes @12 :UInt64;
+  # For `queues`: the large values of the keys that the account has created. Only nodes get it.
 
   struct Entry {
     offset @0 :UInt64;

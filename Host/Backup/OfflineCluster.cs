@@ -25,6 +25,9 @@ internal sealed class OfflineCluster : IDisposable
 
     public IEnumerable<KeyValuePair<string, ulong>> LostMessages => _groups.Values.SelectMany(static group => group.Lost);
 
+    public IEnumerable<(GroupId Group, string Key)> LostKeys =>
+        _groups.SelectMany(static group => group.Value.LostKeys.Select(key => (group.Key, key)));
+
     public int Count => _groups.Count + Missing.Count;
 
     public OfflineGroup First => _groups[GroupInfo.First];

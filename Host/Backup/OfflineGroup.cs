@@ -28,6 +28,9 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     /// <summary>The messages of each queue that were removed, because they are damaged.</summary>
     public IReadOnlyDictionary<string, ulong> Lost { get; private set; } = new Dictionary<string, ulong>(StringComparer.Ordinal);
 
+    /// <summary>The keys that were removed, because their values are damaged.</summary>
+    public List<string> LostKeys { get; } = [];
+
     public Term Term { get; private set; }
 
     public static OfflineGroup Load(SnapshotReader snapshot, PayloadOptions payloads)
@@ -44,7 +47,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     {
         Invariant.Check(stored.LatestSnapshot is not null);
         var (group, members) = (Load(log.Snapshots.Open(stored.Id, stored.LatestSnapshot), payloads), MembersOf(stored.LatestSnapshot));
-        group.Lost = group.Machine.Current.DropDamaged(() => group.Replay(stored, members));
+        group.Lost = group.Machine.Current.DropDamaged(() => group.Replay(stored, members), group.LostKeys);
         group.Voters = members.ConfState.Voters;
         return group;
     }

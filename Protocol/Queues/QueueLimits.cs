@@ -41,8 +41,13 @@ public static class QueueLimits
     /// </summary>
     public const int InlineBytesMax = 256 << 10;
 
-    /// <summary>Bytes of the value of a key, which is in memory. Larger values are rejected.</summary>
+    /// <summary>Bytes of the value of a key, so that nodes can remember many changes for watchers. Larger values are rejected.</summary>
     public const int ValueBytesMax = 256 << 10;
+
+    /// <summary>
+    /// Bytes of a value that stays in memory, so that a million of them fit there. A larger one is stored like a payload.
+    /// </summary>
+    internal const int SmallValueBytesMax = 512;
 
     /// <summary>Bytes of a dedupe key, which is enough for the crawler's longest URL. Longer keys are rejected as malformed.</summary>
     public const int KeyBytesMax = 8192;
@@ -54,13 +59,13 @@ public static class QueueLimits
     public const int MessagesMax = 32 << 20;
 
     /// <summary>
-    /// Payload bytes of all queues, which are on disk. When this is reached, enqueueing fails until messages are removed. Usually a disk is
-    /// full before.
+    /// Bytes of all payloads and large values, which are on disk. When this is reached, enqueueing and putting fail until some are removed.
+    /// Usually a disk is full before.
     /// </summary>
     public const long PayloadBytesTotalMax = 1L << 40;
 
     /// <summary>
-    /// Bytes of all keys and their values, which are in memory. When this is reached, values are rejected until others are deleted.
+    /// Bytes of all keys and their small values, which are in memory. When this is reached, puts are rejected until keys are deleted.
     /// </summary>
     public const long KeyValueBytesTotalMax = 1L << 30;
 
@@ -85,7 +90,7 @@ public static class QueueLimits
     public const int AccountKeysMax = KeyValuesMax / 4 * 3;
 
     /// <summary>
-    /// Bytes of the keys that one account has created, with their values, so that others have room. Then puts are refused.
+    /// Bytes of the keys that one account has created, with their small values, so that others have room. Then puts are refused.
     /// </summary>
     public const long AccountKeyBytesMax = KeyValueBytesTotalMax / 4 * 3;
 

@@ -16,6 +16,9 @@ internal sealed class Clients(Ledger ledger, Gaps gaps, Func<string[]> addresses
     /// <summary>The pause between two writes of a client. This is not a benchmark.</summary>
     private const int PauseMillisecondsMax = 20;
 
+    /// <summary>Keys of a client: enough that most values stay unchanged while a machine restarts.</summary>
+    private const int CountersMax = 200;
+
     /// <summary>The timeouts of calls. The first one is shorter than an election.</summary>
     private static readonly TimeSpan[] s_patience = [TimeSpan.FromSeconds(0.3), TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(20)];
 
@@ -74,6 +77,47 @@ internal sealed class Clients(Ledger ledger, Gaps gaps, Func<string[]> addresses
                 // Without a quorum, no message is leased.
             }
         }
+    }
+
+    /// <summary>Counts in large values. A read must return a whole value, and no older one than was read or written before.</summary>
+    public async Task CountAsync(GroupId group, Prng random, CancellationToken end)
+    {
+        var client = await ConnectAsync(end).ConfigureAwait(false);
+        await using var closing = client.ConfigureAwait(false);
+        var (keys, known) = (client.Session.Keys.In(group), new ulong[CountersMax]);
+        while (!end.IsCancellationRequested)
+        {
+            var key = (int)random.Below(CountersMax);
+            await Deadline
+                .CallAsync($"counting in key {key}", DrawPatience(ref random), token => AddAsync(key, token), end)
+                .ConfigureAwait(false);
+            await Task.Delay(5 * (int)random.Below(PauseMillisecondsMax), CancellationToken.None).ConfigureAwait(false);
+        }
+
+        async Task AddAsync(int key, CancellationToken token)
+        {
+            var name = string.Create(CultureInfo.InvariantCulture, $"counter/{key}");
+            var found = await keys.GetAsync(name, token).ConfigureAwait(false);
+            var count = found is { Value.Length: >= sizeof(ulong) } some ? BitConverter.ToUInt64(some.Value.Span) : 0;
+            // A write of unknown outcome can have added one.
+            if (count - known[key] > 1 || (found is { } whole && !whole.Value.Span.SequenceEqual(ValueOf(key, count))))
+            {
+                throw new ProcessFailure($"key {key} of group {group} has count {count} after {known[key]}, or wrong bytes");
+            }
+
+            known[key] = count;
+            var options = new PutOptions { ExpectedRevision = found?.Revision ?? 0 };
+            await keys.PutAsync(name, ValueOf(key, count + 1), options, token).ConfigureAwait(false);
+            known[key]++;
+        }
+    }
+
+    private static byte[] ValueOf(int key, ulong count)
+    {
+        var value = new byte[1000];
+        new Prng((count * CountersMax) + (ulong)key).Fill(value);
+        BitConverter.TryWriteBytes(value, count);
+        return value;
     }
 
     private async Task SettleAsync(

@@ -44,6 +44,7 @@ internal sealed class Load(Cluster cluster, Prng random)
             operations,
             .. Enumerable.Range(0, Publishers).Select(i => Later(draws => clients.PublishAsync(i, draws, end.Token))),
             .. Enumerable.Range(0, Consumers).Select(_ => Later(draws => clients.ConsumeAsync(draws, end.Token))),
+            Later(draws => clients.CountAsync(new((ulong)Groups), draws, end.Token)),
         ];
         // Clients end only when they are told to, or when they find a fault.
         var first = await Task.WhenAny(all).ConfigureAwait(false);

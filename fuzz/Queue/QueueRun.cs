@@ -70,7 +70,7 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
             Replace((int)_prng.Below(3), (int)_prng.Below(3));
         }
 
-        return Disagreement() ?? Imbalance();
+        return Disagreement() ?? OtherValue() ?? Imbalance();
     }
 
     private string? Disagreement()
@@ -162,6 +162,11 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
 
     private QueueOperation Operation()
     {
+        if (_prng.Chance(0.15))
+        {
+            return OnKey();
+        }
+
         if (_leases.Count == 0 || _prng.Chance(0.5))
         {
             var queue = AnyQueue();
@@ -187,6 +192,32 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
             4 => QueueOperation.Extend(leased, token, (uint)_prng.Below(3000)),
             _ => _prng.Chance(0.5) ? QueueOperation.Revive(leased, token.Offset) : QueueOperation.Drop(leased, token.Offset),
         };
+    }
+
+    private QueueOperation OnKey()
+    {
+        var (key, value) = (BitConverter.GetBytes(_prng.Below(30)), new byte[_prng.Between(0, 3 * QueueLimits.SmallValueBytesMax)]);
+        _prng.Fill(value);
+        return _prng.Below(8) switch
+        {
+            0 => QueueOperation.Expect(key, 0),
+            1 => QueueOperation.Delete(key),
+            _ => QueueOperation.Put(key, value, _prng.Chance(0.2) ? _prng.Below(5000) : 0),
+        };
+    }
+
+    /// <summary>The digest has only the hashes of large values, so the values are compared too.</summary>
+    private string? OtherValue()
+    {
+        var query = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(QueueQuery.Get(BitConverter.GetBytes(_prng.Below(30))), query);
+        for (var i = 0; i < _replicas.Length; i++)
+        {
+            _replies[i].ResetWrittenCount();
+            _replicas[i].Query(query.WrittenSpan, _replies[i]);
+        }
+
+        return Disagreement();
     }
 
     private byte[] Encode(QueueCommand command, out bool isDamaged)

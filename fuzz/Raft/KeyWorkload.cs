@@ -48,10 +48,10 @@ internal sealed class KeyWorkload(IScript<KeyValueCall> script) : IWorkload
                 QueueCodec.Encode(QueueQuery.Get(key), bytes);
                 break;
             case KeyValueVerb.Put:
-                Encode(bytes, QueueOperation.Put(key, Encoding.UTF8.GetBytes(call.Argument)));
+                Encode(bytes, QueueOperation.Put(key, Stored(call.Argument)));
                 break;
             default:
-                Encode(bytes, QueueOperation.Expect(key, revision), QueueOperation.Put(key, Encoding.UTF8.GetBytes(call.Swap)));
+                Encode(bytes, QueueOperation.Expect(key, revision), QueueOperation.Put(key, Stored(call.Swap)));
                 break;
         }
 
@@ -99,7 +99,7 @@ internal sealed class KeyWorkload(IScript<KeyValueCall> script) : IWorkload
         if (call.Verb == KeyValueVerb.Get)
         {
             var keys = QueueCodec.DecodeAnswer(reply.ToArray()).Keys;
-            return KeyValueCall.Get(call.Key, keys.Count == 0 ? "" : Encoding.UTF8.GetString(keys[0].Value.Span));
+            return KeyValueCall.Get(call.Key, keys.Count == 0 ? "" : Encoding.UTF8.GetString(keys[0].Value.Span).TrimStart());
         }
 
         var status = QueueCodec.DecodeReply(reply.ToArray()).Status;
@@ -112,6 +112,10 @@ internal sealed class KeyWorkload(IScript<KeyValueCall> script) : IWorkload
         Invariant.Check(status is QueueStatus.Ok or QueueStatus.KeyChanged);
         return KeyValueCall.CompareAndSwap(call.Key, call.Argument, call.Swap, status == QueueStatus.Ok);
     }
+
+    /// <summary>A fifth of the values are large, and so go through files.</summary>
+    private static byte[] Stored(string value) =>
+        Encoding.UTF8.GetBytes(value[^1] is '3' or '8' ? value.PadLeft(QueueLimits.SmallValueBytesMax + 1) : value);
 
     private static void Encode(ArrayBufferWriter<byte> bytes, params QueueOperation[] operations) =>
         QueueCodec.Encode(QueueCommand.Transact(operations), session: 0, sequence: 0, bytes);

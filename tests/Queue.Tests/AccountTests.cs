@@ -70,11 +70,13 @@ public sealed class AccountTests : IDisposable
 
         Assert.Equal(QueueStatus.AccountFull, Store(Greedy, "one more"));
         Assert.Equal(QueueStatus.Ok, Store(Modest, "modest"));
-        _queue.Do(QueueCommand.Transact(QueueOperation.Delete("1"u8.ToArray())));
+        Assert.Equal(QueueStatus.Ok, Do(Greedy, QueueCommand.Transact(QueueOperation.Put("large"u8.ToArray(), value))).Status);
+        _queue.Do(QueueCommand.Transact(QueueOperation.Delete("ww/1"u8.ToArray())));
         Assert.Equal(QueueStatus.Ok, Store(Greedy, "one more"));
 
+        // Only the values of reserved keys stay in memory at any size, so they reach the limit fastest.
         QueueStatus Store(uint account, string key) =>
-            Do(account, QueueCommand.Transact(QueueOperation.Put(Encoding.UTF8.GetBytes(key), value))).Status;
+            Do(account, QueueCommand.Transact(QueueOperation.Put(Encoding.UTF8.GetBytes("ww/" + key), value))).Status;
     }
 
     [Fact]

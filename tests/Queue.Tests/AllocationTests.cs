@@ -8,6 +8,30 @@ namespace Wetware.Queue.Tests;
 public class AllocationTests
 {
     [Theory]
+    [InlineData(256)]
+    [InlineData(1000)]
+    public void A_put_allocates_nothing(int valueBytes)
+    {
+        // The history of changes and the chunks are small, so that they are in their steady state soon.
+        using var machine = new QueueMachine(PayloadOptions.InMemory with { HistoryBytes = 0, ChunkBytes = 1 << 16 });
+        var (reply, least) = (new ArrayBufferWriter<byte>(1 << 16), long.MaxValue);
+        var put = Replica.Encode(QueueCommand.Transact(QueueOperation.Put("key"u8.ToArray(), new byte[valueBytes])));
+        for (var part = 0; part < 6; part++)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            for (var i = 0; i < 2000; i++)
+            {
+                reply.ResetWrittenCount();
+                machine.Apply(machine.Applied.Next, 2, put, reply);
+            }
+
+            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+        }
+
+        Assert.Equal((0, 12_000UL), (least, machine.Revision));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Enqueue_lease_and_ack_allocate_nothing(bool inSession)

@@ -54,6 +54,25 @@ public class OldFormatTests
         Assert.Equal([7UL, 4UL, 5UL], replica.Lease(jobs, 3).Select(message => message.Token.Offset));
     }
 
+    [Fact]
+    public void Large_values_of_the_sixth_format_leave_memory_and_keep_the_digest()
+    {
+        using var stream = typeof(OldFormatTests).Assembly.GetManifestResourceStream("sixth-format")!;
+        var bytes = new byte[stream.Length];
+        stream.ReadExactly(bytes);
+        var replica = new Replica();
+        replica.Machine.Restore(new BytesInMemory(bytes));
+        for (var round = 0; round < 2; round++, replica.Reincarnate())
+        {
+            Assert.Equal(7_771_042_594_617_441_772UL, replica.Machine.Digest);
+            Assert.Equal(1300UL, replica.Ask(QueueQuery.Queues).ValueBytes);
+            Assert.Equal(
+                [new('a', 600), new('b', 5), new string('c', 700)],
+                replica.Ask(QueueQuery.List(default)).Keys.Select(static key => ModelKeys.Text(key.Value))
+            );
+        }
+    }
+
     private static byte[] Snapshot(params string[] queues)
     {
         using var stream = new MemoryStream();

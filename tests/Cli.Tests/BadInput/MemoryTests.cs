@@ -72,7 +72,7 @@ public sealed class MemoryTests
         await small.StartAsync();
         await Patience.Until(small.StatusAsync, static status => status is { IsReady: true }, "a member");
         await using var client = await WetwareClient.ConnectAsync([large.Address], WetwareClientOptions.Default, Limit);
-        var refused = await FillAsync(client.Session.Keys);
+        var refused = await FillAsync(client.Session.Queues);
         Assert.Contains("another member has no more memory", refused.Message, StringComparison.Ordinal);
         Assert.Equal(0, await small.StopAsync());
     }
@@ -107,7 +107,7 @@ public sealed class MemoryTests
         await node.StartAsync();
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
         var keys = client.Session.Keys;
-        var refused = await FillAsync(keys);
+        var refused = await FillAsync(client.Session.Queues);
         Assert.Equal(FailureReason.Exhausted, refused.Reason);
         Assert.Contains("a quarter of its memory", (await node.StatusAsync())!.Note, StringComparison.Ordinal);
 
@@ -118,18 +118,21 @@ public sealed class MemoryTests
             await Patience.For(Task.WhenAny(Task.WhenAll(lists[..20]), greedy.Closed), "some answers");
         }
 
-        await keys.DeleteAsync("0", cancellationToken: Limit);
+        await Batch(0).Aggregate(client.Session.Queues.Transaction(), static (all, key) => all.Delete(key)).CommitAsync(Limit);
         await keys.PutAsync("small", new byte[1], cancellationToken: Limit);
         Assert.Equal(0, await node.StopAsync());
     }
 
-    private static Task<WetwareException> FillAsync(KeyClient keys) =>
+    /// <summary>Long keys, which take 250 KB together with small values.</summary>
+    private static IEnumerable<string> Batch(int number) => Enumerable.Range(0, 150).Select(i => $"{number}/{i}".PadRight(1000));
+
+    private static Task<WetwareException> FillAsync(QueueClient queues) =>
         Assert.ThrowsAnyAsync<WetwareException>(async () =>
         {
-            var value = new byte[250_000];
+            var value = new byte[500];
             for (var i = 0; i < 2_000; i++)
             {
-                await keys.PutAsync($"{i}", value, cancellationToken: Limit);
+                await Batch(i).Aggregate(queues.Transaction(), (all, key) => all.Put(key, value)).CommitAsync(Limit);
             }
         });
 }

@@ -103,14 +103,17 @@ public sealed class ReplayTests : IMessageCarrier
         const int keys = 1200;
         for (var i = 0; i < keys; i++)
         {
-            yield return Encode(QueueCommand.Transact(QueueOperation.Put(BitConverter.GetBytes(i), new byte[100_000])));
+            yield return Encode(QueueCommand.Transact(QueueOperation.Put(Key(i), new byte[100_000])));
         }
 
         // One value stays in each chunk, because empty chunks are released at once.
         foreach (var i in Enumerable.Range(0, keys).Where(i => i % 8 != 0))
         {
-            yield return Encode(QueueCommand.Transact(QueueOperation.Delete(BitConverter.GetBytes(i))));
+            yield return Encode(QueueCommand.Transact(QueueOperation.Delete(Key(i))));
         }
+
+        // The values of reserved keys stay in memory at any size.
+        static byte[] Key(int number) => [.. QueueLimits.ReservedNames, .. BitConverter.GetBytes(number)];
     }
 
     private static byte[] Encode(QueueCommand command)

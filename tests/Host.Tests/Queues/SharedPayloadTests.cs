@@ -15,6 +15,8 @@ namespace Wetware.Host.Tests.Queues;
 /// <summary>A machine whose snapshots refer to files on a disk that loses power is compared with one in memory.</summary>
 public sealed class SharedPayloadTests : IDisposable
 {
+    private const int Keys = 40;
+
     private static readonly GroupId s_group = new(1);
 
     private readonly QueueMachine _model = new();
@@ -67,6 +69,7 @@ public sealed class SharedPayloadTests : IDisposable
         _disk.CrashAtStep = -1;
         Do(QueueCommand.DeleteQueue(new(1)));
         Do(QueueCommand.DeleteQueue(new(2)));
+        Do(QueueCommand.Transact([.. Enumerable.Range(0, Keys).Select(static key => QueueOperation.Delete(BitConverter.GetBytes(key)))]));
         Store(meanwhile: 0);
         Assert.Empty(Parts);
     }
@@ -163,6 +166,11 @@ public sealed class SharedPayloadTests : IDisposable
     {
         for (var step = 0; step < steps; step++)
         {
+            if (_random.Chance(0.3))
+            {
+                UseKey();
+            }
+
             var queue = new QueueId((uint)_random.Between(1, 2));
             if (_random.Chance(publishing))
             {
@@ -180,6 +188,18 @@ public sealed class SharedPayloadTests : IDisposable
             var done = Do(QueueCommand.Lease(queue, 5, 200)).Messages.Where(_ => _random.Chance(0.7));
             Do(QueueCommand.Transact([.. done.Select(message => QueueOperation.Ack(queue, message.Token))]));
         }
+    }
+
+    private void UseKey()
+    {
+        var (key, value) = (BitConverter.GetBytes(_random.Between(0, Keys - 1)), new byte[_random.Between(400, 1200)]);
+        var (query, expected, actual) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        QueueCodec.Encode(QueueQuery.Get(key), query);
+        _model.Query(query.WrittenSpan, expected);
+        _machine.Query(query.WrittenSpan, actual);
+        Assert.Equal(expected.WrittenSpan, actual.WrittenSpan);
+        _random.Fill(value);
+        Do(QueueCommand.Transact(_random.Chance(0.2) ? QueueOperation.Delete(key) : QueueOperation.Put(key, value)));
     }
 
     private void Store(int meanwhile)

@@ -7,6 +7,7 @@ namespace Wetware.Host.Tests.Stories;
 public sealed class LargeStateTests : IDisposable
 {
     private const int Messages = 350;
+    private const int Keys = 30;
 
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-test-").FullName;
@@ -22,6 +23,7 @@ public sealed class LargeStateTests : IDisposable
         await using var first = await WetwareNode.StartAsync(options, cancellationToken: Limit);
         var queue = await first.Session.Queues.OpenAsync("jobs", cancellationToken: Limit);
         await Task.WhenAll(Enumerable.Range(0, Messages).Select(i => queue.PublishAsync(Payload(i), default, Limit).AsTask()));
+        await PutAllAsync(first);
         await BackUpAsync(first, backup);
         Assert.Empty(Verifier.Verify(backup).Problems);
 
@@ -29,6 +31,7 @@ public sealed class LargeStateTests : IDisposable
         await using (var second = await WetwareNode.StartAsync(joining, cancellationToken: Limit))
         {
             await RequireAllAsync(second);
+            Assert.Equal(Keys, await CountKeysAsync(second));
             File.WriteAllText(Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Order().ElementAt(9), "damage");
             await Assert.ThrowsAnyAsync<WetwareException>(() => BackUpAsync(first, backup));
             await Assert.ThrowsAsync<RestartException>(() => first.Completion.WaitAsync(s_patience, Limit));
@@ -47,6 +50,7 @@ public sealed class LargeStateTests : IDisposable
 
         await using var recovered = await WetwareNode.StartAsync(options, cancellationToken: Limit);
         await RequireAllAsync(recovered);
+        Assert.Equal(Keys, await CountKeysAsync(recovered));
     }
 
     [Fact]
@@ -91,7 +95,7 @@ public sealed class LargeStateTests : IDisposable
     }
 
     [Fact]
-    public async Task Its_last_copy_is_recovered_without_the_damaged_messages()
+    public async Task Its_last_copy_is_recovered_without_the_damaged_messages_and_keys()
     {
         var options = Options("only");
         await using (var node = await WetwareNode.StartAsync(options, cancellationToken: Limit))
@@ -99,6 +103,7 @@ public sealed class LargeStateTests : IDisposable
             await node.Session.Queues.OpenAsync("dead", cancellationToken: Limit);
             var queue = await node.Session.Queues.OpenAsync("jobs", new() { AttemptsMax = 1, DeadLetters = "dead" }, Limit);
             await Task.WhenAll(Enumerable.Range(0, Messages).Select(i => queue.PublishAsync(Payload(i), default, Limit).AsTask()));
+            await PutAllAsync(node);
             (await node.Session.OpenBackupAsync(cancellationToken: Limit)).Dispose();
             // Only the log has these commands, and they need the damaged messages.
             await foreach (var lease in queue.ConsumeAsync(cancellationToken: Limit).Take(20))
@@ -108,7 +113,7 @@ public sealed class LargeStateTests : IDisposable
         }
 
         var parts = Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Order(StringComparer.Ordinal).ToArray();
-        foreach (var part in new[] { parts[0], parts[30] })
+        foreach (var part in new[] { parts[0], parts[30], parts[^2] })
         {
             using var file = File.OpenHandle(part, access: FileAccess.Write);
             RandomAccess.Write(file, "damage"u8, 1000);
@@ -117,10 +122,12 @@ public sealed class LargeStateTests : IDisposable
         using (var recovery = ClusterRecovery.Open(options.DataFolder, null, options.Namespace))
         {
             Assert.Equal([new("dead", 1), new("jobs", 1)], recovery.LostMessages);
+            Assert.Equal(1UL, Assert.Single(recovery.LostKeys).Group.Value);
             recovery.Run();
         }
 
         await using var recovered = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        Assert.Equal(Keys - 1, await CountKeysAsync(recovered));
         Assert.Equal(Messages - 2, (await ReadAsync(recovered, "dead")).Union(await ReadAsync(recovered, "jobs")).Count());
     }
 
@@ -130,6 +137,17 @@ public sealed class LargeStateTests : IDisposable
         new Prng((ulong)number).Fill(payload.AsSpan(^1000));
         BitConverter.TryWriteBytes(payload, number);
         return payload;
+    }
+
+    private static Task<ulong[]> PutAllAsync(WetwareNode node) =>
+        Task.WhenAll(Enumerable.Range(0, Keys).Select(i => node.Session.Keys.PutAsync($"{i}", Payload(i), default, Limit)));
+
+    private static async Task<int> CountKeysAsync(WetwareNode node)
+    {
+        await node.WhenReadyAsync(Limit).WaitAsync(s_patience, Limit);
+        var keys = await node.Session.Keys.ListAsync("", Limit).ToListAsync(Limit);
+        Assert.All(keys, static key => Assert.True(key.Value.Span.SequenceEqual(Payload(int.Parse(key.Key, provider: null)))));
+        return keys.Count;
     }
 
     private static async Task BackUpAsync(WetwareNode node, string path)

@@ -115,9 +115,11 @@ internal sealed record OnKey(OperationKind Kind, string Key, int Length, int Tim
     public override QueueOperation Operation(QueueWorld world)
     {
         var key = System.Text.Encoding.UTF8.GetBytes(Key);
+        var value = new byte[Length];
+        value.AsSpan().Fill((byte)(Length + world.Model.Keys.Changes.Count));
         return Kind switch
         {
-            OperationKind.Put => QueueOperation.Put(key, new byte[Length], (ulong)TimeToLive),
+            OperationKind.Put => QueueOperation.Put(key, value, (ulong)TimeToLive),
             OperationKind.Delete => QueueOperation.Delete(key),
             // A wrong revision is the next or the previous one.
             _ => QueueOperation.Expect(key, world.Model.Keys.RevisionOf(Key) ^ (IsWrong ? 1UL : 0)),

@@ -73,7 +73,8 @@ internal sealed class QueuePrograms(Func<Model> model) : ModelMachine<ReplicaPai
     private static readonly Gen<Move> s_onKey =
         from kind in Gen.Elements(OperationKind.Put, OperationKind.Put, OperationKind.Delete, OperationKind.Expect)
         from key in Gen.Elements("a", "ab", "abc", "b", "ba", "c")
-        from length in Gen.Choose(0, 40)
+        // Values above 512 bytes go through files.
+        from length in Gen.Frequency((2, Gen.Choose(0, 40)), (1, Gen.Choose(500, 700)))
         from time in Gen.Frequency((3, Gen.Constant(0)), (1, Gen.Choose(1, 2_000)))
         from isWrong in Gen.Frequency((2, Gen.Constant(false)), (1, Gen.Constant(true)))
         select (Move)new OnKey(kind, key, length, time, isWrong);

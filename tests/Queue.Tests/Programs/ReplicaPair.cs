@@ -32,6 +32,8 @@ internal sealed class ReplicaPair
         _second.Reincarnate();
         Assert.Equal(_first.Machine.Digest, _second.Machine.Digest);
         Assert.Equal(_first.Machine.Applied, _second.Machine.Applied);
+        // The digest has only the hashes of large values.
+        Assert.Equal(ModelKeys.Text(_first.Ask(QueueQuery.List(default)).Keys), ModelKeys.Text(_second.Ask(QueueQuery.List(default)).Keys));
     }
 
     /// <summary>Captures the first replica's state.</summary>

@@ -1,0 +1,64 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue;
+
+/// <summary>
+/// The values of keys that are stored like payloads, and so can be on disk (decision 0537). Their records have the revision as offset.
+/// Invariant: each stored value has one entry in the table of owners.
+/// </summary>
+internal sealed class LargeValues(PayloadStore payloads)
+{
+    /// <summary>The queue in their records. No real one has this number.</summary>
+    public const int Queue = 0;
+
+    /// <summary>The slots of keys by the places of their values. A record cannot name its slot, because a start assigns new ones.</summary>
+    private readonly Dictionary<long, int> _owners = [];
+
+    private readonly Dictionary<uint, long> _bytesByAccount = [];
+
+    public int Count => _owners.Count;
+
+    /// <summary>Whether a value belongs here. The cluster's own stay in memory, so that no damaged file can take them.</summary>
+    public static bool Takes(ReadOnlySpan<byte> key, int length) =>
+        length > QueueLimits.SmallValueBytesMax && !key.StartsWith(QueueLimits.ReservedNames);
+
+    /// <summary>The bytes of the values whose keys an account has created.</summary>
+    public long BytesOf(uint account) => _bytesByAccount.GetValueOrDefault(account);
+
+    /// <summary>The slot of the key whose value is in a record; 0 if it was freed.</summary>
+    public int OwnerOf(int chunk, int start) => _owners.GetValueOrDefault(Address(chunk, start));
+
+    /// <summary>Stores a copy of a value, for <see cref="Claim"/>.</summary>
+    public PayloadPlace Add(ulong revision, ReadOnlySpan<byte> value) => payloads.Add(Queue, revision, value, hasHeaders: false);
+
+    /// <summary>Makes a key the owner of its stored value.</summary>
+    /// <returns>False if that has another owner.</returns>
+    public bool Claim(int slot, in KeyRecord record)
+    {
+        Invariant.Check(slot > 0 && record is { Large.Length: > 0, Value.Length: 0 });
+        _bytesByAccount[record.Account] = BytesOf(record.Account) + record.Large.Length;
+        return _owners.TryAdd(Address(record.Large.Chunk, record.Large.Start), slot);
+    }
+
+    /// <summary>A value. Valid until the next payload is read, added or freed.</summary>
+    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    public ReadOnlySpan<byte> Read(in KeyRecord record) => payloads.ReadAlone(record.AsMessage, Queue, record.Revision);
+
+    /// <summary>Whether <see cref="Read"/> would use the disk.</summary>
+    public bool IsOnDisk(in KeyRecord record) => record.Large.Length > 0 && payloads.Chunks[record.Large.Chunk].Bytes is null;
+
+    public void Free(in KeyRecord record)
+    {
+        Invariant.Check(_owners.Remove(Address(record.Large.Chunk, record.Large.Start)));
+        Invariant.Check(_bytesByAccount.Remove(record.Account, out var bytes) && bytes >= record.Large.Length);
+        if (bytes > record.Large.Length)
+        {
+            _bytesByAccount.Add(record.Account, bytes - record.Large.Length);
+        }
+
+        payloads.Free(record.Large);
+    }
+
+    private static long Address(int chunk, int start) => ((long)chunk * Limits.PayloadChunkBytes) + start;
+}
