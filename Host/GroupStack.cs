@@ -94,6 +94,10 @@ internal sealed class GroupStack : IAsyncDisposable
 
     public GroupDesk Desk { get; }
 
+    /// <summary>The groups after the first.</summary>
+    public async Task<IEnumerable<GroupId>> ListAsync() =>
+        (await _directory.ReadAsync().ConfigureAwait(false)).Select(static place => place.Id);
+
     /// <summary>Answers a query of the node itself from the first group.</summary>
     public Task<byte[]> ReadAsync(ReadOnlyMemory<byte> query, bool isLinear) =>
         isLinear

@@ -107,7 +107,10 @@ internal sealed class ServiceStack : IAsyncDisposable
         Queues = () => groups.Router.First.Proposer.ReadQueues(consensus.Queues);
         var queues = groups.Commands;
         Revocations = new RevocationBook(queues, groups.ReadAsync, _admission.Authorities, peer, _logger);
-        var queueService = new QueuesService(groups.Router, groups.Homes, _logger) { Alarms = () => consensus.Group.Alarms };
+        var queueService = new QueuesService(groups.Router, groups.Homes, groups.ListAsync, _logger)
+        {
+            Alarms = () => consensus.Group.Alarms,
+        };
         var book = new CrawlBook(new CrawlStore(groups.Router, new Outboxes(groups.Router, _logger)));
         Policies = new PolicyBook(queues, groups.ReadAsync);
         _crawls = new CrawlRunner(

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
+using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;
@@ -9,7 +10,8 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>The replicated queues.</summary>
-internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, ILogger logger) : IService
+internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, Func<Task<IEnumerable<GroupId>>> groups, ILogger logger)
+    : IService
 {
     private readonly QueueNames _names = new(
         async () => (await queues.AskAsync(QueueQuery.Queues, CancellationToken.None).ConfigureAwait(false)).Queues,
@@ -28,7 +30,11 @@ internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, ILogg
     public IServiceSession Open(SessionOpening session)
     {
         var guarded = session.Rights is { QueueBytesMax: { } quota } rights
-            ? new QuotaGuard(queues, _usages.GetValue(rights.Life, _ => new(queues, homes, rights.PaysFor)), quota)
+            ? new QuotaGuard(
+                queues,
+                _usages.GetValue(rights.Life, _ => new(new(queues, homes, groups, rights.PaysFor, rights.Number))),
+                quota
+            )
             : queues;
         var gate = new QueueGate(_names, _placed, session.Rights, Alarms);
         var server = new QueueServer(guarded, homes, _outboxes, _probes, gate, session.Rights);

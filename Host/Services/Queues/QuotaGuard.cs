@@ -1,11 +1,12 @@
 using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Protocol;
+using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>The groups, for a session with a quota. Messages beyond it are refused. Safe for concurrent use.</summary>
+/// <summary>The groups, for a session with a quota. Messages and large values beyond it are refused. Safe for concurrent use.</summary>
 internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long quota) : IGroupQueues
 {
     public async Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
@@ -34,7 +35,7 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
         }
         finally
         {
-            usage.End(bytes);
+            usage.End(request.Group, bytes);
         }
     }
 
@@ -49,7 +50,11 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
             {
                 if (operation.Which == Wire.Operation.Which.Enqueue)
                 {
-                    bytes += TenantUsage.MessageBytes + operation.Enqueue.Payload.Span.Length + operation.Enqueue.Headers.Span.Length;
+                    bytes += TenantMeter.MessageBytes + operation.Enqueue.Payload.Span.Length + operation.Enqueue.Headers.Span.Length;
+                }
+                else if (operation.Which == Wire.Operation.Which.Put && operation.Put.Value.Span.Length > QueueLimits.SmallValueBytesMax)
+                {
+                    bytes += operation.Put.Value.Span.Length;
                 }
             }
         }

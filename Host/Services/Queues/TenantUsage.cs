@@ -1,29 +1,21 @@
 using Wetware.Core;
 using Wetware.Host.Sessions;
-using Wetware.Protocol.Members;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>
-/// The bytes in the queues of a tenant, in all groups: the last measurement, and what this node has admitted for an account since. It is
+/// The bytes that a tenant stores, in all groups: the last measurement, and what this node has admitted for an account since. It is
 /// measured only while the account gives commands. Safe for concurrent use.
 /// </summary>
-/// <param name="queues">The groups.</param>
-/// <param name="homes">Knows the group of each queue.</param>
-/// <param name="counts">Whether a queue belongs to the tenant.</param>
-internal sealed class TenantUsage(IGroupQueues queues, QueueHomes homes, Func<string, bool> counts)
+/// <param name="meter">Asks the groups.</param>
+internal sealed class TenantUsage(TenantMeter meter)
 {
-    /// <summary>What a message costs beside its content, so that empty ones count too.</summary>
-    public const int MessageBytes = 32;
-
     private static readonly TimeSpan s_ageMax = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A group that takes longer counts with its last answer.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
-
     private readonly Lock _gate = new();
-    private Dictionary<GroupId, long> _byGroup = [];
+
+    /// <summary>The groups to which commands have added since the last measurement began.</summary>
+    private readonly HashSet<GroupId> _written = [];
     private Task? _measuring;
     private long? _measured;
     private long _measuredAt;
@@ -43,8 +35,8 @@ internal sealed class TenantUsage(IGroupQueues queues, QueueHomes homes, Func<st
             {
                 throw new WetwareException(
                     FailureReason.Exhausted,
-                    $"the queues to which this client can publish hold {used} bytes, and {bytes} more exceed its quota "
-                        + $"({GrantText.DescribeQuota(quota)}); consume or purge some"
+                    $"the queues to which this client can publish and its large values hold {used} bytes, and {bytes} more exceed its "
+                        + $"quota ({GrantText.DescribeQuota(quota)}); consume, purge or delete some"
                 )
                 {
                     Limit = new(GrantText.QueueQuota, quota),
@@ -56,12 +48,13 @@ internal sealed class TenantUsage(IGroupQueues queues, QueueHomes homes, Func<st
     }
 
     /// <summary>Called when a command has ended, with any outcome.</summary>
-    public void End(long bytes)
+    public void End(GroupId group, long bytes)
     {
         lock (_gate)
         {
             (_inProgress, _ended) = (_inProgress - bytes, _ended + bytes);
             Invariant.Check(_inProgress >= 0);
+            _ = bytes > 0 && _written.Add(group);
         }
     }
 
@@ -70,8 +63,14 @@ internal sealed class TenantUsage(IGroupQueues queues, QueueHomes homes, Func<st
     {
         lock (_gate)
         {
-            var seen = _ended;
-            return _measuring is { IsCompleted: false } ? _measuring : _measuring = Task.Run(() => ReadAllAsync(seen));
+            if (_measuring is { IsCompleted: false })
+            {
+                return _measuring;
+            }
+
+            var (seen, written) = (_ended, _written.ToArray());
+            _written.Clear();
+            return _measuring = Task.Run(() => ReadAllAsync(seen, written));
         }
     }
 
@@ -91,40 +90,13 @@ internal sealed class TenantUsage(IGroupQueues queues, QueueHomes homes, Func<st
         }
     }
 
-    private async Task ReadAllAsync(long seen)
+    private async Task ReadAllAsync(long seen, GroupId[] written)
     {
-        IEnumerable<GroupId> groups = _byGroup.Keys;
-        try
-        {
-            groups = from queue in await homes.ListAsync().ConfigureAwait(false) where counts(queue.Name) select queue.Id.Group;
-        }
-        catch (WetwareException) when (_measured is not null)
-        {
-            // The known groups can work without the directory.
-        }
-
-        _byGroup = (await Task.WhenAll(groups.Union([GroupInfo.First]).Select(ReadAsync)).ConfigureAwait(false)).ToDictionary();
+        var bytes = await meter.MeasureAsync(written).ConfigureAwait(false);
         lock (_gate)
         {
-            (_measured, _measuredAt, _ended) = (_byGroup.Values.Sum(), TimeProvider.System.GetTimestamp(), _ended - seen);
+            (_measured, _measuredAt, _ended) = (bytes, TimeProvider.System.GetTimestamp(), _ended - seen);
             Invariant.Check(_ended >= 0);
         }
     }
-
-    private async Task<(GroupId Group, long Bytes)> ReadAsync(GroupId group)
-    {
-        using var limit = new CancellationTokenSource(s_patience);
-        try
-        {
-            var answer = await queues.AskAsync(QueueQuery.Queues.In(group), limit.Token).ConfigureAwait(false);
-            return (group, answer.Queues.Where(queue => counts(queue.Name)).Sum(static queue => BytesOf(queue.Stats)));
-        }
-        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
-        {
-            return (group, _byGroup.GetValueOrDefault(group));
-        }
-    }
-
-    private static long BytesOf(in QueueStats stats) =>
-        (long)(stats.Bytes + (MessageBytes * (stats.Ready + stats.Delayed + stats.Leased + stats.Dead + stats.Waiting)));
 }

@@ -22,7 +22,7 @@ public sealed class PolicyTests : IDisposable
         registry = { provide = "shop", find = "*" }
 
         [role.shop]
-        queues = { publish = "shop/*", consume = "shop/*", bytes-max = "10KiB" }
+        queues = { publish = "shop/*", consume = "shop/*", write = "shop/*", bytes-max = "10KiB" }
         """;
 
     private readonly ClosedCluster _cluster = new();
@@ -58,6 +58,41 @@ public sealed class PolicyTests : IDisposable
 
         await (await far.ConsumeAsync(null, Limit).FirstAsync(Limit)).AckAsync(Limit);
         await near.PublishAsync(payload, default, Limit);
+    }
+
+    [Fact]
+    public async Task Messages_in_outboxes_and_large_values_count_towards_a_quota()
+    {
+        await using var node = await _cluster.StartAsync("one", PolicyFile());
+        await node.WhenReadyAsync(Limit);
+        await node.Session.Groups.GrowAsync(2, 3, TimeSpan.FromMinutes(1), Limit);
+        var (payload, queues) = (new byte[6_000], node.Session.Queues);
+        foreach (var name in new[] { "shop/full", "other" })
+        {
+            // The second message stays in an outbox of a group in which the tenant has no queue.
+            var full = await queues.OpenAsync(name, new(MessagesMax: 1), Limit);
+            await full.PublishAsync(default, default, Limit);
+            await queues.Transaction(new(2)).Publish(full, payload).Put("k", payload).CommitAsync(Limit);
+        }
+
+        var (file, _) = _cluster.Identity("first", "shop");
+        await using var client = await ClosedCluster.ConnectAsync(node, file);
+        var keys = client.Session.Keys.In(new(2));
+        await keys.PutAsync("shop/a", new byte[3_000], default, Limit);
+        await RefusedAsync();
+
+        // The split does not rename the outbox.
+        await node.Session.Groups.SplitAsync(new(1), new() { Queues = ["shop/full"] }, TimeSpan.FromMinutes(1), Limit);
+        await RefusedAsync();
+        await keys.PutAsync("shop/small", new byte[500], default, Limit);
+        await keys.DeleteAsync("shop/a", null, Limit);
+        await keys.PutAsync("shop/b", new byte[3_000], default, Limit);
+
+        async Task RefusedAsync()
+        {
+            var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => keys.PutAsync("shop/b", new byte[3_000], default, Limit));
+            Assert.Equal(FailureReason.Exhausted, refusal.Reason);
+        }
     }
 
     [Fact]
