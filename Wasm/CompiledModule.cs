@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Wetware.Wasm.Binary;
 using Wetware.Wasm.Compile;
+using Wetware.Wasm.Legacy;
 using Wetware.Wasm.Runtime;
 using Wetware.Wasm.Validation;
 
@@ -57,8 +58,7 @@ public sealed class CompiledModule : IModule
         options.Limits.Validate();
         var deadline = new Deadline(options.Limits.CompileTimeMax, options.Cancellation);
         var limits = options.Limits with { Version3 = options.Version3 };
-        var definition = ModuleDecoder.Decode(bytes, limits);
-        ModuleValidator.Validate(definition, limits, deadline);
+        var definition = Read(ref bytes, limits, deadline);
         var code = ModuleCompiler.Compile(definition, options, deadline);
 
         // Machine code is about four times the size of WebAssembly code, and the emitter's metadata has about the same size.
@@ -72,8 +72,7 @@ public sealed class CompiledModule : IModule
     {
         limits ??= ModuleLimits.Default;
         limits.Validate();
-        var definition = ModuleDecoder.Decode(bytes, limits);
-        ModuleValidator.Validate(definition, limits, new Deadline(limits.CompileTimeMax));
+        var definition = Read(ref bytes, limits, new Deadline(limits.CompileTimeMax));
         return definition
             .Exports.Where(static export => export.Kind == ExternKind.Function)
             .ToDictionary(static export => export.Name, export => definition.TypeOf(export.Index), StringComparer.Ordinal);
@@ -104,5 +103,37 @@ public sealed class CompiledModule : IModule
     internal string NameOf(int function) => Definition.NameOf(function);
 
     internal int OffsetOf(int function) =>
-        function >= Definition.ImportedFunctions ? Definition.Bodies[function - Definition.ImportedFunctions].Offset : 0;
+        function >= Definition.ImportedFunctions ? Definition.Origin(Definition.Bodies[function - Definition.ImportedFunctions].Offset) : 0;
+
+    /// <summary>Decodes and validates. If it meets a legacy try, it replaces the bytes by their translation and starts again.</summary>
+    private static ModuleDefinition Read(ref ReadOnlyMemory<byte> bytes, ModuleLimits limits, Deadline deadline)
+    {
+        var definition = ModuleDecoder.Decode(bytes, limits);
+        try
+        {
+            ModuleValidator.Validate(definition, limits, deadline);
+            return definition;
+        }
+        catch (ModuleException refused) when (limits.Version3 && refused.Reason == InstructionReader.LegacyTry)
+        {
+            var final = LegacyExceptions.Translate(bytes, deadline);
+            bytes = final.ToArray();
+            return ReadTranslated(bytes, final.Origins(), limits, deadline);
+        }
+    }
+
+    private static ModuleDefinition ReadTranslated(ReadOnlyMemory<byte> bytes, Func<int, int> origin, ModuleLimits limits, Deadline deadline)
+    {
+        try
+        {
+            var definition = ModuleDecoder.Decode(bytes, limits);
+            definition.Origin = origin;
+            ModuleValidator.Validate(definition, limits, deadline);
+            return definition;
+        }
+        catch (ModuleException refused)
+        {
+            throw new ModuleException(refused.Fault, origin((int)refused.Offset), refused.Reason);
+        }
+    }
 }

@@ -20,6 +20,18 @@ public sealed record ModuleLimits
     /// <summary>Locals of all functions. Four bytes can declare 50,000, and large programs have less than a million.</summary>
     internal const int ModuleLocalsMax = 16_000_000;
 
+    /// <summary>Blocks and handlers of a function with legacy exceptions. Each takes about 100 bytes during its translation.</summary>
+    internal const int LegacyBlocksMax = 200_000;
+
+    /// <summary>Bytes that the translation of legacy exceptions may add. A try takes about 40.</summary>
+    internal const int LegacyGrowthBytesMax = 32 << 20;
+
+    /// <summary>Bytes of the types that it adds. A catch of two bytes can need thousands, and clang's code needs about 20 in all.</summary>
+    internal const int LegacyTypeBytesMax = 256 << 10;
+
+    /// <summary>Components inside components with legacy exceptions. The translation takes stack for each.</summary>
+    internal const int LegacyComponentDepthMax = 32;
+
     /// <summary>The default limits.</summary>
     public static ModuleLimits Default { get; } = new();
 

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Wasm;
+using Wetware.Wasm.Legacy;
 using Wetware.Wasmtime.Interop;
 
 namespace Wetware.Wasmtime;
@@ -51,7 +52,16 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
     /// <summary>Compiles in this process, and returns the serialised code.</summary>
     public byte[] Translate(ReadOnlySpan<byte> bytes, EngineSettings settings)
     {
-        if (Faults.Message(compile(settings.Engine, bytes, bytes.Length, out var compiled)) is { } refusal)
+        var refusal = Faults.Message(compile(settings.Engine, bytes, bytes.Length, out var compiled));
+        if (settings.Version3 && refusal?.Contains("legacy_exceptions", StringComparison.Ordinal) == true)
+        {
+            var final = LegacyExceptions.Translate(bytes.ToArray()).ToArray();
+            refusal = Faults.Message(compile(settings.Engine, final, final.Length, out compiled)) is { } fault
+                ? $"after the translation of its legacy exceptions: {fault}"
+                : null;
+        }
+
+        if (refusal is not null)
         {
             throw new ModuleException(ModuleFault.Invalid, refusal);
         }
@@ -86,7 +96,7 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
             return error;
         }
 
-        var module = new StopChecks(bytes).ToArray();
+        var module = StopChecks.Add(bytes.ToArray()).ToArray();
         return ModuleApi.Compile(engine, module, module.Length, out compiled);
     }
 }

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Wasm;
+using Wetware.Wasm.Legacy;
 using Wetware.Wasm.Runtime;
 using Wetware.Wasmtime.Interop;
 
@@ -21,7 +22,7 @@ internal sealed unsafe class WasmtimeModule : IModule
 
     public WasmtimeModule(ReadOnlyMemory<byte> bytes, CompileOptions options, bool isInProcess, int pooledInstances)
     {
-        _origins = new(() => new StopChecks(bytes.Span).Origins());
+        _origins = new(() => Origins(bytes));
         _outline = Outline.Of(bytes.Span, options.Limits);
         _settings = EngineSettings.Of(options, pooledInstances);
         var module = Compiler.Modules.Compile(bytes.Span, _settings, options, isInProcess);
@@ -55,6 +56,19 @@ internal sealed unsafe class WasmtimeModule : IModule
         instance.Start(linked.Prepared.Pointer);
         GC.KeepAlive(linked);
         return instance;
+    }
+
+    /// <summary>Repeats the changes of the compiler, so that a trap can name a byte of the original.</summary>
+    private static Func<int, int> Origins(ReadOnlyMemory<byte> bytes)
+    {
+        if (!LegacyExceptions.AreIn(bytes.Span))
+        {
+            return StopChecks.Add(bytes).Origins();
+        }
+
+        var final = LegacyExceptions.Translate(bytes);
+        var (first, second) = (final.Origins(), StopChecks.Add(final.ToArray()).Origins());
+        return offset => first(second(offset));
     }
 
     private static HostFunction Resolve(Signatures.Import import, Imports imports) =>

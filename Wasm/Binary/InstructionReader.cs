@@ -3,6 +3,8 @@ namespace Wetware.Wasm.Binary;
 /// <summary>Decodes instructions one after another. It reads their immediates without checking their meaning.</summary>
 internal ref struct InstructionReader
 {
+    public const string LegacyTry = "illegal opcode 06";
+
     private const uint NamesMemory = 0x40;
 
     private readonly ModuleLimits _limits;

@@ -52,6 +52,9 @@ internal sealed class ModuleDefinition
     /// </summary>
     public HashSet<uint> DeclaredReferences { get; } = [];
 
+    /// <summary>Converts an offset to one in the module as it was given, before a translation.</summary>
+    public Func<int, int> Origin { get; set; } = static offset => offset;
+
     public FunctionType TypeOf(uint function) => Types[(int)Functions[(int)function]];
 
     public FunctionType TypeOfTag(uint tag) => Types[(int)Tags[(int)tag]];

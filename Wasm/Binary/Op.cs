@@ -12,7 +12,10 @@ internal static class Op
     public const int Loop = 0x03;
     public const int If = 0x04;
     public const int Else = 0x05;
+    public const int Try = 0x06;
+    public const int Catch = 0x07;
     public const int Throw = 0x08;
+    public const int Rethrow = 0x09;
     public const int ThrowRef = 0x0a;
     public const int End = 0x0b;
     public const int Br = 0x0c;
@@ -23,6 +26,10 @@ internal static class Op
     public const int CallIndirect = 0x11;
     public const int ReturnCall = 0x12;
     public const int ReturnCallIndirect = 0x13;
+    public const int CallRef = 0x14;
+    public const int ReturnCallRef = 0x15;
+    public const int Delegate = 0x18;
+    public const int CatchAll = 0x19;
     public const int Drop = 0x1a;
     public const int Select = 0x1b;
     public const int SelectTyped = 0x1c;
@@ -73,8 +80,12 @@ internal static class Op
     public const int RefNull = 0xd0;
     public const int RefIsNull = 0xd1;
     public const int RefFunc = 0xd2;
+    public const int BrOnNull = 0xd5;
+    public const int BrOnNonNull = 0xd6;
+    public const int GcPrefix = 0xfb;
     public const int BulkPrefix = 0xfc;
     public const int SimdPrefix = 0xfd;
+    public const int AtomicPrefix = 0xfe;
 
     public const int FirstTruncSat = 0xfc00;
     public const int LastTruncSat = 0xfc07;

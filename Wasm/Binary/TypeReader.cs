@@ -16,7 +16,11 @@ internal static class TypeReader
         var flags = reader.U8();
         if (flags > 1)
         {
-            throw reader.Malformed(flags >= 0x80 ? "integer representation too long" : "integer too large: limits flags");
+            throw reader.Malformed(
+                flags >= 0x80 ? "integer representation too long"
+                : flags is 3 or 7 ? "a shared memory needs threads"
+                : "integer too large: limits flags"
+            );
         }
 
         var minimum = reader.U32();

@@ -32,7 +32,8 @@ internal static class Trap
         context.StoppedAt = (nuint)(&here);
         if (context.Store is { IsHalted: false } store)
         {
-            store.Halt(store.StoppedTrap(function, context.Instance!.Module.NameOf(function), offset));
+            var module = context.Instance!.Module;
+            store.Halt(store.StoppedTrap(function, module.NameOf(function), module.Definition.Origin(offset)));
         }
     }
 
@@ -43,5 +44,7 @@ internal static class Trap
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static TrapException Make(TrapKind kind, InstanceContext? context, int function, int offset) =>
-        new(kind, function, context?.Instance?.Module.NameOf(function) ?? $"function {function}", offset);
+        context?.Instance?.Module is { } module
+            ? new(kind, function, module.NameOf(function), module.Definition.Origin(offset))
+            : new(kind, function, $"function {function}", offset);
 }

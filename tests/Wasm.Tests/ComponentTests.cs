@@ -59,6 +59,13 @@ public sealed class ComponentTests
     }
 
     [Fact]
+    public void A_component_may_have_legacy_exceptions()
+    {
+        using var store = new Store();
+        Assert.Equal(1u, Run(Command("try catch_all unreachable end", 1), store, new()));
+    }
+
+    [Fact]
     public void Only_a_command_is_accepted_and_its_failure_is_exit_code_1()
     {
         using var store = new Store();

@@ -1,0 +1,30 @@
+namespace Wetware.Wasm.Legacy;
+
+/// <summary>A block of the original code, or the function itself.</summary>
+internal sealed class Scope(int opcode)
+{
+    public int Opcode => opcode;
+
+    /// <summary>The handlers of a try, in order. A null tag catches everything.</summary>
+    public List<(uint? Tag, bool IsRethrown)> Handlers { get; } = [];
+
+    /// <summary>The scope that first sees what is thrown in the current part of this one: a try, a try_table, or the function.</summary>
+    public Scope? Catcher { get; set; }
+
+    /// <summary>Where a try that ends with delegate sends its exceptions.</summary>
+    public Scope? Target { get; set; }
+
+    public bool IsTarget { get; set; }
+
+    /// <summary>The depth of the new block to which its branches go.</summary>
+    public int Label { get; set; }
+
+    /// <summary>The depth of the new block that receives delegated exceptions.</summary>
+    public int Landing { get; set; }
+
+    /// <summary>How many of its handlers the writer has begun.</summary>
+    public int Begun { get; set; }
+
+    /// <summary>The local with the exception of the current handler; null if the handler does not rethrow it.</summary>
+    public long? Local { get; set; }
+}
