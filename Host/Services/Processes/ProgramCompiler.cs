@@ -113,19 +113,26 @@ internal sealed class ProgramCompiler
         return Path.IsPathRooted(caches) ? Path.Combine(caches, "wetware") : null;
     }
 
-    private static WetwareException Rejected(IEngine engine, ModuleException refused)
+    private WetwareException Rejected(IEngine engine, ModuleException refused) =>
+        new(FailureReason.Invalid, $"the module was rejected: {ProcessEnd.Printable(refused.Message)}{Advice(engine, refused)}");
+
+    private string Advice(IEngine engine, ModuleException refused)
     {
-        // Each engine has its own words for the instruction try, which clang emits by default.
-        var isLegacy = refused.Message.Contains(
-            engine is ManagedEngine ? "illegal opcode 06" : "legacy_exceptions",
-            StringComparison.Ordinal
-        );
-        var advice =
-            isLegacy ? "; no engine runs the legacy form of exceptions: use clang 20 or later with -mllvm -wasm-use-legacy-eh=false"
-            : engine is ManagedEngine && refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) }
-                ? "; if it uses memory64, typed references, GC or relaxed SIMD, it needs --engine wasmtime"
+        // The managed engine knows atomic instructions only by their prefix.
+        if (Says("threads") || Says("illegal opcode fe"))
+        {
+            return "; no engine has threads: build it without shared memories and atomics";
+        }
+
+        var mayBeNewer = engine is ManagedEngine
+            ? refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) } && !Says("unexpected end")
+            : refused.Fault == ModuleFault.Invalid;
+        return !mayBeNewer ? ""
+            : !_options.Version3 ? "; if it uses WebAssembly 3.0, it needs --processes-wasm-version 3"
+            : engine is ManagedEngine ? "; if it uses memory64, typed references, GC or relaxed SIMD, it needs --engine wasmtime"
             : "";
-        return new WetwareException(FailureReason.Invalid, $"the module was rejected: {ProcessEnd.Printable(refused.Message)}{advice}");
+
+        bool Says(string words) => refused.Reason.Contains(words, StringComparison.Ordinal);
     }
 
     private IEngine Choose(string name)

@@ -37,12 +37,22 @@ public sealed class RomTests : IDisposable
     [Theory]
     [InlineData("wasmtime")]
     [InlineData("managed")]
-    public async Task A_program_with_legacy_exceptions_is_told_how_to_compile(string engine)
+    public async Task Legacy_exceptions_run_and_a_refused_module_gets_advice_that_helps(string engine)
     {
-        // Its _start has an empty try.
-        var module = Convert.FromHexString("0061736D0100000001040160000003020100070A01065F737461727400000A0701050006400B0B");
-        await File.WriteAllBytesAsync(_folder.File("try.wasm"), module, TestContext.Current.CancellationToken);
-        (await Ww.RunAsync("run", "--engine", engine, _folder.File("try.wasm"))).Refused(1, "-mllvm -wasm-use-legacy-eh=false");
+        // A _start with an empty try; a shared memory; an atomic fence; a module that ends early.
+        const string Start = "01040160000003020100070A01065F737461727400000A07010500";
+        (await RunAsync(Start + "06400B0B")).Succeeded();
+        (await RunAsync(Start + "06400B0B", "--processes-wasm-version", "2")).Refused(1, "it needs --processes-wasm-version 3");
+        (await RunAsync("050401030101")).Refused(1, "no engine has threads");
+        (await RunAsync(Start + "FE03000B")).Refused(1, "no engine has threads");
+        Assert.DoesNotContain("--engine", (await RunAsync(Start)).Error, StringComparison.Ordinal);
+
+        async Task<Ended> RunAsync(string sections, params string[] options)
+        {
+            var file = _folder.File("module.wasm");
+            await File.WriteAllBytesAsync(file, Convert.FromHexString("0061736D01000000" + sections));
+            return await Ww.RunAsync(["run", "--engine", engine, .. options, file]);
+        }
     }
 
     [Fact]
