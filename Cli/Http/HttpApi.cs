@@ -134,7 +134,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, NodeT
         failure switch
         {
             BadHttpRequestException bad => bad.StatusCode,
-            WetwareException { Reason: FailureReason.Invalid } or CommandException or JsonException => StatusCodes.Status400BadRequest,
+            WetwareException { Reason: FailureReason.Invalid } or CommandException => StatusCodes.Status400BadRequest,
             WetwareException { Reason: FailureReason.Denied } => StatusCodes.Status403Forbidden,
             WetwareException { Reason: FailureReason.NotFound } => StatusCodes.Status404NotFound,
             WetwareException { Reason: FailureReason.Conflict } => StatusCodes.Status409Conflict,

@@ -46,24 +46,46 @@ internal static class RegistryRoutes
 
     private static async Task<IResult> PutAsync(HttpCall call, CancellationToken stop)
     {
-        var body = await JsonSerializer.DeserializeAsync<Dictionary<string, JsonElement>>(
-            call.Context.Request.Body,
-            cancellationToken: stop
-        );
-        var name = Text("name") ?? throw Malformed();
-        var node = Text("node_id") is { } text ? RegistryCommand.ParseNode(text) : new ServerId(Number("node_id"));
+        var body = await ReadAsync(call.Context.Request.Body, stop);
+        var name = Text(Field("name")) ?? throw Malformed();
+        var node = Field("node_id") is { ValueKind: JsonValueKind.String } text
+            ? RegistryCommand.ParseNode(Text(text)!)
+            : new ServerId(Number("node_id"));
         var process = new ProcessAddress(node, Number("process_id"));
-        await call.Session.Names.PutAsync(name, process, Text("environment") ?? Environment(call), stop);
+        await call.Session.Names.PutAsync(name, process, Text(Field("environment")) ?? Environment(call), stop);
         return Results.Json(RegistryCommand.Describe(name, process), statusCode: StatusCodes.Status201Created);
 
         JsonElement Field(string field) => body?.GetValueOrDefault(field) ?? default;
-
-        string? Text(string field) => Field(field) is { ValueKind: JsonValueKind.String } value ? value.Deserialize<string>() : null;
 
         ulong Number(string field) =>
             Field(field) is { ValueKind: JsonValueKind.Number } value && value.TryGetUInt64(out var number) ? number : throw Malformed();
     }
 
+    private static async Task<Dictionary<string, JsonElement>?> ReadAsync(Stream body, CancellationToken stop)
+    {
+        try
+        {
+            return await JsonSerializer.DeserializeAsync<Dictionary<string, JsonElement>>(body, cancellationToken: stop);
+        }
+        catch (JsonException)
+        {
+            throw Malformed();
+        }
+    }
+
+    /// <summary>Null for a field that is absent. Another type is refused, and so is text that is not Unicode.</summary>
+    private static string? Text(JsonElement field)
+    {
+        try
+        {
+            return field.ValueKind == JsonValueKind.Undefined ? null : field.GetString();
+        }
+        catch (InvalidOperationException)
+        {
+            throw Malformed();
+        }
+    }
+
     private static CommandException Malformed() =>
-        new("the body must be a JSON object with a text name, and the whole numbers node_id and process_id");
+        new("the body must be a JSON object with a text name, the whole numbers node_id and process_id, and optionally a text environment");
 }

@@ -51,6 +51,22 @@ public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
         await ExpectAsync(404, served.Node, "GET /api/registry/a/b");
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("{")]
+    [InlineData("[1]")]
+    [InlineData("""{"\ud800": 1}""")]
+    [InlineData("""{"name": "\ud800", "node_id": 1, "process_id": 1}""")]
+    [InlineData("""{"name": "x", "node_id": 1, "process_id": 1, "environment": 5}""")]
+    public async Task A_malformed_entry_is_told_what_it_must_be(string json)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var body = new StringContent(json);
+        using var answer = await http.PostAsync(served.Node.Http + "/api/registry", body);
+        Assert.Equal(400, (int)answer.StatusCode);
+        Assert.StartsWith("""{"error":"the body must be""", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Metrics_are_in_the_text_format_whatever_a_queue_is_called()
     {
