@@ -71,7 +71,9 @@ internal static class RunCommand
                 rom.IsGranted(parsed) || program.Bytecode is null ? await connect.Read(parsed).ConnectAsync(cancellationToken) : null;
             client?.KeepNode();
             var bytecode = program.Bytecode ?? await program.FetchAsync(client!.Session, cancellationToken);
-            await using var others = client is null ? null : new DirectNodes(client, rom.LimitedGrants(parsed));
+            await using var others = client is null
+                ? null
+                : new DirectNodes(client, rom.LimitedGrants(parsed), static warning => Console.Error.WriteLine("ww: " + warning));
             using var held = client is null
                 ? null
                 : DirectAnchorServer.Into(await rom.SessionAsync(parsed, client, client.Session, cancellationToken), others!);

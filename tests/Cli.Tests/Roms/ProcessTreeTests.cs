@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
+using Wetware.Core;
 
 namespace Wetware.Cli.Tests.Roms;
 
@@ -115,14 +116,30 @@ public sealed class ProcessTreeTests : IAsyncLifetime
         using var group = new WwWatch("run", "--join", _nodes[0].Address, "--grant", "all", Rom("raft"));
         await group.SaysAsync("started", _nodes[0].Peer);
         await Patience.Until(() => AskAsync("put", "colour", "green"), static put => put.Code == 0, "a leader");
+        await using var client = await ConnectAsync(_nodes[1]);
         _nodes[0].Kill();
         await group.SaysAsync("lost", _nodes[0].Peer);
+        await WarnsAsync(client, PeerId.Parse(_nodes[0].Peer));
         Assert.Equal(["green"], (await AskAsync("get", "colour")).Succeeded().OutputLines);
         await group.InterruptAsync();
         await RunsAsync(null, 0, 0);
 
         Task<Ended> AskAsync(params string[] command) =>
             Ww.RunAsync(["run", "--join", _nodes[1].Address, "--grant", "all", Rom("raft"), .. command]);
+    }
+
+    /// <summary>A node that is dead and one that is unknown each cause one warning.</summary>
+    private static async Task WarnsAsync(WetwareClient client, PeerId dead)
+    {
+        var warnings = new List<string>();
+        await using var others = new DirectNodes(client, [], warnings.Add);
+        foreach (var peer in (PeerId[])[dead, dead, PeerId.None, PeerId.None])
+        {
+            Assert.Null(await others.FindAsync(peer, TestContext.Current.CancellationToken));
+        }
+
+        Assert.Equal(2, warnings.Count);
+        Assert.StartsWith($"no connection to {dead}: ", warnings[0], StringComparison.Ordinal);
     }
 
     private static string Rom(string name) => Path.Combine(AppContext.BaseDirectory, name + ".wasm");
