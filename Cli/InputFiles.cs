@@ -13,10 +13,20 @@ internal static class InputFiles
             var isInput =
                 given is OptionResult { Option.Name: "--file" or "--urls" or "--item-schema" }
                 || (given is ArgumentResult { Argument.Name: "file" } && command.Command.Name is "put" or "set" or "check");
-            if (isInput && given.Tokens is [{ Value: not "-" and var file }] && !Path.Exists(file))
+            if (isInput && given.Tokens is [{ Value: not "-" and var file }])
             {
-                throw new FileNotFoundException(null, file);
+                Require(file);
             }
+        }
+    }
+
+    /// <exception cref="FileNotFoundException">The file does not exist.</exception>
+    /// <exception cref="CommandException">It is a folder.</exception>
+    public static void Require(string file)
+    {
+        if (!File.Exists(file))
+        {
+            throw Directory.Exists(file) ? new CommandException($"{file} is a folder, not a file") : new FileNotFoundException(null, file);
         }
     }
 }

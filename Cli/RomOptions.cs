@@ -4,6 +4,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Sessions;
+using Wetware.Wasm;
 
 namespace Wetware.Cli;
 
@@ -71,8 +72,26 @@ internal sealed class RomOptions
             : new Rom(Load(parsed.GetValue(_rom)!), default);
 
     /// <summary>Reads the file of a module.</summary>
-    public static byte[] Load(FileInfo file) =>
-        file.Exists ? File.ReadAllBytes(file.FullName) : throw new FileNotFoundException(null, file.ToString());
+    public static byte[] Load(FileInfo file)
+    {
+        InputFiles.Require(file.ToString());
+
+        // A pipe or a device does not tell its length.
+        var (most, piece) = (ModuleLimits.Default.ModuleBytesMax, new byte[64 << 10]);
+        using var input = File.OpenRead(file.FullName);
+        using var bytes = new MemoryStream((int)Math.Min(file.Length, most));
+        while (input.Read(piece) is var count and > 0)
+        {
+            if (bytes.Length + count > most)
+            {
+                throw new CommandException($"{file} is too large: a program has at most {most >> 20} MiB");
+            }
+
+            bytes.Write(piece, 0, count);
+        }
+
+        return bytes.Length == bytes.Capacity ? bytes.GetBuffer() : bytes.ToArray();
+    }
 
     /// <summary>Whether the program gets any services of a session.</summary>
     public bool IsGranted(ParseResult parsed) => parsed.GetValue(_grant) is { Length: > 0 };

@@ -122,7 +122,12 @@ public sealed class CompiledModule : IModule
         }
     }
 
-    private static ModuleDefinition ReadTranslated(ReadOnlyMemory<byte> bytes, Func<int, int> origin, ModuleLimits limits, Deadline deadline)
+    private static ModuleDefinition ReadTranslated(
+        ReadOnlyMemory<byte> bytes,
+        Func<int, int> origin,
+        ModuleLimits limits,
+        Deadline deadline
+    )
     {
         try
         {

@@ -124,9 +124,10 @@ internal sealed class ProgramCompiler
             return "; no engine has threads: build it without shared memories and atomics";
         }
 
-        var mayBeNewer = engine is ManagedEngine
-            ? refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) } && !Says("unexpected end")
-            : refused.Fault == ModuleFault.Invalid;
+        var mayBeNewer =
+            engine is ManagedEngine
+                ? refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) } && !Says("unexpected end")
+                : refused.Fault == ModuleFault.Invalid;
         return !mayBeNewer ? ""
             : !_options.Version3 ? "; if it uses WebAssembly 3.0, it needs --processes-wasm-version 3"
             : engine is ManagedEngine ? "; if it uses memory64, typed references, GC or relaxed SIMD, it needs --engine wasmtime"

@@ -31,6 +31,13 @@ public sealed class RomTests : IDisposable
         (await Ww.RunAsync("run", "--engine", "v8", worker)).Refused(2, "there is no engine 'v8'; use wasmtime or managed");
         (await Ww.RunAsync("run", worker, "trap")).Refused(134, "the program trapped: unreachable");
         (await Ww.RunAsync("run", _folder.File("absent.wasm"))).Refused(4, "absent.wasm does not exist");
+        (await Ww.RunAsync("run", _folder.FullPath)).Refused(1, "is a folder, not a file");
+        await using (var huge = File.Create(_folder.File("huge.wasm")))
+        {
+            huge.SetLength(65 << 20);
+        }
+
+        (await Ww.RunAsync("run", _folder.File("huge.wasm"))).Refused(1, "a program has at most 64 MiB");
         (await Ww.RunAsync("run", "--env", "MOOD", worker)).Refused(2, "--env must be NAME=value, not 'MOOD'");
     }
 
