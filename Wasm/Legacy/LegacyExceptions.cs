@@ -115,7 +115,7 @@ internal static class LegacyExceptions
         if (types is var (sizeBlank, countBlank, end, known))
         {
             editor.Insert(end, declared.AddedBytes);
-            editor.Fill(countBlank, known + (long)declared.AddedCount);
+            editor.Fill(countBlank, known + declared.AddedCount);
             editor.Fill(sizeBlank, end + declared.AddedBytes.Count - sizeBlank);
         }
     }

@@ -2,7 +2,7 @@ using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasm.Legacy;
 
-/// <summary>Finds the scopes of a function and checks their structure. A try_table lists at its start what a try only tells later.</summary>
+/// <summary>Finds the scopes of a function and checks their structure. A try_table lists at its start what a try tells later.</summary>
 internal static class ScopeReader
 {
     /// <summary>Returns the scopes in the order of their starts. The first is the function.</summary>
