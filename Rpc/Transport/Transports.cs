@@ -37,7 +37,8 @@ public static class Transports
         var input = WebSocketStream.Create(socket, WebSocketMessageType.Binary, closeTimeout: TimeSpan.Zero);
         return new PipeTransport(new StreamPipe(input, new WebSocketOutput(socket)), peer, isStream: true)
         {
-            CloseOutputAsync = async limit => await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, limit).ConfigureAwait(false),
+            CloseOutputAsync = async limit =>
+                await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, limit).ConfigureAwait(false),
         };
     }
 

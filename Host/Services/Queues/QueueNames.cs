@@ -39,7 +39,8 @@ internal sealed class QueueNames
     }
 
     /// <summary>Whether there is a queue with a name.</summary>
-    public async ValueTask<bool> ExistsAsync(string name) => (await _queues.ReadAsync().ConfigureAwait(false)).Any(queue => queue.Name == name);
+    public async ValueTask<bool> ExistsAsync(string name) =>
+        (await _queues.ReadAsync().ConfigureAwait(false)).Any(queue => queue.Name == name);
 
     /// <summary>Reads the names of all queues. Those of deleted queues are forgotten.</summary>
     private async Task<Dictionary<QueueId, string>> LearnAsync(Func<Task<IReadOnlyList<QueueInfo>>> read, Func<Task<List<QueueMove>>> moves)
