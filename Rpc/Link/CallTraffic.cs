@@ -188,6 +188,9 @@ internal sealed class CallTraffic(LinkCore core)
             {
                 core.FlushCall();
             }
+
+            // A silent peer must not collect more calls than its quota allows.
+            core.Quota.Report(core.HeapBytes);
         }
 
         EffectLists.Return(effects);

@@ -59,9 +59,9 @@ internal sealed class Watch(Machine machine)
     public void Begin()
     {
         _before = machine.MemoryBytes >> MegabyteShift;
-        PeakMegabytes = 0;
         lock (_times)
         {
+            PeakMegabytes = 0;
             _times.Clear();
         }
     }
@@ -107,7 +107,12 @@ internal sealed class Watch(Machine machine)
         for (var since = Stopwatch.StartNew(); !end.IsCancellationRequested; )
         {
             machine.RequireAlive();
-            PeakMegabytes = Math.Max(PeakMegabytes, machine.MemoryBytes >> MegabyteShift);
+            var megabytes = machine.MemoryBytes >> MegabyteShift;
+            lock (_times)
+            {
+                PeakMegabytes = Math.Max(PeakMegabytes, megabytes);
+            }
+
             using var limit = new CancellationTokenSource(s_patience);
             try
             {

@@ -40,6 +40,16 @@ public sealed class BoundTests
     }
 
     [Fact]
+    public async Task A_silent_peer_collects_no_more_calls_than_its_quota_allows()
+    {
+        await using var peer = await ScriptedPeer.StartAsync(null, RpcOptions.Default with { Memory = new MemoryQuota(QueueBytesMax) });
+        using var bench = peer.Connection.Bootstrap<Bench.Client>();
+        var answers = Enumerable.Range(0, 1_000).Select(_ => bench.Ping(0)).ToList();
+        Assert.Equal(CloseKind.MemoryFull, (await peer.ClosedAsync()).Kind);
+        answers.ForEach(static answer => answer.Dispose());
+    }
+
+    [Fact]
     public async Task Calls_of_a_peer_that_reads_late_wait_and_are_all_answered()
     {
         const int Calls = 400;
