@@ -180,20 +180,25 @@ internal sealed class CallTraffic(LinkCore core)
         {
             core.Effects.Run(effects);
             call.ForwardPipelined();
-            if (isRelayed)
-            {
-                core.FlushRelayed();
-            }
-            else
-            {
-                core.FlushCall();
-            }
-
-            // A silent peer must not collect more calls than its quota allows.
-            core.Quota.Report(core.HeapBytes);
+            FlushAndCharge(isRelayed);
         }
 
         EffectLists.Return(effects);
+    }
+
+    private void FlushAndCharge(bool isRelayed)
+    {
+        if (isRelayed)
+        {
+            core.FlushRelayed();
+        }
+        else
+        {
+            core.FlushCall();
+        }
+
+        // A silent peer must not collect more calls than its quota allows.
+        core.Quota.Report(core.HeapBytes);
     }
 
     private RpcException? Refusal(OutgoingCall call) =>
