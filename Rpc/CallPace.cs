@@ -38,7 +38,7 @@ public sealed class CallPace
         _credit = new Credit(callsPerSecond, time);
     }
 
-    /// <summary>A pace for a further connection of the same peer. Both share one rate, so more connections gain nothing.</summary>
+    /// <summary>A pace for a further connection of the same peer. Both share one rate. Each has its own free calls.</summary>
     /// <param name="other">The pace of an earlier connection.</param>
     public CallPace(CallPace other)
     {

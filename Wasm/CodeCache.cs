@@ -34,7 +34,9 @@ public sealed class CodeCache(string folder, long bytesMax, Action<string>? warn
 
             RequirePrivate(folder);
             RequirePrivate(file.FullName);
-            var bytes = File.ReadAllBytes(file.FullName);
+
+            // A named pipe has no length, and opening it would wait forever.
+            var bytes = file.Length > SealBytes ? File.ReadAllBytes(file.FullName) : [];
             if (bytes.Length <= SealBytes || !bytes.AsSpan(0, SealBytes).SequenceEqual(Hash(key, bytes.AsSpan(SealBytes))))
             {
                 throw new IOException($"{file} is damaged");

@@ -35,6 +35,21 @@ public sealed class CodeCacheTests : IDisposable
     }
 
     [Fact]
+    public async Task A_named_pipe_in_the_place_of_code_is_replaced()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no named pipes in folders");
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        Run(1);
+        var path = Assert.Single(_folder.GetFiles()).FullName;
+        File.Delete(path);
+        using var maker = System.Diagnostics.Process.Start("mkfifo", ["-m", "600", path]);
+        await maker.WaitForExitAsync(limit.Token);
+        Assert.Equal(1, await Task.Run(() => Run(1), limit.Token).WaitAsync(limit.Token));
+        Assert.Equal(1, Run(1));
+        Assert.Contains("is damaged", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_folder_stays_within_its_limit()
     {
         Run(0);
