@@ -35,9 +35,17 @@ internal sealed class HeapRule
     /// <summary>The number of looks for which a process must be quiet before it is compacted.</summary>
     public const int QuietLooks = 8;
 
+    /// <summary>
+    /// The looks after a large change at which a large heap is collected again. The last collection may have begun while the memory of
+    /// that change was still in use. No figure shows that, and an idle process would keep the memory for good.
+    /// </summary>
+    private static readonly long[] s_rechecks = [16, 64, 256];
+
     private HeapFigures _before;
     private long _releasedBefore;
     private long _compactedAt;
+    private long _changedAt;
+    private long _looksSinceChange;
     private int _looksSince;
     private int _quiet;
 
@@ -53,6 +61,13 @@ internal sealed class HeapRule
         _quiet = now.Allocated - _before.Allocated <= QuietBytes ? _quiet + 1 : 0;
         _looksSince++;
         _before = now;
+        var allowed = GarbageBytesMax + (now.Live / LiveShare);
+        if (now.Allocated + now.Released - _changedAt > allowed)
+        {
+            (_changedAt, _looksSinceChange) = (now.Allocated + now.Released, 0);
+        }
+
+        var isRecheck = s_rechecks.Contains(++_looksSinceChange) && now.Live > GarbageBytesMax;
         var garbage = now.Used - now.Live + now.Released - _releasedBefore;
         var spare = Math.Max(garbage, 0) + now.Committed - now.Used;
         var largest = _quiet >= QuietLooks && spare > now.Used / 2 ? CompactedQuietBytesMax : CompactedBytesMax;
@@ -62,7 +77,7 @@ internal sealed class HeapRule
             return HeapWork.Compact;
         }
 
-        return garbage > GarbageBytesMax + (now.Live / LiveShare) ? HeapWork.Collect : HeapWork.None;
+        return garbage > allowed || isRecheck ? HeapWork.Collect : HeapWork.None;
     }
 
     private bool HasMuchToSpare(HeapFigures now, long spare) =>

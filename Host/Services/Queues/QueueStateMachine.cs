@@ -93,7 +93,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public void Check(IStoredBytes snapshot)
     {
-        using var loaded = Read(snapshot);
+        var loaded = Read(snapshot);
         try
         {
             loaded.VerifyPayloads();
@@ -105,7 +105,9 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
         finally
         {
             // The check has filled a cache of its own.
-            Heap.Released(loaded.BytesHeld);
+            var held = loaded.BytesHeld;
+            loaded.Dispose();
+            Heap.Released(held);
         }
     }
 

@@ -37,6 +37,18 @@ public sealed class HeapRuleTests
     }
 
     [Fact]
+    public void A_release_that_a_collection_has_missed_is_collected_later_and_then_the_heap_rests()
+    {
+        _heap = _heap with { Used = 180 * Megabyte, Allocated = 160 * Megabyte, Released = 160 * Megabyte };
+        Assert.Equal(HeapWork.Collect, Look());
+
+        // That collection began before the last reference was dropped.
+        _heap = _heap with { Collection = 2, Live = _heap.Used, Committed = _heap.Used };
+        Assert.Contains(HeapWork.Collect, Enumerable.Range(0, 20).Select(_ => Look()).ToArray());
+        Assert.InRange(Enumerable.Range(0, 1000).Count(_ => Look() != HeapWork.None), 1, 2);
+    }
+
+    [Fact]
     public void Free_memory_is_returned_once_when_a_burst_is_over()
     {
         _heap = _heap with { Committed = 60 * Megabyte };
@@ -71,7 +83,7 @@ public sealed class HeapRuleTests
     public void A_large_heap_is_not_compacted_because_all_threads_would_wait()
     {
         _heap = _heap with { Live = 900 * Megabyte, Used = 900 * Megabyte, Committed = 1200 * Megabyte, Allocated = 2000 * Megabyte };
-        Assert.All(Enumerable.Range(0, 100), _ => Assert.Equal(HeapWork.None, Look()));
+        Assert.All(Enumerable.Range(0, 100), _ => Assert.NotEqual(HeapWork.Compact, Look()));
     }
 
     [Fact]
