@@ -61,7 +61,7 @@ public readonly struct Request : IDisposable
         if (call.Destination.StreamError is { } error)
         {
             call.Dispose(_version);
-            return ValueTask.FromException(error);
+            return ValueTask.FromException(error.Copy());
         }
 
         var room = call.Destination.Stream.SendAsync(call, call.Params!.SizeBytes);

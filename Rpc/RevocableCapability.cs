@@ -46,7 +46,7 @@ public sealed class RevocableCapability : IDisposable
         {
             if (Volatile.Read(ref _revoked) is { } revoked)
             {
-                return ValueTask.FromException(revoked);
+                return ValueTask.FromException(revoked.Copy());
             }
 
             var request = target.NewRequest(interfaceId, methodId);

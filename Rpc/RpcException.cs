@@ -91,6 +91,12 @@ public sealed class RpcException : WetwareException
     /// <summary>A copy without cause and stack trace, which take several KB, for a peer that may never finish its call.</summary>
     internal RpcException WithoutCause() => new(Type, Reason, Limit, Message, RemoteTrace, null);
 
+    /// <summary>
+    /// A copy for one of many tasks that fail with this error. Each await of a failed task adds to the stack trace of its exception, so a
+    /// shared one would grow without a bound.
+    /// </summary>
+    internal RpcException Copy() => CanceledBy(Canceler);
+
     /// <summary>A copy for a call that a token has canceled. The calls that are pipelined on it get the same.</summary>
     internal RpcException CanceledBy(CancellationToken token) =>
         new(Type, Reason, Limit, Message, RemoteTrace, InnerException) { Canceler = token };

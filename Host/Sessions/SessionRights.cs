@@ -173,6 +173,8 @@ internal sealed class SessionRights
 
     private sealed class Refusing(WetwareException denied) : ICapabilityServer
     {
-        public ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call) => ValueTask.FromException(denied);
+        // One exception for all calls would collect their stack traces without a bound.
+        public ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call) =>
+            ValueTask.FromException(new WetwareException(denied.Reason, denied.Message));
     }
 }

@@ -44,7 +44,7 @@ internal sealed class StreamGate(IFlowController flow)
         {
             if (_error is { } error)
             {
-                return ValueTask.FromException(error);
+                return ValueTask.FromException(error.Copy());
             }
 
             if (_isReleased || _inFlight < flow.WindowBytes)
@@ -75,7 +75,7 @@ internal sealed class StreamGate(IFlowController flow)
                 return _idle.Task;
             }
 
-            return _error is { } error ? Task.FromException(error) : Task.CompletedTask;
+            return _error is { } error ? Task.FromException(error.Copy()) : Task.CompletedTask;
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed class StreamGate(IFlowController flow)
 
         if (_error is { } failure)
         {
-            idle?.SetException(failure);
+            idle?.SetException(failure.Copy());
         }
         else
         {
@@ -160,7 +160,7 @@ internal sealed class StreamGate(IFlowController flow)
             }
             else
             {
-                _core.SetException(error);
+                _core.SetException(error.Copy());
             }
         }
 

@@ -125,6 +125,28 @@ public sealed class StoryTests
             Assert.Contains("out of order", error.Message, StringComparison.Ordinal);
         });
 
+    [Theory]
+    [MemberData(nameof(Places))]
+    public Task The_error_of_a_stream_does_not_grow_with_each_call(string place) => RunAsync(place, async worker =>
+        {
+            await Assert.ThrowsAsync<RpcException>(async () =>
+            {
+                await worker.SinkAsync(99, []);
+                await worker.Capability.WhenStreamIdleAsync();
+            });
+            await StaysShortAsync(async () => await worker.SinkAsync(0, []));
+            await StaysShortAsync(worker.Capability.WhenStreamIdleAsync);
+        });
+
+    private static async Task StaysShortAsync(Func<Task> fail)
+    {
+        var first = (await Assert.ThrowsAsync<RpcException>(fail)).StackTrace!.Length;
+        for (var i = 0; i < 20; i++)
+        {
+            Assert.InRange((await Assert.ThrowsAsync<RpcException>(fail)).StackTrace!.Length, 0, 2 * first);
+        }
+    }
+
     private static Task RunAsync(string place, Func<Worker.Client, Task> story, bool staysIdle = true) =>
         RunAsync(place, (worker, _) => story(worker), staysIdle);
 

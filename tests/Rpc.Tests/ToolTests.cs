@@ -27,6 +27,22 @@ public sealed class ToolTests
     }
 
     [Fact]
+    public async Task Each_call_of_a_revoked_capability_has_its_own_error()
+    {
+        using var target = Capability.Serve(new WorkerServer());
+        using var revocable = new RevocableCapability(target);
+        revocable.Revoke();
+        Assert.NotSame(await FailAsync(), await FailAsync());
+
+        Task<RpcException> FailAsync() =>
+            Assert.ThrowsAsync<RpcException>(async () =>
+            {
+                using var answer = Worker.Client.From(revocable.Capability).CallBack(default, 1);
+                await answer;
+            });
+    }
+
+    [Fact]
     public async Task Whatever_crosses_a_membrane_obeys_its_policy_and_comes_back_as_itself()
     {
         var policy = new SwitchPolicy();
