@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Founding;
 using Wetware.Host.Net;
@@ -16,6 +17,7 @@ namespace Wetware.Host;
 /// <param name="folder">The data folder.</param>
 /// <param name="dialer">Opens connections to other nodes.</param>
 /// <param name="pool">The open connections.</param>
+/// <param name="revocations">Copies the revocations from other nodes.</param>
 /// <param name="logger">The log.</param>
 internal sealed class ClusterEntry(
     WetwareOptions options,
@@ -24,6 +26,7 @@ internal sealed class ClusterEntry(
     DataFolder folder,
     Dialer dialer,
     PeerPool pool,
+    RevocationBook revocations,
     ILogger logger
 )
 {
@@ -38,6 +41,7 @@ internal sealed class ClusterEntry(
             group,
             consensus.Self,
             dialer,
+            revocations.CopyAsync,
             note => consensus.Note = note,
             () => consensus.Advice.Length > 0 || group.Refusal.Length > 0,
             logger
@@ -65,6 +69,7 @@ internal sealed class ClusterEntry(
         [
             _watch.RunAsync(membership.Say, stop),
             EnterAsync(),
+            FollowRevocationsAsync(stop),
             lone.RunAsync(consensus.Loop, membership.Known, consensus.IsFresh, stop),
             new FormerVoters(group, table, pool, membership.Gossip.AddSeed).RunAsync(stop),
             new ReachWatch(
@@ -86,6 +91,30 @@ internal sealed class ClusterEntry(
             }
 
             await joiner.RunAsync(() => membership.Known, AddressesOf, consensus.Loop.Ended, stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A member can be behind for minutes, and forwards the commands of clients meanwhile. So it asks its leader.</summary>
+    private async Task FollowRevocationsAsync(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        while (options.Authority is not null && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        {
+            var group = consensus.Group;
+            if (group.Status is { IsReady: false, IsLeader: false } status && membership.Find(status.Leader, group.Directory) is { } leader)
+            {
+                using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+                limit.CancelAfter(options.DialTimeout);
+                try
+                {
+                    var remote = await pool.GetAsync(leader.Peer, leader.Addresses).WaitAsync(limit.Token).ConfigureAwait(false);
+                    await revocations.CopyAsync(remote, limit.Token).ConfigureAwait(false);
+                }
+                catch (Exception failure) when (failure is WetwareException or OperationCanceledException or ObjectDisposedException)
+                {
+                    // The links of the consensus report a leader that cannot be reached.
+                }
+            }
         }
     }
 

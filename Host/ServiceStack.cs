@@ -193,6 +193,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             desk,
             _groups!.Desk,
             _admission,
+            Revocations,
             known,
             _options.ProposalTimeout,
             _logger

@@ -28,7 +28,7 @@ internal sealed class Authorities(string ns, PeerId first)
     public bool IsNone => first.IsNone;
 
     /// <summary>The statements that had an effect, in their order. Accepting them again restores this object.</summary>
-    public IReadOnlyCollection<ReadOnlyMemory<byte>> Statements => _statements;
+    public IReadOnlyList<ReadOnlyMemory<byte>> Statements => _statements;
 
     /// <summary>Those of the statements that name a successor.</summary>
     public ImmutableList<ReadOnlyMemory<byte>> Successions { get; private set; } = [];

@@ -16,6 +16,7 @@ namespace Wetware.Host.Consensus;
 /// <param name="group">The group.</param>
 /// <param name="self">This node.</param>
 /// <param name="dialer">Opens connections to other nodes.</param>
+/// <param name="learn">Learns from a node what this one must know before it is a member.</param>
 /// <param name="note">Receives the reason why this node is not a member or has no leader; empty when it is a member with a leader.</param>
 /// <param name="isExplained">Whether the node already tells an operator why it is not a member or has no leader.</param>
 /// <param name="logger">The log.</param>
@@ -23,6 +24,7 @@ internal sealed class MemberJoiner(
     RaftGroup group,
     MemberInfo self,
     Dialer dialer,
+    Func<RemoteNode, CancellationToken, Task> learn,
     Action<string> note,
     Func<bool> isExplained,
     ILogger logger
@@ -293,24 +295,12 @@ internal sealed class MemberJoiner(
                 Log.Unpinned(logger, address.ToString(), remote.Peer.ToString());
             }
 
-            var request = remote.Consensus.JoinRequest();
-            request.Params.SetPeer(self.Peer.Bytes);
-            request.Params.Votes = self.Votes;
-            request.Params.Node = self.Node.Value;
-            request.Params.History = group.Directory.History;
-            var wire = request.Params.InitAddrs(self.Addresses.Length);
-            for (var i = 0; i < self.Addresses.Length; i++)
-            {
-                wire.SetData(i, self.Addresses[i].Bytes);
-            }
-
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             limit.CancelAfter(dialer.Timeout);
             try
             {
-                using var answer = request.Send(limit.Token);
-                var results = await answer.ConfigureAwait(false);
-                return (new NodeId(results.Leader), results.Note.ToString());
+                await learn(remote, limit.Token).ConfigureAwait(false);
+                return await AskToJoinAsync(remote, limit.Token).ConfigureAwait(false);
             }
             catch (OperationCanceledException failure) when (limit.IsCancellationRequested)
             {
@@ -322,5 +312,23 @@ internal sealed class MemberJoiner(
                 throw new WetwareException($"{address}: {failure.Message}", failure);
             }
         }
+    }
+
+    private async Task<(NodeId Leader, string Note)> AskToJoinAsync(RemoteNode remote, CancellationToken limit)
+    {
+        var request = remote.Consensus.JoinRequest();
+        request.Params.SetPeer(self.Peer.Bytes);
+        request.Params.Votes = self.Votes;
+        request.Params.Node = self.Node.Value;
+        request.Params.History = group.Directory.History;
+        var wire = request.Params.InitAddrs(self.Addresses.Length);
+        for (var i = 0; i < self.Addresses.Length; i++)
+        {
+            wire.SetData(i, self.Addresses[i].Bytes);
+        }
+
+        using var answer = request.Send(limit);
+        var results = await answer.ConfigureAwait(false);
+        return (new NodeId(results.Leader), results.Note.ToString());
     }
 }

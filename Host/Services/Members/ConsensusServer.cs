@@ -5,6 +5,7 @@ using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
@@ -28,6 +29,7 @@ namespace Wetware.Host.Services.Members;
 /// <param name="desk">Handles orders about the members.</param>
 /// <param name="groups">Handles calls about placement groups.</param>
 /// <param name="admission">Decides which nodes may become members.</param>
+/// <param name="revocations">What the authority has stated.</param>
 /// <param name="known">Decides which nodes take part in the consensus.</param>
 /// <param name="timeout">The time after which the outcome of a proposal is unknown.</param>
 /// <param name="logger">The logger for other processes with the identity of this node.</param>
@@ -42,6 +44,7 @@ internal sealed class ConsensusServer(
     MemberDesk desk,
     GroupDesk groups,
     IAdmission admission,
+    RevocationBook revocations,
     KnownSenders known,
     TimeSpan timeout,
     ILogger logger
@@ -274,6 +277,18 @@ internal sealed class ConsensusServer(
 
     public ValueTask CopyAsync(CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call) =>
         groups.CopyAsync(peer, call);
+
+    public ValueTask RevocationsAsync(CallContext<Wire.Consensus.RevocationsParams.Reader, Wire.Consensus.RevocationsResults.Builder> call)
+    {
+        var page = revocations.Page(call.Params.From);
+        var wire = call.Results.InitStatements(page.Length);
+        for (var i = 0; i < page.Length; i++)
+        {
+            wire.SetData(i, page[i].Span);
+        }
+
+        return ValueTask.CompletedTask;
+    }
 
     /// <summary>Whether a message counts. Nodes forward commands and transfers in other ways than by these messages.</summary>
     private bool IsHeard(GroupId group, in Message message) =>

@@ -6,7 +6,7 @@ namespace Wetware.Host.Services.PubSub;
 internal static class Limits
 {
     /// <summary>Bytes that a subscription takes besides its call: its queue, its stream, and the message that it is sending.</summary>
-    private const int SubscriptionBytes = 8 << 10;
+    public const int SubscriptionBytes = 8 << 10;
 
     /// <summary>Subscriptions of one node: 16,384, or fewer with less than 2 GiB of memory. Further ones fail as overloaded.</summary>
     public static int SubscriptionsMax { get; } = (int)(Heap.Limit(16_384L * SubscriptionBytes, share: 16) / SubscriptionBytes);

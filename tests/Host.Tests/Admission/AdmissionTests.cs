@@ -84,6 +84,31 @@ public sealed class AdmissionTests : IDisposable
         await ClosedCluster.UntilAsync(one, 1);
     }
 
+    [Fact]
+    public async Task A_new_member_heeds_revocations_before_it_has_the_state()
+    {
+        using var cluster = new ClosedCluster { Options = WetwareOptions.Default with { SnapshotBytesPerSecond = 1 << 20 } };
+        var (before, during) = (cluster.Identity("before", "admin"), cluster.Identity("during", "admin"));
+        await using var one = await cluster.StartAsync("one");
+
+        // The transfer of this state takes longer than the test waits.
+        var ballast = await one.Session.Queues.OpenAsync("ballast", default, Limit);
+        for (var i = 0; i < 16; i++)
+        {
+            await ballast.PublishAsync(new byte[4 << 20], default, Limit);
+        }
+
+        await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(cluster.Authority, "ww", before.Peer), Limit);
+        await using var two = await cluster.StartAsync("two", one);
+        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(two, before.File));
+
+        await using var admin = await ClosedCluster.ConnectAsync(two, during.File);
+        var closed = admin.Closed;
+        await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(cluster.Authority, "ww", during.Peer), Limit);
+        await closed.WaitAsync(TimeSpan.FromSeconds(50), Limit);
+        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(two, during.File));
+    }
+
     /// <summary>Without the replicated state, the node still refuses the revoked peer.</summary>
     [Fact]
     public async Task A_node_keeps_revocations_on_its_own_disk()
