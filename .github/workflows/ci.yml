@@ -21,6 +21,8 @@ jobs:
     env: { COMPOSE_FILE: deploy/compose.yaml }
     steps:
       - uses: actions/checkout@v4
+      - run: sudo apt-get update && sudo apt-get install -y python3-jsonschema python3-yaml
+      - run: .ci/manifests
       - run: docker compose run --rm --entrypoint promtool prometheus test rules /etc/prometheus/alerts.test.yml
       - run: docker compose up --build --detach
       - run: curl --fail --retry 30 --retry-delay 2 --retry-all-errors http://127.0.0.1:8825/readyz
