@@ -59,7 +59,7 @@ public sealed class QueueClient
     /// <param name="serializer">Converts values to payloads and back.</param>
     /// <param name="options">The options. They cannot change after the creation.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <inheritdoc cref="OpenAsync(string, QueueOptions, CancellationToken)"/>
+    /// <inheritdoc cref="OpenAsync(string, QueueOptions, CancellationToken)" path="/exception"/>
     public async Task<MessageQueue<T>> OpenAsync<T>(
         string name,
         IPayloadSerializer<T> serializer,
@@ -84,7 +84,7 @@ public sealed class QueueClient
     /// <param name="partitions">1 to <see cref="PartitionedQueue.PartitionsMax"/>. A single partition is an ordinary queue.</param>
     /// <param name="options">The options of each partition.</param>
     /// <param name="cancellationToken">Cancels the call. Another call creates the missing partitions.</param>
-    /// <inheritdoc cref="OpenAsync(string, QueueOptions, CancellationToken)"/>
+    /// <inheritdoc cref="OpenAsync(string, QueueOptions, CancellationToken)" path="/exception"/>
     public async Task<PartitionedQueue> OpenPartitionedAsync(
         string name,
         int partitions,

@@ -27,7 +27,7 @@ public static class ServiceCollectionExtensions
         return services.AddWetware((_, _) => options);
     }
 
-    /// <inheritdoc cref="AddWetware(IServiceCollection, Func{WetwareOptions, WetwareOptions})"/>
+    /// <inheritdoc cref="AddWetware(IServiceCollection, Func{WetwareOptions, WetwareOptions})" path="/summary|/exception"/>
     /// <param name="services">The host's services.</param>
     /// <param name="section">
     /// The section with the options, by their names: <c>{ "Listen": ["/ip4/0.0.0.0/tcp/9000"], "DataFolder": "data" }</c>. Unknown names
@@ -47,7 +47,7 @@ public static class ServiceCollectionExtensions
         return services.AddWetware((_, _) => options);
     }
 
-    /// <inheritdoc cref="AddWetware(IServiceCollection, Func{WetwareOptions, WetwareOptions})"/>
+    /// <inheritdoc cref="AddWetware(IServiceCollection, Func{WetwareOptions, WetwareOptions})" path="/summary|/exception"/>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">
     /// Changes the default options, with access to other services. It is called, and its result is checked, when the host starts.
