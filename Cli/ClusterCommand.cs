@@ -26,6 +26,7 @@ internal static class ClusterCommand
             ns,
             identity,
             json,
+            new Option<bool>("--watch", "-w") { Description = "Has no effect, because this list always continues until interrupted." },
         };
         list.SetAction(
             (parsed, cancellationToken) =>

@@ -67,12 +67,11 @@ internal static class Commands
         }
 
         InputFiles.Require(parsed.CommandResult);
-        if (ConnectOptions.Of(parsed.CommandResult.Command) is null)
+        if (ConnectOptions.Of(parsed.CommandResult.Command) is not null)
         {
-            return await OnceAsync().ConfigureAwait(false);
+            WaitNotice.Enable(Console.IsErrorRedirected ? null : Console.Error);
         }
 
-        WaitNotice.Enable(Console.IsErrorRedirected ? null : Console.Error);
         if (RepeatedList.IsAsked(parsed))
         {
             return await RepeatedList.RunAsync(OnceAsync, interruption.Token).ConfigureAwait(false);

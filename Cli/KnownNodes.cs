@@ -26,6 +26,9 @@ internal sealed class KnownNodes(ClusterRecord[] records)
             ? found
             : null;
 
+    /// <summary>The server id of a peer; null if it does not run.</summary>
+    public string? ServerOf(PeerId peer) => Array.Find(records, one => one.Peer == peer)?.Server.ToString();
+
     /// <summary>The name of a node; its server id if it is not known.</summary>
     public string NameOf(ServerId server) =>
         Array.Find(records, one => one.Server == server) is { } found ? NodeName.Of(found.Peer) : server.ToString();

@@ -57,6 +57,7 @@ internal static class ListCommand
         }
 
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        var members = json ? await MemberIds.ReadAsync(client.Session, connector.Timeout, cancellationToken).ConfigureAwait(false) : null;
         var isEmpty = true;
         await foreach (
             var record in Answers
@@ -64,7 +65,7 @@ internal static class ListCommand
                 .ConfigureAwait(false)
         )
         {
-            Console.WriteLine(json ? RecordText.Json(record).ToJsonString() : RecordText.Line(record));
+            Console.WriteLine(members is null ? RecordText.Line(record) : RecordText.Json(record, members).ToJsonString());
             isEmpty = false;
         }
 
@@ -98,7 +99,8 @@ internal static class ListCommand
 
     private static async Task<int> WatchAsync(Query query, Connector connector, bool json, CancellationToken cancellationToken)
     {
-        var answer = new WatchedAnswer(json ? PrintJson : PrintText);
+        var news = new List<(ClusterChangeKind? Kind, ClusterRecord Record)>();
+        var answer = new WatchedAnswer((kind, record) => news.Add((kind, record)));
         try
         {
             await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
@@ -116,21 +118,39 @@ internal static class ListCommand
             await foreach (var changes in client.Session.FollowAsync(query, cancellationToken).ConfigureAwait(false))
             {
                 answer.Apply(changes);
+                var members = json && news.Count > 0 ? await ReadMembersAsync(client).ConfigureAwait(false) : null;
+                foreach (var (kind, record) in news)
+                {
+                    Console.WriteLine(members is null ? Text(kind, record) : Json(kind, record, members));
+                }
+
+                news.Clear();
             }
 
             throw new CommandException($"{client.Address} has ended the query");
         }
+
+        async Task<MemberIds> ReadMembersAsync(WetwareClient client)
+        {
+            try
+            {
+                return await MemberIds.ReadAsync(client.Session, connector.Timeout, cancellationToken).ConfigureAwait(false);
+            }
+            catch (WetwareException failure) when (failure.IsTransient)
+            {
+                // The query reports the loss of the node, and continues with another one.
+                return MemberIds.None;
+            }
+        }
     }
 
-    private static void PrintText(ClusterChangeKind? kind, ClusterRecord record) =>
-        Console.WriteLine(
-            $"{kind switch { null => ' ', ClusterChangeKind.Joined => '+', ClusterChangeKind.Updated => '~', _ => '-' }} "
-                + $"{RecordText.Line(record)}"
-        );
+    private static string Text(ClusterChangeKind? kind, ClusterRecord record) =>
+        $"{kind switch { null => ' ', ClusterChangeKind.Joined => '+', ClusterChangeKind.Updated => '~', _ => '-' }} "
+        + RecordText.Line(record);
 
-    private static void PrintJson(ClusterChangeKind? kind, ClusterRecord record)
+    private static string Json(ClusterChangeKind? kind, ClusterRecord record, MemberIds members)
     {
-        var line = RecordText.Json(record);
+        var line = RecordText.Json(record, members);
         line.Insert(
             0,
             "change",
@@ -144,6 +164,6 @@ internal static class ListCommand
                 }
             )
         );
-        Console.WriteLine(line.ToJsonString());
+        return line.ToJsonString();
     }
 }

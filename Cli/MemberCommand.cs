@@ -33,12 +33,13 @@ internal static class MemberCommand
     {
         var json = SharedOptions.Json();
         var command = new Command("ls", "List the members: name, peer id, role, state, zone.") { json };
-        return WithClient(command, async (parsed, client, _, stop) =>
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
-            var members = await client.ListAsync(stop).ConfigureAwait(false);
+            var members = await client.Session.Members.ListAsync(stop).ConfigureAwait(false);
+            var running = parsed.GetValue(json) ? await KnownNodes.ReadAsync(client.Session, timeout, stop).ConfigureAwait(false) : null;
             foreach (var member in members)
             {
-                Console.WriteLine(parsed.GetValue(json) ? MemberText.Json(member) : MemberText.Line(member));
+                Console.WriteLine(running is null ? MemberText.Line(member) : MemberText.Json(member, running));
             }
 
             if (!members.Any(static member => member.IsLeader))

@@ -14,13 +14,14 @@ internal static class MemberText
 
     private static string Zone(MemberStatus member) => member.Zone.Length > 0 ? "  zone=" + member.Zone : "";
 
-    public static string Json(MemberStatus member) =>
+    public static string Json(MemberStatus member, KnownNodes running) =>
         JsonSerializer.Serialize(
             new
             {
                 name = member.Node.ToString(),
                 node = member.Node.ToFullString(),
                 peer = member.Peer.ToString(),
+                server = running.ServerOf(member.Peer),
                 role = Role(member),
                 live = member.IsLive,
                 silent = member.Silent.TotalSeconds,

@@ -29,7 +29,7 @@ internal static class QueuePeekCommand
             Description = "Continue where the last reader with this name stopped, and remember the position. A new name starts at --from.",
             HelpName = "name",
         };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new messages until interrupted." };
+        var follow = new Option<bool>("--follow", "-f", "--watch") { Description = "Wait for new messages until interrupted." };
         var count = Count("Print at most this many messages. [default: all]");
         var (hex, json) = (Hex(), SharedOptions.Json());
         var command = new Command("peek", "Print the messages of a queue in the order of their publication, and leave them there.")

@@ -11,12 +11,13 @@ internal static class RecordText
     public static string Line(ClusterRecord record) =>
         $"/{NodeName.Of(record.Peer)}  {record.Peer}  {record.Host}  {string.Join(' ', record.Meta)}".TrimEnd();
 
-    public static JsonObject Json(ClusterRecord record) =>
+    public static JsonObject Json(ClusterRecord record, MemberIds members) =>
         new()
         {
             ["name"] = NodeName.Of(record.Peer),
             ["version"] = record.Version,
             ["server"] = record.Server.ToString(),
+            ["node"] = members.Of(record.Peer),
             ["peer"] = record.Peer.ToString(),
             ["host"] = record.Host,
             ["meta"] = JsonSerializer.SerializeToNode(Labels(record.Meta)),

@@ -11,13 +11,15 @@ internal static class RepeatedList
         Description = "Ask every second until interrupted, and print the result whenever it has changed.",
     };
 
-    /// <summary>Adds the option to the commands below <paramref name="parent"/> that show a state of the cluster.</summary>
+    /// <summary>Adds the option to the commands below <paramref name="parent"/> that show a state which can change.</summary>
     public static void AddTo(Command parent)
     {
         foreach (var command in parent.Subcommands)
         {
             AddTo(command);
-            var isList = command.Name is "ls" or "ps" or "status" or "info" or "health" or "find" && ConnectOptions.Of(command) is not null;
+            var isList =
+                command.Name is "ls" or "list"
+                || (command.Name is "ps" or "status" or "info" or "health" or "find" or "show" && ConnectOptions.Of(command) is not null);
             if (isList && !command.Options.Any(static option => option.Name == s_watch.Name))
             {
                 command.Add(s_watch);

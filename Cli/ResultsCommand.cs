@@ -33,7 +33,7 @@ internal sealed class ResultsCommand
         Description = "With --output, start a new file at this size. [default: 1GiB]",
         HelpName = "size",
     };
-    private readonly Option<bool> _follow = new("--follow") { Description = "Wait for new results until the crawl has ended." };
+    private readonly Option<bool> _follow = new("--follow", "--watch") { Description = "Wait for new results until the crawl has ended." };
     private readonly Option<ulong> _from = new("--from")
     {
         Description = "Start at this offset, as printed by --json.",

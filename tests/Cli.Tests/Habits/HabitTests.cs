@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Wetware.Cli.Tests.Http;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
@@ -27,6 +28,26 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
         Assert.All(texts, text => Assert.Matches($@"\b{name}\b", text));
         (await RunAsync("anchor", "get", $"/{name}/absent")).Refused(4, "has no value");
         (await RunAsync("ls", "WHERE", "zoen=a b")).Refused(4, "no node has the label 'zoen'; did you mean 'zone'?");
+    }
+
+    [Fact]
+    public async Task Each_list_of_nodes_has_all_ids_in_JSON()
+    {
+        var (session, member) = (served.Session, (await served.Session.StatusAsync())[0].Node);
+        using var watch = new WwWatch("ls", "--json", "--watch", "--join", served.Node.Address);
+        string[] lines =
+        [
+            await watch.SaysAsync("{", "present"),
+            (await RunAsync("ls", "--json")).Output,
+            (await RunAsync("status", "--json")).Output,
+            (await RunAsync("member", "ls", "--json")).Output,
+        ];
+        Assert.All(lines.Select(static line => JsonNode.Parse(line)!), ids =>
+            Assert.Equal(
+                $"{NodeName.Of(session.Peer)} {session.Peer} {member.ToFullString()} {session.Server}",
+                $"{ids["name"]} {ids["peer"]} {ids["node"]} {ids["server"]}"
+            )
+        );
     }
 
     [Fact]
@@ -75,6 +96,31 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
         await served.Session.Keys.PutAsync("k", "two"u8.ToArray());
         await watch.SaysAsync("k", "two");
         Assert.Equal(0, await watch.InterruptAsync());
+    }
+
+    [Fact]
+    public async Task A_list_without_a_cluster_can_be_watched()
+    {
+        using var folder = new Folder();
+        var start = Ww.StartInfo(["context", "ls", "--watch"]);
+        start.Environment["XDG_CONFIG_HOME"] = folder.FullPath;
+        using var watch = new WwWatch(start);
+        foreach (var name in new[] { "first", "second" })
+        {
+            (await Ww.RunAsync([("XDG_CONFIG_HOME", folder.FullPath)], "context", "add", name, "--join", Nowhere)).Succeeded();
+            await watch.SaysAsync($"  {name}", Nowhere);
+        }
+    }
+
+    [Fact]
+    public async Task Every_list_has_the_option_to_watch()
+    {
+        var pages = (await Ww.RunAsync("help", "--markdown")).Succeeded().Output.Split("## ww ");
+        var lists = pages
+            .Where(static page => page.Split('\n')[0].Split(' ')[^1] is "ls" or "list" or "ps" or "peek" or "results")
+            .ToArray();
+        Assert.NotEmpty(lists);
+        Assert.All(lists, static page => Assert.Contains("--watch", page, StringComparison.Ordinal));
     }
 
     [Fact]

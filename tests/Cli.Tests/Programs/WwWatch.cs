@@ -10,9 +10,12 @@ internal sealed class WwWatch : IDisposable
     private readonly Task _reading;
 
     public WwWatch(params string[] arguments)
+        : this(Ww.StartInfo(arguments)) { }
+
+    public WwWatch(ProcessStartInfo start)
     {
-        var command = "ww " + string.Join(' ', arguments);
-        _process = Ww.Start(Ww.StartInfo(arguments));
+        var command = "ww " + string.Join(' ', start.ArgumentList.Skip(1));
+        _process = Ww.Start(start);
         Output = new Lines($"the output of {command}");
         Error = new Lines($"the complaints of {command}");
         _reading = Task.WhenAll(Output.ReadAsync(_process.StandardOutput), Error.ReadAsync(_process.StandardError));
