@@ -18,6 +18,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly SortedSet<string> _members = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stop = new();
+    private readonly SemaphoreSlim _expired = new(0);
     private readonly Task _work;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -47,6 +48,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
         await _stop.CancelAsync().ConfigureAwait(false);
         await _work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
+        _expired.Dispose();
         using var limit = new CancellationTokenSource(s_leaveMax);
         Task leaving = _keys.DeleteAsync(_own, null, limit.Token);
         await leaving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -72,7 +74,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
         while (true)
         {
             await _keys.PutAsync(_own, default, new PutOptions { TimeToLive = timeToLive }, _stop.Token).ConfigureAwait(false);
-            await Task.Delay(timeToLive / 3, _stop.Token).ConfigureAwait(false);
+            await _expired.WaitAsync(timeToLive / 3, _stop.Token).ConfigureAwait(false);
         }
     }
 
@@ -108,6 +110,12 @@ internal sealed class ConsumerGroup : IAsyncDisposable
             {
                 // Longer keys belong to queues whose name starts with this one and a slash.
                 _ = change.Kind == KeyChangeKind.Put ? _members.Add(change.Key) : _members.Remove(change.Key);
+            }
+
+            // Without its key, this consumer has no partitions. It must not wait for its next renewal.
+            if (change.Kind != KeyChangeKind.Put && change.Key == _own && _expired.CurrentCount == 0)
+            {
+                _expired.Release();
             }
 
             if (_members.Count != before && _changed.TrySetResult())

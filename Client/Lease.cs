@@ -109,6 +109,7 @@ public sealed class Lease : IAsyncDisposable
     {
         RequireHeld();
         IsSettled = true;
+        _commands.Held?.Remove(_keeper);
         await _keeper.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -129,7 +130,12 @@ public sealed class Lease : IAsyncDisposable
         }
     }
 
-    private LeaseKeeper Keep() => new(_commands, Queue.Id, _token, _visibilityMilliseconds, TimeProvider.System);
+    private LeaseKeeper Keep()
+    {
+        var keeper = new LeaseKeeper(_commands, Queue.Id, _token, _visibilityMilliseconds, TimeProvider.System);
+        _commands.Held?.Add(keeper);
+        return keeper;
+    }
 
     private async ValueTask SettleAsync(QueueOperation operation, CancellationToken cancellationToken)
     {

@@ -25,6 +25,9 @@ public sealed class QueueCommands : IQueueCommands
 
     internal QueueMoves Moves { get; }
 
+    /// <inheritdoc cref="WetwareClientOptions.Held"/>
+    internal HeldLeases? Held { get; set; }
+
     /// <summary>Executes a command exactly once, even if an answer is lost or the leader changes.</summary>
     /// <exception cref="WetwareException">
     /// The session does not include the queues, the command or a payload exceeds a limit, or no quorum answered for a minute. The reason

@@ -77,7 +77,9 @@ public sealed class WetwareClient : IAsyncDisposable
         try
         {
             var remote = await DialAnyAsync(dialer, parsed, cancellationToken).ConfigureAwait(false);
-            return new WetwareClient(new ClusterLink(remote, dialer, parsed, options.OutageMax), dialer);
+            var client = new WetwareClient(new ClusterLink(remote, dialer, parsed, options.OutageMax), dialer);
+            client.Session.Queues.Commands.Held = options.Held;
+            return client;
         }
         catch
         {
@@ -101,7 +103,9 @@ public sealed class WetwareClient : IAsyncDisposable
                 var request = SessionRequest.Own with { Grants = grants };
                 var held = await _link.Remote.NewSessionAsync(request, cancellationToken).ConfigureAwait(false);
                 _parts.Add(held);
-                return new WetwareSession(held);
+                var part = new WetwareSession(held);
+                part.Queues.Commands.Held = Session.Queues.Commands.Held;
+                return part;
             },
             cancellationToken
         );

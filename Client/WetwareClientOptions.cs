@@ -23,6 +23,9 @@ public sealed record WetwareClientOptions
     /// <summary>The file with the account's private key, for nodes whose policy depends on the identity; null for a new key.</summary>
     public string? IdentityFile { get; init; }
 
+    /// <summary>Where the leases are noted; null outside a test cluster.</summary>
+    internal HeldLeases? Held { get; init; }
+
     internal PeerKey LoadKey() => IdentityFile is { } path ? Identity.IdentityFile.Load(path) : PeerKey.Create();
 
     /// <summary>Reads the certificate of the key again, if it was renewed. The client keeps its own if the new one is unusable.</summary>

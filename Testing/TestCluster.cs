@@ -34,7 +34,7 @@ public sealed class TestCluster : IAsyncDisposable
     public IReadOnlyList<string> Addresses => [.. _nodes.Select(static node => node.Addresses[0].ToString())];
 
     /// <summary>The options for such clients. They contain the namespace, which differs for each cluster.</summary>
-    public WetwareClientOptions ClientOptions { get; private set; } = WetwareClientOptions.Default;
+    public WetwareClientOptions ClientOptions { get; private set; } = WetwareClientOptions.Default with { Held = new() };
 
     /// <summary>The session of a client. It continues through another node when its own stops.</summary>
     public WetwareSession Session => _client!.Session;
@@ -91,12 +91,13 @@ public sealed class TestCluster : IAsyncDisposable
         }
 
         await _nodes[index].StopAsync(cancellationToken).ConfigureAwait(false);
-        return _nodes[index] = await WetwareNode.StartAsync(_options[index], _logs, cancellationToken).ConfigureAwait(false);
+        return _nodes[index] = await StartNodeAsync(_options[index], cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
     /// Moves the replicated clock forward, so that delays, leases, retention and times to live end without waiting. The clock keeps running
-    /// afterwards. Elections, gossip and timeouts stay in real time.
+    /// afterwards. A lease that someone holds is lost if the jump passes its end, and is renewed otherwise. Elections, gossip and timeouts
+    /// stay in real time.
     /// </summary>
     /// <exception cref="WetwareException">The cluster has no quorum.</exception>
     public async Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
@@ -119,6 +120,9 @@ public sealed class TestCluster : IAsyncDisposable
                 await Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick.In(group), cancellationToken).ConfigureAwait(false);
             }
         }
+
+        var holders = Running.Select(static node => node.Session.Queues.Commands.Held!).Append(ClientOptions.Held!);
+        await Task.WhenAll(holders.Select(static held => held.RenewAsync())).WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Stops the nodes, and removes their data.</summary>
@@ -143,6 +147,13 @@ public sealed class TestCluster : IAsyncDisposable
         return loop.CallAsync(group.Id, () => loop.Groups.All.Max(one => one.ReadClock(loop.Now, floor)));
     }
 
+    private async Task<WetwareNode> StartNodeAsync(WetwareOptions options, CancellationToken cancellationToken)
+    {
+        var node = await WetwareNode.StartAsync(options, _logs, cancellationToken).ConfigureAwait(false);
+        node.Session.Queues.Commands.Held = new();
+        return node;
+    }
+
     private async Task FormAsync(int count, Func<WetwareOptions, int, WetwareOptions> configure, CancellationToken cancellationToken)
     {
         // Ports are reused, so only a name of its own keeps the clusters of parallel tests apart.
@@ -158,7 +169,7 @@ public sealed class TestCluster : IAsyncDisposable
                 },
                 i
             );
-            _nodes.Add(await WetwareNode.StartAsync(options, _logs, cancellationToken).ConfigureAwait(false));
+            _nodes.Add(await StartNodeAsync(options, cancellationToken).ConfigureAwait(false));
             _options.Add(options);
         }
 
