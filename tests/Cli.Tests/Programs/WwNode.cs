@@ -70,6 +70,8 @@ internal sealed class WwNode(string name, string folder, string? join = null, bo
         var start = Ww.StartInfo((other ?? join) is { } peer ? [.. arguments, "--join", peer] : arguments);
         // Most tests start a cluster that never existed before.
         start.Environment["WW_FOUND_AFTER"] = "0s";
+        // No test crawls a public site, and parsing the root certificates of the system is a tenth of a start.
+        start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
         foreach (var (name, value) in Environment)
         {
             start.Environment[name] = value;
