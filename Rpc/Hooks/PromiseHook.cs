@@ -82,12 +82,13 @@ internal sealed class PromiseHook : ClientHook
             return false;
         }
 
-        if (Drain(target) is { } listeners)
+        if (target is BrokenHook)
         {
-            foreach (var listener in listeners)
-            {
-                listener.Settled(this);
-            }
+            Break(target);
+        }
+        else
+        {
+            Announce(target);
         }
 
         return true;
@@ -105,6 +106,46 @@ internal sealed class PromiseHook : ClientHook
         }
 
         target?.Release();
+    }
+
+    // Each call that fails here breaks the promises of its results, and so on down a pipeline of any length. Calls that fail have no
+    // order to keep, so another thread can continue.
+    private void Break(ClientHook target)
+    {
+        if (Nesting.TryEnter())
+        {
+            try
+            {
+                Announce(target);
+            }
+            finally
+            {
+                Nesting.Leave();
+            }
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(
+                static state =>
+                {
+                    state.Promise.Announce(state.Target);
+                    state.Held?.Release();
+                },
+                (Promise: this, Target: target, Held: TryAddReference() ? this : null),
+                preferLocal: false
+            );
+        }
+    }
+
+    private void Announce(ClientHook target)
+    {
+        if (Drain(target) is { } listeners)
+        {
+            foreach (var listener in listeners)
+            {
+                listener.Settled(this);
+            }
+        }
     }
 
     private bool LeadsHere(ClientHook target)

@@ -42,6 +42,29 @@ public sealed class NestingTests
         await Assert.ThrowsAsync<RpcException>(async () => await pipelined);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_failure_reaches_the_end_of_a_pipeline_of_any_length(bool isRemote)
+    {
+        var server = new Failing();
+        using var own = Capability.Serve(server);
+        await using var pair = Pair.InMemory(server, serverOptions: RpcOptions.Default with { InboundCallBytesMax = 1 << 30 });
+        using var remote = pair.Client.Bootstrap();
+        List<Answer> answers = [NewRequest(isRemote ? remote : own, 0).Send()];
+        while (answers.Count < 20_000)
+        {
+            using var next = answers[^1].GetCapability(PipelinePath.Root.Field(0));
+            answers.Add(NewRequest(next, 0).Send());
+        }
+
+        // This call arrives after the whole pipeline.
+        using var trigger = NewRequest(isRemote ? remote : own, 1).Send();
+        var last = Assert.ThrowsAsync<RpcException>(async () => await answers[^1]);
+        Assert.Equal("the first one fails", (await last.WaitAsync(s_patience, TestContext.Current.CancellationToken)).Message);
+        answers.ForEach(static answer => answer.Dispose());
+    }
+
     [Fact]
     public async Task Calls_at_any_depth_start_in_the_order_in_which_they_were_made()
     {
@@ -88,6 +111,23 @@ public sealed class NestingTests
                 using var answer = NewRequest(Next, left - 1).Send(call.Cancellation);
                 await answer;
             }
+        }
+    }
+
+    /// <summary>A call with 0 waits, and fails when one with 1 arrives.</summary>
+    private sealed class Failing : ICapabilityServer
+    {
+        private readonly TaskCompletionSource _first = new();
+
+        public ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
+        {
+            if (call.Parameters.GetStruct().GetUInt64(0) == 0)
+            {
+                return new(_first.Task);
+            }
+
+            _first.SetException(new RpcException("the first one fails"));
+            return default;
         }
     }
 
