@@ -36,6 +36,11 @@ internal static class RestoreCommand
         }
 
         Console.WriteLine($"restored index {index} into {options.DataFolder}; start the node with the same options");
+        if (options.Authority is not null || options.Allow.Count > 0)
+        {
+            Console.Error.WriteLine("ww: the revocations and the policy are those of the backup; repeat later ones before clients connect");
+        }
+
         return ExitCode.Success;
     }
 }

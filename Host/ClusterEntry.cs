@@ -17,7 +17,7 @@ namespace Wetware.Host;
 /// <param name="folder">The data folder.</param>
 /// <param name="dialer">Opens connections to other nodes.</param>
 /// <param name="pool">The open connections.</param>
-/// <param name="revocations">Copies the revocations from other nodes.</param>
+/// <param name="copy">Copies the revocations and the policy from other nodes.</param>
 /// <param name="logger">The log.</param>
 internal sealed class ClusterEntry(
     WetwareOptions options,
@@ -26,7 +26,7 @@ internal sealed class ClusterEntry(
     DataFolder folder,
     Dialer dialer,
     PeerPool pool,
-    RevocationBook revocations,
+    AdmissionCopy copy,
     ILogger logger
 )
 {
@@ -41,7 +41,7 @@ internal sealed class ClusterEntry(
             group,
             consensus.Self,
             dialer,
-            revocations.CopyAsync,
+            copy.CopyAsync,
             note => consensus.Note = note,
             () => consensus.Advice.Length > 0 || group.Refusal.Length > 0,
             logger
@@ -69,7 +69,7 @@ internal sealed class ClusterEntry(
         [
             _watch.RunAsync(membership.Say, stop),
             EnterAsync(),
-            FollowRevocationsAsync(stop),
+            FollowAdmissionAsync(stop),
             lone.RunAsync(consensus.Loop, membership.Known, consensus.IsFresh, stop),
             new FormerVoters(group, table, pool, membership.Gossip.AddSeed).RunAsync(stop),
             new ReachWatch(
@@ -94,26 +94,49 @@ internal sealed class ClusterEntry(
         }
     }
 
-    /// <summary>A member can be behind for minutes, and forwards the commands of clients meanwhile. So it asks its leader.</summary>
-    private async Task FollowRevocationsAsync(CancellationToken stop)
+    /// <summary>A node serves clients while its replica is behind, so it asks others who is admitted.</summary>
+    private async Task FollowAdmissionAsync(CancellationToken stop)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
-        while (options.Authority is not null && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        for (var round = 1; !copy.IsOpen && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false); round++)
         {
-            var group = consensus.Group;
-            if (group.Status is { IsReady: false, IsLeader: false } status && membership.Find(status.Leader, group.Directory) is { } leader)
+            if (consensus.Group.Status.IsReady)
             {
-                using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-                limit.CancelAfter(options.DialTimeout);
-                try
-                {
-                    var remote = await pool.GetAsync(leader.Peer, leader.Addresses).WaitAsync(limit.Token).ConfigureAwait(false);
-                    await revocations.CopyAsync(remote, limit.Token).ConfigureAwait(false);
-                }
-                catch (Exception failure) when (failure is WetwareException or OperationCanceledException or ObjectDisposedException)
-                {
-                    // The links of the consensus report a leader that cannot be reached.
-                }
+                copy.Withdraw();
+                continue;
+            }
+
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            limit.CancelAfter(options.DialTimeout);
+            try
+            {
+                await CopyAdmissionAsync(round, limit.Token).ConfigureAwait(false);
+            }
+            catch (Exception failure) when (failure is WetwareException or Capnp.DecodeException or OperationCanceledException)
+            {
+                // The joiner and the links of the consensus report nodes that cannot be reached.
+            }
+        }
+    }
+
+    /// <summary>Asks the leader. Without one, asks the known nodes in turn, in every second round.</summary>
+    private async Task CopyAdmissionAsync(int round, CancellationToken limit)
+    {
+        var status = consensus.Group.Status;
+        if (status is { IsLeader: false, Leader.Value: not 0 } && membership.Find(status.Leader, consensus.Group.Directory) is { } leader)
+        {
+            var remote = await pool.GetAsync(leader.Peer, leader.Addresses).WaitAsync(limit).ConfigureAwait(false);
+            await copy.CopyAsync(remote, limit).ConfigureAwait(false);
+        }
+        else if (round % 2 == 0 && membership.Known.Distinct().ToArray() is [_, ..] known)
+        {
+            // The certificates of the others may be from a key of the authority that this node does not know yet.
+            using var anyone = Dialer.NewSecurity(dialer.Key, options.Namespace, options.Insecure);
+            var asking = dialer with { Security = anyone };
+            var remote = await asking.DialAsync(known[round / 2 % known.Length], PeerId.None, limit).ConfigureAwait(false);
+            await using (remote.ConfigureAwait(false))
+            {
+                await copy.CopyAsync(remote, limit).ConfigureAwait(false);
             }
         }
     }

@@ -81,6 +81,9 @@ internal sealed class ServiceStack : IAsyncDisposable
     /// <summary>The revocations of the cluster. Valid once the services are open.</summary>
     public RevocationBook Revocations { get; private set; } = null!;
 
+    /// <summary>Copies the revocations and the policy between nodes.</summary>
+    public AdmissionCopy Copy { get; private set; } = null!;
+
     /// <summary>The policy of the cluster. Valid once the services are open.</summary>
     public PolicyBook Policies { get; private set; } = null!;
 
@@ -107,6 +110,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         Queues = () => groups.Router.First.Proposer.ReadQueues(consensus.Queues);
         var queues = groups.Commands;
         Revocations = new RevocationBook(queues, groups.ReadAsync, _admission.Authorities, peer, _logger);
+        Copy = new AdmissionCopy(_admission, Revocations, _policy);
         var queueService = new QueuesService(groups.Router, groups.Homes, groups.ListAsync, _logger)
         {
             Alarms = () => consensus.Group.Alarms,
@@ -193,7 +197,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             desk,
             _groups!.Desk,
             _admission,
-            Revocations,
+            Copy,
             known,
             _options.ProposalTimeout,
             _logger

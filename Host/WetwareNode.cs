@@ -251,7 +251,7 @@ public sealed class WetwareNode : IAsyncDisposable
         _tasks.Add(Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), _stop.Token));
         _tasks.Add(Heap.WatchAsync(_stop.Token));
         _readings = Gauges.Add(Readings(_consensus, servers));
-        var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _dialer, _pool, _services.Revocations, _logger);
+        var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _dialer, _pool, _services.Copy, _logger);
         _tasks.AddRange(await entry.StartAsync(_stop.Token, cancellationToken).ConfigureAwait(false));
         _services.StartCrawls();
         _tasks.Add(_membership.FollowAsync(_stop.Token));

@@ -14,14 +14,14 @@ internal sealed class CertificateWatch(string identity, PeerKey key, string ns, 
 {
     private static readonly TimeSpan s_warning = TimeSpan.FromDays(14);
     private readonly string _file = IdentityFile.CertificateOf(identity);
-    private DateTime _written = File.GetLastWriteTimeUtc(IdentityFile.CertificateOf(identity));
+    private FileStamp _written = FileStamp.Of(IdentityFile.CertificateOf(identity));
     private DateTimeOffset _warned;
     private bool _isForeign;
 
     /// <summary>Compares the file with the certificate in use.</summary>
     public void Check()
     {
-        var written = File.GetLastWriteTimeUtc(_file);
+        var written = FileStamp.Of(_file);
         if (written != _written)
         {
             _written = written;

@@ -13,6 +13,9 @@ namespace Wetware.Host.Admission;
 /// </summary>
 internal sealed class ClusterAdmission : IAdmission
 {
+    /// <summary>Bytes of the largest certificate that is kept although it cannot be checked yet.</summary>
+    private const int EarlyBytesMax = 2_048;
+
     /// <summary>How long a login can wait for the policy. It is shorter than the time in which a connection must log in.</summary>
     private static readonly TimeSpan s_policyTimeout = TimeSpan.FromSeconds(10);
 
@@ -26,6 +29,11 @@ internal sealed class ClusterAdmission : IAdmission
     /// The certificates that peers have presented. Invariant: the authority signed all of them, which limits their number.
     /// </summary>
     private readonly ConcurrentDictionary<PeerId, MembershipCertificate> _shown = new();
+
+    /// <summary>
+    /// Further certificates of these peers, from a key that this node does not know yet. A peer's record is not read a second time.
+    /// </summary>
+    private readonly ConcurrentDictionary<PeerId, byte[]> _early = new();
 
     /// <param name="self">This node, which always belongs to the cluster.</param>
     /// <param name="options">The validated options.</param>
@@ -132,26 +140,46 @@ internal sealed class ClusterAdmission : IAdmission
     /// <summary>The last valid certificate of a peer.</summary>
     private MembershipCertificate? Find(in PeerId peer, ReadOnlySpan<byte> certificate)
     {
-        var isKnown = _shown.TryGetValue(peer, out var known);
-        if (
-            certificate.IsEmpty
-            || (isKnown && certificate.SequenceEqual(known!.Bytes.Span))
-            || (MembershipCertificate.SignerOf(certificate) is var issuer && Authorities.IndexOf(issuer) < 0)
-            || !MembershipCertificate.TryOpen(certificate, _ns, issuer, out var opened)
-            || opened.Peer != peer
+        if (_early.TryGetValue(peer, out var early) && Authorities.IndexOf(MembershipCertificate.SignerOf(early)) >= 0)
+        {
+            Show(peer, early);
+            _early.TryRemove(KeyValuePair.Create(peer, early));
+        }
+
+        if (!certificate.IsEmpty)
+        {
+            Show(peer, certificate);
+        }
+
+        return CertificateOf(peer) is { } known && Authorities.IndexOf(known.Issuer) >= 0 ? known : null;
+    }
+
+    /// <summary>Remembers a certificate if it is the best one of its peer.</summary>
+    private void Show(in PeerId peer, ReadOnlySpan<byte> certificate)
+    {
+        var known = CertificateOf(peer);
+        if (known is not null && certificate.SequenceEqual(known.Bytes.Span))
+        {
+            return;
+        }
+
+        var issuer = MembershipCertificate.SignerOf(certificate);
+        if (Authorities.IndexOf(issuer) < 0)
+        {
+            if (known is not null && !Authorities.IsRevoked(issuer) && certificate.Length <= EarlyBytesMax)
+            {
+                _early[peer] = certificate.ToArray();
+            }
+        }
+        else if (
+            MembershipCertificate.TryOpen(certificate, _ns, issuer, out var opened)
+            && opened.Peer == peer
+            // An older record may still arrive.
+            && (known is null || Rank(opened).CompareTo(Rank(known)) >= 0)
         )
         {
-            return isKnown && Authorities.IndexOf(known!.Issuer) >= 0 ? known : null;
+            _shown[peer] = opened;
         }
-
-        if (isKnown && Rank(opened).CompareTo(Rank(known!)) < 0)
-        {
-            // An older record may still arrive.
-            return known;
-        }
-
-        _shown[peer] = opened;
-        return opened;
     }
 
     /// <summary>Certificates of the newest authority come first, then those that end last.</summary>

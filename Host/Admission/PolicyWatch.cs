@@ -16,8 +16,10 @@ internal sealed class PolicyWatch
     private readonly string? _file;
     private readonly string[] _services;
     private readonly ILogger _logger;
-    private (DateTime Written, long Length) _stamp;
-    private ulong _next;
+    private FileStamp _stamp;
+    private volatile StoredPolicy _stored = new("", 0);
+    private volatile StoredPolicy? _offered;
+    private StoredPolicy? _tried;
     private string? _saved;
 
     /// <summary>Loads the policy.</summary>
@@ -32,7 +34,7 @@ internal sealed class PolicyWatch
         _services = [.. ServiceNames.All, .. options.Services.Select(static service => service.Name)];
         if (_file is not null)
         {
-            _stamp = StampOf(_file);
+            _stamp = FileStamp.Of(_file);
             rules.Adopt(PolicyReader.ReadFile(_file, _services));
         }
         else if ((_saved = folder.LoadPolicy()) is { } saved)
@@ -47,6 +49,9 @@ internal sealed class PolicyWatch
         }
     }
 
+    /// <summary>The newest policy of the cluster that this node has seen. Safe for concurrent use.</summary>
+    public StoredPolicy Latest => _offered is { } offered && offered.Version > _stored.Version ? offered : _stored;
+
     /// <summary>Adopts a changed policy. An invalid one is logged, and the last one stays.</summary>
     public async Task CheckAsync(PolicyBook book)
     {
@@ -56,13 +61,18 @@ internal sealed class PolicyWatch
             return;
         }
 
-        string? text;
+        if (_offered is { Version: > 0 })
+        {
+            // The replica may not answer for long.
+            AdoptLatest();
+        }
+
         try
         {
             // The first time, the state of this replica may not contain the policy yet.
-            (text, var next) = await book.ReadAsync(_next, isLinear: !_rules.IsKnown).ConfigureAwait(false);
-            Invariant.Check(next >= _next);
-            _next = next;
+            var (text, next) = await book.ReadAsync(_stored.Version, isLinear: !_rules.IsKnown).ConfigureAwait(false);
+            Invariant.Check(next >= _stored.Version);
+            _stored = text is null ? _stored : new(text, next);
         }
         catch (WetwareException) when (!_rules.IsKnown)
         {
@@ -70,14 +80,31 @@ internal sealed class PolicyWatch
             return;
         }
 
-        if (_next == 0)
+        AdoptLatest();
+    }
+
+    /// <summary>Takes the policy that another node knows, if it is newer than that of the replica. Safe for concurrent use.</summary>
+    /// <param name="policy">The policy; null to forget all offers.</param>
+    public void Offer(StoredPolicy? policy) => _offered = policy?.Version < _offered?.Version ? _offered : policy;
+
+    /// <summary>Reads a policy of the cluster.</summary>
+    /// <returns>Null if it is empty: there is no policy.</returns>
+    /// <exception cref="WetwareOptionsException">It is invalid.</exception>
+    public ClusterPolicy? Read(string text) => text.Length == 0 ? null : PolicyReader.Read(text, "the cluster's policy", _services);
+
+    private void AdoptLatest()
+    {
+        var latest = Latest;
+        if (latest.Version == 0)
         {
             _rules.AdoptIfUnknown();
         }
-        else if (text is not null && (text != (_rules.Policy?.Text ?? "") || !_rules.IsKnown))
+        else if (latest != _tried && (latest.Text != (_rules.Policy?.Text ?? "") || !_rules.IsKnown))
         {
-            Adopt(() => Read(text));
+            Adopt(() => Read(latest.Text));
         }
+
+        _tried = latest;
 
         // The policy applies even if the disk fails. Then the next check saves it.
         if (_rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
@@ -87,21 +114,19 @@ internal sealed class PolicyWatch
         }
     }
 
-    /// <summary>Reads a policy of the cluster.</summary>
-    /// <returns>Null if it is empty: there is no policy.</returns>
-    /// <exception cref="WetwareOptionsException">It is invalid.</exception>
-    public ClusterPolicy? Read(string text) => text.Length == 0 ? null : PolicyReader.Read(text, "the cluster's policy", _services);
-
-    private static (DateTime Written, long Length) StampOf(string file) =>
-        new FileInfo(file) is { Exists: true } info ? (info.LastWriteTimeUtc, info.Length) : default;
-
     private void CheckFile(string file)
     {
-        var stamp = StampOf(file);
+        var stamp = FileStamp.Of(file);
         if (stamp != _stamp)
         {
             _stamp = stamp;
-            Adopt(() => PolicyReader.ReadFile(file, _services));
+
+            // A file is empty for a moment while it is written. Peers that it no longer names could get more rights.
+            Adopt(() =>
+                PolicyReader.ReadFile(file, _services) is { Text.Length: > 0 } policy
+                    ? policy
+                    : throw new WetwareOptionsException($"policy {file} is empty; write '[anyone]' to grant nothing")
+            );
         }
     }
 

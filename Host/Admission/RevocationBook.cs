@@ -1,11 +1,8 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
-using Wetware.Rpc;
 
 namespace Wetware.Host.Admission;
 
@@ -29,13 +26,7 @@ internal sealed class RevocationBook(
     /// <summary>The queue.</summary>
     public const string Queue = "ww/revocations";
 
-    /// <summary>The most statements in one answer to another node. Each has a few hundred bytes.</summary>
-    private const int PageMax = 256;
-
     private readonly Lock _gate = new();
-
-    /// <summary>How many statements each node has given to this one.</summary>
-    private readonly ConcurrentDictionary<PeerId, uint> _copied = new();
     private ulong _next;
 
     /// <summary>Stores a revocation, or another statement of the authority. It has no effect on any node before it is stored.</summary>
@@ -83,42 +74,12 @@ internal sealed class RevocationBook(
         }
     }
 
-    /// <summary>Returns the next accepted statements, for another node.</summary>
-    public ReadOnlyMemory<byte>[] Page(uint from) => [.. authorities.Statements.Skip((int)Math.Min(from, int.MaxValue)).Take(PageMax)];
-
-    /// <summary>Passes on the new statements that another node has accepted. This replica may get them much later.</summary>
-    /// <exception cref="WetwareException">The node does not answer.</exception>
-    public async Task CopyAsync(RemoteNode other, CancellationToken limit)
+    /// <summary>Passes on a statement from another node. This replica may get it much later.</summary>
+    public void Accept(ReadOnlySpan<byte> statement)
     {
-        while (!authorities.IsNone && await CopyPageAsync(other, limit).ConfigureAwait(false))
+        lock (_gate)
         {
-            limit.ThrowIfCancellationRequested();
-        }
-    }
-
-    /// <returns>Whether there may be more.</returns>
-    private async Task<bool> CopyPageAsync(RemoteNode other, CancellationToken limit)
-    {
-        var from = _copied.GetValueOrDefault(other.Peer);
-        try
-        {
-            using var answer = other.Consensus.Revocations(from, limit);
-            var statements = (await answer.ConfigureAwait(false)).Statements;
-            var count = Math.Min(statements.Count, PageMax);
-            lock (_gate)
-            {
-                for (var i = 0; i < count; i++)
-                {
-                    Tell(authorities.Accept(statements[i].Span));
-                }
-            }
-
-            _copied[other.Peer] = from + (uint)count;
-            return count == PageMax;
-        }
-        catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
-        {
-            return false;
+            Tell(authorities.Accept(statement));
         }
     }
 

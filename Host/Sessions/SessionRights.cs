@@ -125,7 +125,12 @@ internal sealed class SessionRights
     public IReadOnlyList<string> Describe(string service) => _grant.Describe([service]);
 
     /// <summary>Explains why a grant is missing.</summary>
-    public WetwareException Denied(string missing) => new(FailureReason.Denied, $"'{missing}' is not granted to peer {Account} by {Rule}");
+    public WetwareException Denied(string missing) =>
+        new(
+            FailureReason.Denied,
+            $"'{missing}' is not granted to peer {Account} by {Rule}"
+                + (PartTexts.Count > 0 ? ", within the grants that this session or program was started with" : "")
+        );
 
     /// <summary>Ends everything that was made with these rights.</summary>
     /// <param name="reason">The error for those that still call.</param>

@@ -29,7 +29,7 @@ namespace Wetware.Host.Services.Members;
 /// <param name="desk">Handles orders about the members.</param>
 /// <param name="groups">Handles calls about placement groups.</param>
 /// <param name="admission">Decides which nodes may become members.</param>
-/// <param name="revocations">What the authority has stated.</param>
+/// <param name="copy">Tells the revocations and the policy.</param>
 /// <param name="known">Decides which nodes take part in the consensus.</param>
 /// <param name="timeout">The time after which the outcome of a proposal is unknown.</param>
 /// <param name="logger">The logger for other processes with the identity of this node.</param>
@@ -44,7 +44,7 @@ internal sealed class ConsensusServer(
     MemberDesk desk,
     GroupDesk groups,
     IAdmission admission,
-    RevocationBook revocations,
+    AdmissionCopy copy,
     KnownSenders known,
     TimeSpan timeout,
     ILogger logger
@@ -278,15 +278,9 @@ internal sealed class ConsensusServer(
     public ValueTask CopyAsync(CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call) =>
         groups.CopyAsync(peer, call);
 
-    public ValueTask RevocationsAsync(CallContext<Wire.Consensus.RevocationsParams.Reader, Wire.Consensus.RevocationsResults.Builder> call)
+    public ValueTask AdmissionAsync(CallContext<Wire.Consensus.AdmissionParams.Reader, Wire.Consensus.AdmissionResults.Builder> call)
     {
-        var page = revocations.Page(call.Params.From);
-        var wire = call.Results.InitStatements(page.Length);
-        for (var i = 0; i < page.Length; i++)
-        {
-            wire.SetData(i, page[i].Span);
-        }
-
+        copy.Write(call.Params.From, call.Results);
         return ValueTask.CompletedTask;
     }
 

@@ -163,6 +163,51 @@ public sealed class AdmissionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_has_missed_the_replacement_of_the_authority_returns()
+    {
+        await using var one = await _cluster.StartAsync("one");
+        await using var two = await _cluster.StartAsync("two", one);
+        await using (await _cluster.StartAsync("three", one))
+        {
+            while ((await one.Session.StatusAsync(Limit))[0].Voters.Length < 3)
+            {
+                await Task.Delay(50, Limit);
+            }
+        }
+
+        using var next = PeerKey.Create();
+        var thief = _cluster.Identity("thief", "admin").File;
+        await one.Session.Members.RevokeAsync(MembershipCertificate.Succeed(_cluster.Authority, "ww", next), Limit);
+        Array.ForEach(["one", "two", "three"], node => _cluster.Identity(node, KeyKind.Ecdsa, next, MembershipCertificate.NodeRole));
+        await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(next, "ww", _cluster.Authority.Peer), Limit);
+        var admin = _cluster.Identity("admin", KeyKind.Ecdsa, next, "admin").File;
+        await (await SettledAsync(one, admin)).DisposeAsync();
+        await (await SettledAsync(two, admin)).DisposeAsync();
+
+        await using var three = await _cluster.StartAsync("three", one, two);
+        await using var client = await SettledAsync(three, admin);
+        await ClosedCluster.UntilAsync(three, 3);
+        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(three, thief));
+    }
+
+    [Fact]
+    public void A_certificate_that_came_before_its_issuer_was_known_counts_afterwards()
+    {
+        using var next = PeerKey.Create();
+        var (peer, end) = (_cluster.Identity("peer").Peer, DateTimeOffset.UtcNow.AddDays(1));
+        var options = WetwareOptions.Default with { Authority = _cluster.Authority.Peer.ToString() };
+        var admission = new Host.Admission.ClusterAdmission(PeerId.None, options, TimeProvider.System);
+        foreach (var issuer in new[] { _cluster.Authority, next })
+        {
+            Assert.Null(admission.Refuse(peer, MembershipCertificate.Issue(issuer, "ww", peer, end, ["node"]), asNode: true));
+        }
+
+        admission.Authorities.Accept(MembershipCertificate.Succeed(_cluster.Authority, "ww", next));
+        admission.Authorities.Accept(MembershipCertificate.Revoke(next, "ww", _cluster.Authority.Peer));
+        Assert.Null(admission.Refuse(peer, default, asNode: true));
+    }
+
+    [Fact]
     public async Task Only_the_authority_revokes()
     {
         await using var node = await _cluster.StartAsync("one");

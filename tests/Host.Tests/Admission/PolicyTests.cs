@@ -254,6 +254,34 @@ public sealed class PolicyTests : IDisposable
         return file;
     }
 
+    [Fact]
+    public async Task A_policy_behind_a_link_is_read_again()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "links need a privilege");
+        var (file, link) = (Path.Combine(_cluster.Folder, "target.toml"), Path.Combine(_cluster.Folder, "link.toml"));
+        await File.WriteAllTextAsync(file, "[anyone]\nview = true\nchannels = true\n", Limit);
+        File.CreateSymbolicLink(link, file);
+        await using var node = await _cluster.StartAsync("one", link);
+        await using var client = await ClosedCluster.ConnectAsync(node, _cluster.Identity("client", "client").File);
+        await File.WriteAllTextAsync(file, "[anyone]\nview = true\n", Limit);
+        await UntilAsync(client, static account => account.Grants is ["view"]);
+    }
+
+    [Fact]
+    public async Task A_removed_node_that_still_runs_follows_the_policy()
+    {
+        await using var one = await _cluster.StartAsync("one");
+        await using var two = await _cluster.StartAsync("two", one);
+        while ((await two.Session.StatusAsync(Limit))[0] is not { IsReady: true })
+        {
+            await Task.Delay(50, Limit);
+        }
+
+        await one.Session.Members.RemoveAsync((await two.Session.StatusAsync(Limit))[0].Node, TimeSpan.FromSeconds(60), Limit);
+        await one.Session.Members.SetPolicyAsync("[anyone]\nview = true\n", Limit);
+        await UntilPolicyAsync(two);
+    }
+
     /// <summary>Waits until a client has logged in again with other rights.</summary>
     private static async Task UntilAsync(WetwareClient client, Func<AccountInfo, bool> isSo)
     {
