@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Wetware.Client;
 
 namespace Wetware.Cli;
@@ -49,19 +50,31 @@ internal static class DeadCommand
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             var (named, count) = (parsed.GetValue(offsets)!, 0L);
+            using var progress = new ProgressLine();
+            var clock = Stopwatch.StartNew();
             foreach (var one in named.Length > 0 ? [QueuesCommand.Only(found)] : found.Partitions)
             {
                 var all = named.Length > 0 ? named.ToAsyncEnumerable() : Answers.WithinAsync(timeout, limit => DeadAsync(one, limit), stop);
-                count += await ChangeAsync(queues, one, all, change, stop).ConfigureAwait(false);
+                await ChangeAsync(queues, one, all, change, Count, stop).ConfigureAwait(false);
             }
 
+            progress.Clear();
             result.Print(parsed, new { queue = found.Name, messages = count }, $"{done}: {count} messages");
+
+            void Count(int changed)
+            {
+                count += changed;
+                if (changed == BatchCountMax)
+                {
+                    progress.Show($"{done}: {count} messages so far", clock.Elapsed);
+                }
+            }
         });
     }
 
     /// <summary>Delivers all dead messages of a queue again, and returns their number.</summary>
     public static Task<long> RetryAllAsync(QueueClient queues, MessageQueue queue, CancellationToken stop) =>
-        ChangeAsync(queues, queue, DeadAsync(queue, stop), static (batch, found, offset) => batch.Revive(found, offset), stop);
+        ChangeAsync(queues, queue, DeadAsync(queue, stop), static (batch, found, offset) => batch.Revive(found, offset), null, stop);
 
     private static IAsyncEnumerable<ulong> DeadAsync(MessageQueue queue, CancellationToken stop) =>
         queue.ScanAsync(0, deadOnly: true, stop).Select(static message => message.Offset);
@@ -71,6 +84,7 @@ internal static class DeadCommand
         MessageQueue queue,
         IAsyncEnumerable<ulong> offsets,
         Action<QueueTransaction, MessageQueue, ulong> change,
+        Action<int>? progress,
         CancellationToken stop
     )
     {
@@ -81,6 +95,7 @@ internal static class DeadCommand
             Array.ForEach(part, offset => change(batch, queue, offset));
             await batch.CommitAsync(stop).ConfigureAwait(false);
             count += part.Length;
+            progress?.Invoke(part.Length);
         }
 
         return count;

@@ -67,6 +67,28 @@ internal static class Durations
             },
         };
 
+    /// <summary>An option for a date with its year, so that a time of day or a duration is not taken for one.</summary>
+    public static Option<DateTimeOffset?> Date(string name, string description) =>
+        new(name)
+        {
+            Description = $"{description} A date such as 2026-12-24T18:00Z; without a zone, in that of this machine.",
+            HelpName = "date",
+            CustomParser = result =>
+            {
+                var text = result.Tokens[0].Value;
+                if (
+                    text is [_, _, _, _, '-', _, _, '-', _, _, ..]
+                    && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var date)
+                )
+                {
+                    return date;
+                }
+
+                result.AddError($"{name} must be a date such as 2026-12-24T18:00Z, not '{text}'.");
+                return null;
+            },
+        };
+
     /// <returns>Null after an error.</returns>
     private static TimeSpan? Parse(string name, ArgumentResult result)
     {

@@ -40,6 +40,9 @@ internal sealed class ProgressLine : IDisposable
     {
         if (_isTerminal)
         {
+            // The notice would be written into the line.
+            WaitNotice.EndForCommand();
+
             // Lines do not wrap, so that their number is known when they are erased.
             Console.Error.Write($"{Erase()}\e[?7l{line}\e[?7h");
             _lines = 1 + line.AsSpan().Count('\n');

@@ -16,6 +16,8 @@ internal sealed class PublishSettings
 
     private readonly Option<TimeSpan> _delay = Durations.Option("--delay", "Deliver after this time.");
 
+    private readonly Option<DateTimeOffset?> _at = Durations.Date("--at", "Deliver at this time of the cluster's clock.");
+
     private readonly Option<TimeSpan> _timeToLive = Durations.Limit("--ttl", "Remove it after this time, unless a consumer has it then.");
 
     private readonly Option<int> _priority = new("--priority", "-p")
@@ -39,7 +41,7 @@ internal sealed class PublishSettings
     /// <summary>Adds the options to a command.</summary>
     public PublishSettings(Command command)
     {
-        foreach (var option in new Option[] { _key, _delay, _timeToLive, _priority, _group, _headers })
+        foreach (var option in new Option[] { _key, _delay, _at, _timeToLive, _priority, _group, _headers })
         {
             command.Add(option);
         }
@@ -64,6 +66,7 @@ internal sealed class PublishSettings
         {
             Key = parsed.GetValue(_key) is { } named ? Encoding.UTF8.GetBytes(named) : default(ReadOnlyMemory<byte>?),
             Delay = parsed.GetValue(_delay),
+            At = parsed.GetValue(_at),
             TimeToLive = parsed.GetValue(_timeToLive),
             Priority = parsed.GetValue(_priority),
             Group = parsed.GetValue(_group),

@@ -103,7 +103,7 @@ internal static class QueuePeekCommand
         var (count, next, committed) = (0UL, reader?.Position ?? 0, Stopwatch.StartNew());
         try
         {
-            await foreach (var message in messages.ConfigureAwait(false))
+            await foreach (var message in (reader is null ? messages : WithPausesAsync(messages, CommitAsync)).ConfigureAwait(false))
             {
                 if (!ProgramOutput.TryWriteLine(text.Line(message)))
                 {
@@ -143,6 +143,36 @@ internal static class QueuePeekCommand
                     throw new CommandException("the position may not have been stored, so the next reader may print some messages again");
                 }
             }
+        }
+    }
+
+    /// <summary>Passes messages on, and calls a function whenever none has come for a while.</summary>
+    private static async IAsyncEnumerable<ScannedMessage> WithPausesAsync(IAsyncEnumerable<ScannedMessage> messages, Func<ValueTask> paused)
+    {
+        using var stop = new CancellationTokenSource();
+        await using var source = messages.GetAsyncEnumerator(stop.Token);
+        while (true)
+        {
+            var next = source.MoveNextAsync().AsTask();
+            await ((Task)next.WaitAsync(s_commitAfter)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            try
+            {
+                await (next.IsCompleted ? ValueTask.CompletedTask : paused()).ConfigureAwait(false);
+            }
+            catch
+            {
+                // The source can only be disposed of between two messages.
+                await stop.CancelAsync().ConfigureAwait(false);
+                await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw;
+            }
+
+            if (!await next.ConfigureAwait(false))
+            {
+                yield break;
+            }
+
+            yield return source.Current;
         }
     }
 }

@@ -6,7 +6,10 @@ namespace Wetware.Cli;
 /// <summary>The options of <c>ww queue create</c>.</summary>
 internal sealed class QueueSettings
 {
-    private readonly Option<bool> _dedupe = new("--dedupe") { Description = "Every message needs a key, and each key is accepted once." };
+    private readonly Option<bool> _dedupe = new("--dedupe")
+    {
+        Description = $"Every message needs a key, and each key is accepted once. A partition takes {QueueLimits.KeysMax} keys.",
+    };
 
     private readonly Option<TimeSpan> _dedupeFor = Durations.Limit("--dedupe-for", "Like --dedupe, but forget each key after this time.");
 

@@ -112,16 +112,23 @@ internal static class QueuesCommand
             }
 
             var hasGroups = all.Any(static queue => queue.Id.Group.Value > 1);
-            Console.WriteLine($"{"READY", 9} {"DELAYED", 9} {"LEASED", 9} {"DEAD", 9} {"OLDEST", 9}{(hasGroups ? "  GROUP" : "")}  QUEUE");
+            var hasWaiting = all.Any(static queue => queue.Stats.Waiting > 0);
+            Console.WriteLine(
+                $"{"READY", 9}{Waiting("WAITING")} {"DELAYED", 9} {"LEASED", 9} {"DEAD", 9} {"OLDEST", 9}"
+                    + $"{(hasGroups ? "  GROUP" : "")}  QUEUE"
+            );
             // The partitions of a queue are listed together, in the order of their numbers.
             var families = all.GroupBy(static queue => queue.Name.Split('#')[0], StringComparer.Ordinal);
             foreach (var queue in families.SelectMany(static family => family.OrderBy(static one => (one.Name.Length, one.Name))))
             {
                 var (stats, name) = (queue.Stats, Printable.Of(hasGroups ? $"{queue.Id.Group.Value, 5}  {queue.Name}" : queue.Name));
                 Console.WriteLine(
-                    $"{stats.Ready, 9} {stats.Delayed, 9} {stats.Leased, 9} {stats.Dead, 9} {QueueText.Oldest(stats), 9}  {name}"
+                    $"{stats.Ready, 9}{Waiting($"{stats.Waiting}")} {stats.Delayed, 9} {stats.Leased, 9} {stats.Dead, 9} "
+                        + $"{QueueText.Oldest(stats), 9}  {name}"
                 );
             }
+
+            string Waiting(string text) => hasWaiting ? $" {text, 9}" : "";
         });
     }
 
@@ -148,8 +155,12 @@ internal static class QueuesCommand
         var result = new ResultLine(command);
         return WithPartitions(command, queue, async (parsed, _, found, timeout, stop) =>
         {
-            await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false);
-            var counts = await Task.WhenAll(found.Partitions.Select(partition => partition.PurgeAsync(stop))).ConfigureAwait(false);
+            long[] counts;
+            using (var progress = await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false))
+            {
+                counts = await Task.WhenAll(found.Partitions.Select(part => part.PurgeAsync(progress.Add, stop))).ConfigureAwait(false);
+            }
+
             result.Print(parsed, new { queue = found.Name, removed = counts.Sum() }, $"removed {counts.Sum()} messages");
         });
     }
@@ -163,8 +174,12 @@ internal static class QueuesCommand
         {
             var name = parsed.GetValue(queue)!;
             var found = await Answers.WithinAsync(timeout, limit => queues.FindRemainsAsync(name, limit), stop).ConfigureAwait(false);
-            await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false);
-            await Task.WhenAll(found.Partitions.Select(partition => queues.DeleteAsync(partition.Name, stop))).ConfigureAwait(false);
+            using (var progress = await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false))
+            {
+                await Task.WhenAll(found.Partitions.Select(part => queues.DeleteAsync(part.Name, progress.Add, stop)))
+                    .ConfigureAwait(false);
+            }
+
             result.Print(parsed, new { queue = name, deleted = true });
         });
     }
@@ -172,7 +187,12 @@ internal static class QueuesCommand
     private static Option<bool> Yes() => new("--yes", "-y") { Description = "Do it even if there are messages." };
 
     /// <exception cref="CommandException">Messages would be lost, and the user has not confirmed that.</exception>
-    private static async Task ConfirmAsync(PartitionedQueue queue, bool isConfirmed, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task<RemovalProgress> ConfirmAsync(
+        PartitionedQueue queue,
+        bool isConfirmed,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var asked = queue.Partitions.Select(partition => Answers.WithinAsync(timeout, partition.StatsAsync, cancellationToken));
         var messages = (await Task.WhenAll(asked).ConfigureAwait(false)).Sum(static stats => (long)(stats.Open + stats.Dead));
@@ -180,5 +200,7 @@ internal static class QueuesCommand
         {
             throw new CommandException($"queue '{queue.Name}' has {messages} messages, which would be lost; repeat the command with --yes");
         }
+
+        return new RemovalProgress(messages);
     }
 }

@@ -14,6 +14,7 @@ internal static class WaitNotice
     private static readonly ConcurrentDictionary<string, bool> s_told = new(StringComparer.Ordinal);
     private static TextWriter? s_terminal;
     private static int s_exactWaits;
+    private static bool s_showsProgress;
 
     /// <summary>Turns the notice on. Only commands that use a cluster do, so a node never prints it.</summary>
     public static void Enable(TextWriter? terminal) => s_terminal = terminal;
@@ -28,9 +29,12 @@ internal static class WaitNotice
             ? new Timer(_ => PrintUnlessExact($"'{UsageError.PathOf(command)}' to finish"), null, 1500, 1500)
             : null;
 
+    /// <summary>Ends the notice for the whole command, because this shows its own progress.</summary>
+    public static void EndForCommand() => Volatile.Write(ref s_showsProgress, true);
+
     private static void PrintUnlessExact(string what)
     {
-        if (Volatile.Read(ref s_exactWaits) == 0)
+        if (Volatile.Read(ref s_exactWaits) == 0 && !Volatile.Read(ref s_showsProgress))
         {
             Print(what);
         }

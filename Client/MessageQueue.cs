@@ -71,10 +71,13 @@ public sealed class MessageQueue
     /// </summary>
     /// <returns>The number of removed messages.</returns>
     /// <exception cref="WetwareException">The queue was deleted, or no quorum answered. Some messages may have been removed.</exception>
-    public async Task<long> PurgeAsync(CancellationToken cancellationToken = default)
+    public Task<long> PurgeAsync(CancellationToken cancellationToken = default) => PurgeAsync(progress: null, cancellationToken);
+
+    /// <summary>Purges, and tells the number of messages that each command has removed.</summary>
+    internal async Task<long> PurgeAsync(Action<long>? progress, CancellationToken cancellationToken)
     {
         var below = (await StatsAsync(cancellationToken).ConfigureAwait(false)).Accepted;
-        var (status, purged) = await _commands.PurgeAsync(Id, below, cancellationToken).ConfigureAwait(false);
+        var (status, purged) = await _commands.PurgeAsync(Id, below, progress, cancellationToken).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(status, Name);
         return purged;
     }

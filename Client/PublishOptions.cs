@@ -16,8 +16,13 @@ public readonly record struct PublishOptions
     public TimeSpan Delay { get; init; }
 
     /// <summary>
-    /// The time after which the message is removed, unless a consumer has it then; at most 36,500 days. Zero for never. It includes the
-    /// delay.
+    /// When the message is first delivered, by the cluster's clock; at once if null or past. Not with a <see cref="Delay"/>.
+    /// </summary>
+    public DateTimeOffset? At { get; init; }
+
+    /// <summary>
+    /// The time after which the message is removed, unless a consumer has it then; at most 36,500 days. Zero for never. It counts from the
+    /// publication, so it must be longer than the delay.
     /// </summary>
     public TimeSpan TimeToLive { get; init; }
 

@@ -181,10 +181,14 @@ public sealed class QueueClient
     /// Deletes a queue with its messages and keys. Its consumers fail. A queue that is created with the same name later is another one.
     /// </summary>
     /// <exception cref="WetwareException">There is no such queue, or no quorum answered.</exception>
-    public async Task DeleteAsync(string name, CancellationToken cancellationToken = default)
+    public Task DeleteAsync(string name, CancellationToken cancellationToken = default) =>
+        DeleteAsync(name, progress: null, cancellationToken);
+
+    /// <summary>Deletes a queue, and tells the number of messages that each purge has removed.</summary>
+    internal async Task DeleteAsync(string name, Action<long>? progress, CancellationToken cancellationToken)
     {
         var queue = await DescribeAsync(name, cancellationToken).ConfigureAwait(false);
-        QueueFailures.ThrowUnlessOk(await Commands.DeleteAsync(queue.Id, cancellationToken).ConfigureAwait(false), name);
+        QueueFailures.ThrowUnlessOk(await Commands.DeleteAsync(queue.Id, progress, cancellationToken).ConfigureAwait(false), name);
         try
         {
             var keys = new KeyClient(Commands).In(Commands.Moves.Follow(queue.Id).Group);

@@ -21,7 +21,7 @@ internal static class QueueFailures
         PeerText.Require("a message's payload", payload.Length, ExceededLimit.Of(QueueLimits.PayloadBytesMax));
         PeerText.Require("a message's priority", options.Priority, ExceededLimit.Of(QueueLimits.PriorityMax));
         ArgumentOutOfRangeException.ThrowIfNegative(options.Priority, nameof(options));
-        var delay = LongMilliseconds(options.Delay, "a message's delay");
+        var delay = DelayOf(queue, options);
         var headers = HeaderCodec.Encode(options.Headers);
         if (!headers.IsEmpty)
         {
@@ -40,14 +40,6 @@ internal static class QueueFailures
             );
         }
 
-        if (options.Group is not null && delay > 0)
-        {
-            throw new WetwareException(
-                FailureReason.Invalid,
-                "a message of a group cannot have a delay, because the next ones would wait too"
-            );
-        }
-
         PeerText.Require("a message's key", options.Key?.Length ?? 0, ExceededLimit.Of(QueueLimits.KeyBytesMax));
         var operation = options.Key is { } key
             ? QueueOperation.Enqueue(queue.Id, key, payload, delay)
@@ -55,10 +47,31 @@ internal static class QueueFailures
         return operation with
         {
             Headers = headers,
+            IsScheduled = options.At is not null,
             Priority = (byte)options.Priority,
             Group = NumberOf(options.Group),
             TimeToLiveMilliseconds = LongMilliseconds(options.TimeToLive, "a message's time to live"),
         };
+    }
+
+    /// <summary>The delay of a message, or its time in Unix milliseconds. The local clock only decides about a refusal.</summary>
+    /// <exception cref="WetwareException">The message cannot wait so long.</exception>
+    private static ulong DelayOf(MessageQueue queue, in PublishOptions options)
+    {
+        var wait = options.At is { } at ? TimeSpan.FromTicks(Math.Max(0, (at - TimeProvider.System.GetUtcNow()).Ticks)) : options.Delay;
+        var delay = LongMilliseconds(wait, "a message's delay");
+        var problem =
+            options.At is not null && options.Delay != TimeSpan.Zero ? "a message can have a delay or a time, not both"
+            : options.Group is not null && (delay > 0 || options.At is not null)
+                ? "a message of a group cannot have a delay, because the next ones would wait too"
+            : options.TimeToLive > TimeSpan.Zero && options.TimeToLive <= wait
+                ? "the message would expire before it is delivered: its time to live counts from now, and includes its delay"
+            : queue.Options.RetentionMilliseconds is > 0 and var retention && retention <= delay
+                ? $"the message would be removed before it is delivered: the retention of queue '{queue.Name}' is shorter than its delay"
+            : null;
+        return problem is not null ? throw new WetwareException(FailureReason.Invalid, problem)
+            : options.At is { } time ? (ulong)Math.Max(0, time.ToUnixTimeMilliseconds())
+            : delay;
     }
 
     /// <summary>The number of a group, from the hash of its name; 0 for none.</summary>
@@ -135,7 +148,12 @@ internal static class QueueFailures
             ),
             QueueStatus.QueueMessagesFull => Full(queue, "messages", nameof(QueueOptions.MessagesMax), options.MessagesMax),
             QueueStatus.QueueBytesFull => Full(queue, "bytes", nameof(QueueOptions.BytesMax), options.BytesMax),
-            QueueStatus.QueueKeysFull => Full(queue, "keys", nameof(QueueLimits.KeysMax), QueueLimits.KeysMax),
+            QueueStatus.QueueKeysFull => Exhausted(
+                $"queue '{queue}' remembers as many keys as it can",
+                nameof(QueueLimits.KeysMax),
+                QueueLimits.KeysMax,
+                "; acks and purges free none, so use a queue that forgets keys sooner (--dedupe-for) or has more partitions"
+            ),
             QueueStatus.QueueSpanFull => Full(
                 queue,
                 "messages since its oldest one",
@@ -158,6 +176,6 @@ internal static class QueueFailures
     private static WetwareException Full(string queue, string what, string limit, ulong value) =>
         Exhausted($"queue '{queue}' has as many {what} as it can have", limit, (long)value);
 
-    private static WetwareException Exhausted(string message, string limit, long value) =>
-        new(FailureReason.Exhausted, $"{message} ({new ExceededLimit(limit, value)})") { Limit = new ExceededLimit(limit, value) };
+    private static WetwareException Exhausted(string message, string limit, long value, string advice = "") =>
+        new(FailureReason.Exhausted, $"{message} ({new ExceededLimit(limit, value)}){advice}") { Limit = new ExceededLimit(limit, value) };
 }

@@ -28,7 +28,7 @@ internal sealed class BlockStore(int queue, MessageStore messages, PayloadStore 
     {
         var slot = Index.Add(number);
         ref var message = ref messages[slot];
-        (message.Payload, message.PayloadHash, message.State, message.Order) = (place, hash, MessageState.Ready, number);
+        (message.Payload, message.PayloadHash, message.State, message.Turn) = (place, hash, MessageState.Ready, number);
         messages.Seal(slot);
         payloads.BlockBytes += place.Length;
         Count++;

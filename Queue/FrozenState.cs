@@ -5,7 +5,6 @@ namespace Wetware.Queue;
 /// <param name="LastNumber">The last number that a queue got.</param>
 /// <param name="Queues">The queues in the order of their numbers.</param>
 /// <param name="Messages">The messages, in pages by their numbers.</param>
-/// <param name="Deliveries">The deliveries by their numbers.</param>
 /// <param name="Revision">The revision of the last change of a key.</param>
 /// <param name="KeyCount">The number of keys with values.</param>
 /// <param name="Keys">The slots of keys. Those without a revision are free.</param>
@@ -16,7 +15,6 @@ internal sealed record FrozenState(
     int LastNumber,
     FrozenQueue[] Queues,
     PagedArray<MessagePage?> Messages,
-    PagedArray<Delivery> Deliveries,
     ulong Revision,
     int KeyCount,
     PagedArray<KeyRecord> Keys,
@@ -36,13 +34,12 @@ internal sealed record FrozenState(
     /// <summary>Copies a state. There can be one copy at a time.</summary>
     public static FrozenState Of(QueueState state)
     {
-        var (pages, deliveries) = state.Messages.Freeze();
+        var pages = state.Messages.Freeze();
         return new(
             state.Clock,
             state.Queues.LastNumber,
             [.. state.Queues.All.Select(queue => new FrozenQueue(queue))],
             pages,
-            deliveries,
             state.Keys.Revision,
             state.Keys.Count,
             state.Keys.Freeze(),

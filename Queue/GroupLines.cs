@@ -1,55 +1,49 @@
-using System.Runtime.InteropServices;
 using Wetware.Core;
 
 namespace Wetware.Queue;
 
 /// <summary>
-/// The groups of a queue. One message of a group leads: it is ready, delayed or leased. The others wait in a linked list through their
-/// slots, so that the messages of a group are processed one after another.
-/// Invariant: a group is here if and only if a message leads it.
+/// The groups of a queue. One message of a group leads: it is ready, delayed or leased. The others wait in a ring through their slots, so
+/// that the messages of a group are processed one after another.
+/// Invariant: the table has the message that leads each group, and the first one that waits.
 /// </summary>
 /// <param name="messages">All messages.</param>
 internal sealed class GroupLines(MessageStore messages)
 {
-    private readonly Dictionary<ulong, (int First, int Last)> _waiting = [];
+    private readonly GroupTable _table = new(messages);
 
-    /// <summary>Adds a message to its group.</summary>
+    /// <summary>Adds a message to its group. Its state must follow before the next call.</summary>
     /// <returns>Whether it leads the group. Otherwise, it waits.</returns>
     public bool Enter(ulong group, int slot)
     {
         Invariant.Check(group != 0 && messages.Read(slot) is { Next: 0, Previous: 0 });
-        ref var line = ref CollectionsMarshal.GetValueRefOrAddDefault(_waiting, group, out var isLed);
-        if (!isLed)
+        if (_table.Find(group, isWaiting: false) == 0)
         {
+            _table.Add(slot);
             return true;
         }
 
-        if (line.Last == 0)
+        var first = _table.Find(group, isWaiting: true);
+        if (first == 0)
         {
-            line.First = slot;
-        }
-        else
-        {
-            messages[line.Last].Next = slot;
-            messages[slot].Previous = line.Last;
+            _table.Add(slot);
         }
 
-        line.Last = slot;
+        var (last, next) = first == 0 ? (slot, slot) : (messages.Read(first).Previous, first);
+        (messages[slot].Previous, messages[slot].Next) = (last, next);
+        (messages[last].Next, messages[next].Previous) = (slot, slot);
         return false;
     }
 
     /// <summary>Removes the message that leads a group.</summary>
     /// <returns>The slot of the next one, which leads now; 0 if there is none.</returns>
-    public int Pass(ulong group)
+    public int Pass(ulong group, int slot)
     {
-        var (first, _) = _waiting[group];
-        if (first == 0)
+        _table.Remove(slot);
+        var first = _table.Find(group, isWaiting: true);
+        if (first != 0)
         {
-            Invariant.Check(_waiting.Remove(group));
-        }
-        else
-        {
-            Remove(group, first);
+            Leave(first, isFirst: true);
         }
 
         return first;
@@ -58,28 +52,24 @@ internal sealed class GroupLines(MessageStore messages)
     /// <summary>Removes a message that waits.</summary>
     public void Remove(ulong group, int slot)
     {
-        ref var line = ref CollectionsMarshal.GetValueRefOrNullRef(_waiting, group);
-        ref var message = ref messages[slot];
-        var (previous, next) = (message.Previous, message.Next);
-        (message.Previous, message.Next) = (0, 0);
-        if (previous == 0)
+        var isFirst = _table.Find(group, isWaiting: true) == slot;
+        if (isFirst)
         {
-            Invariant.Check(line.First == slot);
-            line.First = next;
-        }
-        else
-        {
-            messages[previous].Next = next;
+            _table.Remove(slot);
         }
 
-        if (next == 0)
+        Leave(slot, isFirst);
+    }
+
+    private void Leave(int slot, bool isFirst)
+    {
+        var (previous, next) = (messages.Read(slot).Previous, messages.Read(slot).Next);
+        Invariant.Check(messages.Read(previous).Next == slot && messages.Read(next).Previous == slot);
+        (messages[previous].Next, messages[next].Previous) = (next, previous);
+        (messages[slot].Previous, messages[slot].Next) = (0, 0);
+        if (isFirst && next != slot)
         {
-            Invariant.Check(line.Last == slot);
-            line.Last = previous;
-        }
-        else
-        {
-            messages[next].Previous = previous;
+            _table.Add(next);
         }
     }
 }

@@ -50,7 +50,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             var priority = state.Messages.Read(slot).Priority;
             var isLarge = state.Messages.Read(slot).Payload.Length > QueueLimits.InlineBytesMax;
             var content = isLarge ? default : state.ReadContent(slot);
-            reply.Message(i, state.Messages.OffsetOf(slot), state.Messages.Deliver(slot), content, priority, isLarge);
+            reply.Message(i, state.Messages.OffsetOf(slot), state.Messages.DeliveryOf(slot), content, priority, isLarge);
         }
 
         reply.Finish();

@@ -32,6 +32,18 @@ internal static class Limits
     /// <summary>Slots of messages and blocks: more than clients can fill, so that a full machine still leases from packed queues.</summary>
     internal const int SlotsMax = QueueLimits.MessagesMax + (1 << 20);
 
+    /// <summary>Bytes of pages for a message with all fields. Timer and group take seven more. Gaps beyond are closed.</summary>
+    internal const int PageBytesPerMessage = 57;
+
+    /// <summary>Bytes of gaps in pages that stay, because a busy queue soon empties these pages.</summary>
+    internal const int LoosePageBytes = 1 << 20;
+
+    /// <summary>Pages whose gaps one command closes, so that it copies less than a quarter of a megabyte.</summary>
+    internal const int SweptPagesMax = 16;
+
+    /// <summary>Bytes of memory that a dedupe key takes at most.</summary>
+    internal const int DedupeKeyBytes = 25;
+
     /// <summary>Bytes at which the tail of a short packed list becomes a block. Each lane can have so much in memory.</summary>
     internal const int BlockBytesMin = 1 << 10;
 

@@ -68,6 +68,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public ulong PendingBytesAdded;
     public ulong PendingBytesRemoved;
 
+    /// <summary>The number of its dedupe keys when it was sealed.</summary>
+    public int KeysSealed;
+
     public bool Dirty;
 
     /// <summary>Whether the queue was deleted, and is no longer part of the state.</summary>

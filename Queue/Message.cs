@@ -3,8 +3,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue;
 
 /// <summary>
-/// A message in 32 bytes. Its offset and queue follow from its slot, and what only leased and delayed messages have is in a <see
-/// cref="Delivery"/>. Invariant: <see cref="Order"/> is set only while the message is ready or waiting. So equal states have equal hashes.
+/// A message in 32 bytes. Its offset and queue follow from its slot, and what only some messages have is in the columns of its <see
+/// cref="MessagePage"/>. Invariant: a dead message has no <see cref="Turn"/>. So equal states have equal hashes.
 /// </summary>
 internal struct Message
 {
@@ -12,7 +12,9 @@ internal struct Message
     private const int PriorityShift = 26;
 
     public PayloadPlace Payload;
-    public ulong Order;
+
+    /// <summary>Its <see cref="Order"/> while it is ready or waiting. Else when its lease or delay ends.</summary>
+    public ulong Turn;
 
     /// <summary>A part of the hash of payload and headers, which detects damaged files.</summary>
     public uint PayloadHash;
@@ -38,8 +40,20 @@ internal struct Message
         set => _packed |= (uint)value << PriorityShift;
     }
 
-    /// <summary>The number of its <see cref="Queue.Delivery"/>; 0 if it was never leased, is not delayed and does not expire.</summary>
-    public int Delivery
+    public readonly bool HasOrder => State is MessageState.Ready or MessageState.Waiting;
+
+    /// <summary>Its place among the ready and waiting messages of its queue; 0 in other states.</summary>
+    public readonly ulong Order => HasOrder ? Turn : 0;
+
+    /// <summary>Whether the transaction that is being checked uses this leased or dead message. Such a message is in no list.</summary>
+    public bool IsClaimed
+    {
+        readonly get => Next < 0;
+        set => Next = value ? -1 : 0;
+    }
+
+    /// <summary>Its position in the <see cref="TimerHeap"/> while it is there. Not replicated.</summary>
+    public int HeapPlace
     {
         readonly get => (int)(_packed & ((1u << PriorityShift) - 1));
         set => _packed = (_packed & ~((1u << PriorityShift) - 1)) | (uint)value;

@@ -22,29 +22,26 @@ internal sealed class MessageStore
     private MessagePage?[] _pages = new MessagePage?[16];
     private int _lastPage;
 
-    public DeliveryStore Deliveries { get; } = new();
+    /// <summary>The page that <see cref="Compact"/> has seen last, and the number of pages that it has still to see.</summary>
+    private int _swept;
+    private int _unswept;
 
     public int Count { get; private set; }
 
     public ulong HashSum { get; private set; }
 
-    /// <summary>Bytes of memory that the messages take.</summary>
-    public long BytesHeld => BytesNeeded + Deliveries.BytesHeld;
-
     /// <summary>Bytes of the pages that contain messages.</summary>
-    public long BytesNeeded => (long)(_lastPage - _free.Count) * MessagePage.Length * MessageBytes;
-
-    private static int MessageBytes => System.Runtime.CompilerServices.Unsafe.SizeOf<Message>();
+    public long Bytes { get; private set; }
 
     /// <summary>A message, for reading and writing. The reference is valid until the next freeze or removal.</summary>
     public ref Message this[int slot] => ref Own(slot >> MessagePage.LengthLog)[slot & IndexMask];
 
     /// <summary>A message, for reading. The reference is valid until the next change.</summary>
-    public ref readonly Message Read(int slot) => ref _pages[slot >> MessagePage.LengthLog]![slot & IndexMask];
+    public ref readonly Message Read(int slot) => ref PageOf(slot)[slot & IndexMask];
 
-    public int QueueOf(int slot) => _pages[slot >> MessagePage.LengthLog]!.Queue;
+    public int QueueOf(int slot) => PageOf(slot).Queue;
 
-    public ulong OffsetOf(int slot) => _pages[slot >> MessagePage.LengthLog]!.First + (uint)(slot & IndexMask);
+    public ulong OffsetOf(int slot) => PageOf(slot).First + (uint)(slot & IndexMask);
 
     /// <summary>Takes an empty page.</summary>
     /// <returns>The number of the page, greater than 0.</returns>
@@ -63,11 +60,12 @@ internal sealed class MessageStore
         var page = _spare.TryPop(out var spare) ? spare : new MessagePage();
         page.Begin(queue, first, _owner.Epoch);
         Set(number, page);
+        Bytes += page.Bytes;
         return number;
     }
 
     /// <summary>Called when the later messages of the queue have another page.</summary>
-    public void ClosePage(int number) => Own(number).IsClosed = true;
+    public void ClosePage(int number) => (Own(number).IsClosed, _unswept) = (true, _lastPage);
 
     /// <summary>Adds a message, whose fields are cleared. It has no part in the digest until <see cref="Seal"/>.</summary>
     /// <returns>Its slot.</returns>
@@ -87,15 +85,12 @@ internal sealed class MessageStore
     {
         Unseal(slot);
         var (number, page) = (slot >> MessagePage.LengthLog, Own(slot >> MessagePage.LengthLog));
-        if (page[slot & IndexMask].Delivery is not 0 and var delivery)
-        {
-            Deliveries.Remove(delivery);
-        }
-
+        Bytes -= page.Bytes;
         page.Remove(slot & IndexMask);
-        Count--;
+        (Count, _unswept) = (Count - 1, _lastPage);
         if (page.Count > 0)
         {
+            Bytes += page.Bytes;
             return false;
         }
 
@@ -114,37 +109,72 @@ internal sealed class MessageStore
         _pages[page]!.FindFrom(index) is >= 0 and var found ? (page << MessagePage.LengthLog) | found : 0;
 
     /// <summary>The number of a message's group; 0 for none.</summary>
-    public ulong GroupOf(int slot) => Read(slot).Delivery is not 0 and var number ? Deliveries.Read(number).Group : 0;
+    public ulong GroupOf(int slot) => ReadLink(slot).Group;
 
-    /// <summary>The delivery of a message, which is created if it has none. The reference is valid until the next freeze.</summary>
-    public ref Delivery Deliver(int slot)
+    public GroupLink ReadLink(int slot) => PageOf(slot).ReadLink(slot & IndexMask);
+
+    /// <summary>The group of a message that has one. The reference is valid until the next freeze or removal.</summary>
+    public ref GroupLink Link(int slot) => ref Own(slot >> MessagePage.LengthLog).Link(slot & IndexMask);
+
+    /// <summary>When a message changes with time; 0 for never. Otherwise it has a timer, if its queue is in service.</summary>
+    public ulong DueOf(int slot) => PageOf(slot).DueOf(slot & IndexMask);
+
+    public Tries TriesOf(int slot) => PageOf(slot).TriesOf(slot & IndexMask);
+
+    public Delivery DeliveryOf(int slot) => PageOf(slot).DeliveryOf(slot & IndexMask);
+
+    public void SetTries(int slot, Tries tries)
     {
-        ref var message = ref this[slot];
-        if (message.Delivery == 0)
-        {
-            message.Delivery = Deliveries.Add(slot);
-        }
-
-        return ref Deliveries[message.Delivery];
+        var page = Own(slot >> MessagePage.LengthLog);
+        Bytes -= page.Bytes;
+        page.SetTries(slot & IndexMask, tries);
+        Bytes += page.Bytes;
     }
 
-    /// <summary>Clears the time of a message. Its delivery is removed if it contains nothing else.</summary>
-    public void EndWait(int slot)
+    public void SetExpiry(int slot, ulong expires)
     {
-        ref var message = ref this[slot];
-        if (message.Delivery == 0)
+        var page = Own(slot >> MessagePage.LengthLog);
+        Bytes -= page.Bytes;
+        page.SetExpiry(slot & IndexMask, expires);
+        Bytes += page.Bytes;
+    }
+
+    /// <summary>Sets the group of a message that is in no <see cref="GroupTable"/>.</summary>
+    public void SetGroup(int slot, ulong group)
+    {
+        var page = Own(slot >> MessagePage.LengthLog);
+        Bytes -= page.Bytes;
+        page.SetGroup(slot & IndexMask, group);
+        Bytes += page.Bytes;
+    }
+
+    /// <summary>Closes the gaps of some pages, if the messages take more memory than they should. References become invalid.</summary>
+    /// <returns>Whether another call can free more.</returns>
+    public bool Compact()
+    {
+        if (Bytes <= ((long)Count * Limits.PageBytesPerMessage) + Limits.LoosePageBytes)
         {
-            return;
+            return false;
         }
 
-        ref var delivery = ref Deliveries[message.Delivery];
-        delivery.At = 0;
-        if (delivery is { Lease: 0, Expires: 0, Group: 0 })
+        for (var left = Math.Min(_unswept, Limits.SweptPagesMax); left > 0; left--, _unswept--)
         {
-            Deliveries.Remove(message.Delivery);
-            message.Delivery = 0;
+            _swept = (_swept % _lastPage) + 1;
+            if (_pages[_swept] is { IsLoose: true })
+            {
+                var page = Own(_swept);
+                Bytes -= page.Bytes;
+                page.Thin();
+                Bytes += page.Bytes;
+            }
         }
+
+        Invariant.Check(Bytes > 0);
+        return _unswept > 0;
     }
+
+    /// <summary>Releases the empty pages that wait for the next messages.</summary>
+    public void Trim() => _spare.Clear();
 
     /// <summary>Takes a message out of the digest before it is changed.</summary>
     public void Unseal(int slot) => HashSum -= HashOf(slot);
@@ -153,18 +183,19 @@ internal sealed class MessageStore
     public void Seal(int slot) => HashSum += HashOf(slot);
 
     /// <summary>Returns a copy that any thread can read until <see cref="Release"/>. There can be one copy at a time.</summary>
-    public (PagedArray<MessagePage?> Pages, PagedArray<Delivery> Deliveries) Freeze()
+    public PagedArray<MessagePage?> Freeze()
     {
         _owner.Freeze();
-        return (_freezable.Freeze(), Deliveries.Freeze());
+        return _freezable.Freeze();
     }
 
     public void Release()
     {
         _owner.Release();
         _freezable.Release();
-        Deliveries.Release();
     }
+
+    private MessagePage PageOf(int slot) => _pages[slot >> MessagePage.LengthLog]!;
 
     private void Set(int number, MessagePage? page)
     {
@@ -190,19 +221,18 @@ internal sealed class MessageStore
 
     private ulong HashOf(int slot)
     {
-        var page = _pages[slot >> MessagePage.LengthLog]!;
+        var page = PageOf(slot);
         ref readonly var message = ref page[slot & IndexMask];
-        var (at, attempts, expires, group) = (0UL, 0UL, 0UL, 0UL);
-        if (message.Delivery != 0)
-        {
-            ref readonly var delivery = ref Deliveries.Read(message.Delivery);
-            (at, attempts) = (delivery.At, ((ulong)delivery.Lease << 32) | delivery.Attempts);
-            (expires, group) = (delivery.Expires, delivery.Group);
-        }
-
+        var (expires, group, tries) = (
+            page.ExpiryOf(slot & IndexMask),
+            page.ReadLink(slot & IndexMask).Group,
+            page.TriesOf(slot & IndexMask)
+        );
+        var (order, at) = message.HasOrder ? (message.Turn, expires) : (0, message.Turn);
+        var attempts = ((ulong)tries.Lease << 32) | tries.Attempts;
         var kind = (uint)message.State | ((uint)message.Priority << 8) | (message.Payload.HasHeaders ? 1u << 16 : 0);
         var hash = StateHash.Mix(((ulong)(uint)page.Queue << 32) | kind, page.First + (uint)(slot & IndexMask));
-        hash = StateHash.Mix(hash ^ message.Order, at);
+        hash = StateHash.Mix(hash ^ order, at);
         hash = group == 0 ? hash : StateHash.Mix(hash, group);
         return StateHash.Mix(hash ^ attempts, message.PayloadHash | (expires << 32)) ^ (expires >> 32);
     }

@@ -24,22 +24,20 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
     public ulong Milliseconds =>
         raw.Which == Wire.Operation.Which.Nack ? raw.Nack.Delay | ((ulong)raw.Nack.DelayHigh << 32) : raw.Extend.Visibility;
 
-    /// <summary>The message of an enqueue.</summary>
-    public NewMessage Message
+    /// <summary>The message of an enqueue at a time of the replicated clock.</summary>
+    public NewMessage MessageAt(ulong clock)
     {
-        get
+        var wire = raw.Enqueue;
+        var delay = wire.Delay | ((ulong)wire.DelayHigh << 32);
+        return new NewMessage
         {
-            var wire = raw.Enqueue;
-            return new NewMessage
-            {
-                Payload = wire.Payload.Span,
-                Headers = wire.Headers.Span,
-                Priority = wire.Priority,
-                Group = wire.Group,
-                Delay = wire.Delay | ((ulong)wire.DelayHigh << 32),
-                TimeToLive = wire.TimeToLive,
-            };
-        }
+            Payload = wire.Payload.Span,
+            Headers = wire.Headers.Span,
+            Priority = wire.Priority,
+            Group = wire.Group,
+            Delay = wire.IsScheduled ? delay - Math.Min(delay, clock) : delay,
+            TimeToLive = wire.TimeToLive,
+        };
     }
 
     public Wire.Pace.Reader Pace => raw.Pace;

@@ -195,7 +195,7 @@ internal sealed class QueryHandler : IDisposable
             ref readonly var message = ref state.Messages.Read(slot);
             entry.Offset = state.Messages.OffsetOf(slot);
             entry.State = (ushort)message.State;
-            entry.Attempts = message.Delivery == 0 ? 0 : state.Messages.Deliveries.Read(message.Delivery).Attempts;
+            entry.Attempts = state.Messages.TriesOf(slot).Attempts;
             entry.Priority = (byte)message.Priority;
             var content = state.ReadContent(slot);
             entry.SetPayload(content.Payload);

@@ -59,7 +59,7 @@ public sealed class QueueMachine : IDisposable
     public long BytesHeld =>
         _state.Payloads.BytesHeld
         + _state.KeyBytes.BytesHeld
-        + _state.Messages.BytesHeld
+        + _state.IndexBytes
         + _state.Keys.BytesHeld
         + _sessions.BytesHeld
         + _state.Payloads.SpareBytes;
@@ -67,8 +67,8 @@ public sealed class QueueMachine : IDisposable
     /// <summary>Bytes of the replies that command sessions keep.</summary>
     public long ReplyBytes => _sessions.Bytes;
 
-    /// <summary>About how many bytes of memory the keys and the index of messages need. Unlike payloads, they cannot be on disk.</summary>
-    public long BytesNeeded => _state.Keys.BytesNeeded + _state.Messages.BytesNeeded;
+    /// <summary>About how many bytes of memory keys, dedupe keys and the index of messages need. They cannot be on disk.</summary>
+    public long BytesNeeded => _state.Keys.BytesNeeded + _state.IndexBytes;
 
     /// <summary>The queues that the last command changed. Valid until the next command.</summary>
     public IReadOnlyList<QueueId> Changed => _state.Changed;
@@ -119,6 +119,7 @@ public sealed class QueueMachine : IDisposable
 
         Close();
         _state.Seal();
+        _state.Messages.Compact();
         Compaction.Run(_state);
         Invariant.Check(_reply.Bytes.Length <= QueueLimits.ReplyBytesMax);
         reply.Write(_reply.Bytes);
@@ -259,13 +260,15 @@ public sealed class QueueMachine : IDisposable
     public bool Compact()
     {
         _state.Payloads.EndWrites();
-        return Compaction.Run(_state);
+        var hasGaps = _state.Messages.Compact();
+        return Compaction.Run(_state) || hasGaps;
     }
 
     /// <summary>Releases the memory that a busy machine keeps for its next commands.</summary>
     public void Trim()
     {
         _state.Payloads.Trim();
+        _state.Messages.Trim();
         _state.KeyBytes.Trim();
         _state.Keys.Changes.Trim();
         _sessions.Trim();

@@ -139,11 +139,7 @@ internal static class QueueSnapshot
             for (var i = page.FindFrom(0); i >= 0; i = page.FindFrom(i + 1))
             {
                 ref readonly var message = ref page[i];
-                var saved = SavedMessage.Of(
-                    page.First + (uint)i,
-                    message,
-                    message.Delivery == 0 ? default : state.Deliveries[message.Delivery]
-                );
+                var saved = SavedMessage.Of(page.First + (uint)i, message, page.DeliveryOf(i));
                 writer.Message(ref format, saved, Locate(message.Payload, chunks));
             }
         }

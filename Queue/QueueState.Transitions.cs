@@ -15,7 +15,7 @@ internal sealed partial class QueueState
             return;
         }
 
-        Timers.Remove(Messages.Read(slot).Delivery);
+        Timers.Remove(slot);
         Messages.Unseal(slot);
         if (state == MessageState.Delayed)
         {
@@ -31,13 +31,11 @@ internal sealed partial class QueueState
     private void EndLease(LiveQueue queue, int slot, ulong delay)
     {
         queue.Lanes?.EndLease(slot);
-        if (queue.Options.AttemptsMax > 0 && Messages.Deliver(slot).Attempts >= queue.Options.AttemptsMax)
+        if (queue.Options.AttemptsMax > 0 && Messages.TriesOf(slot).Attempts >= queue.Options.AttemptsMax)
         {
-            Messages.EndWait(slot);
-            var group = Messages.GroupOf(slot);
-            Become(queue, slot, MessageState.Dead);
+            Become(queue, slot, MessageState.Dead, turn: 0);
+            Pass(queue, slot);
             Bury(queue, slot);
-            Pass(queue, group);
         }
         else
         {
@@ -58,19 +56,19 @@ internal sealed partial class QueueState
         }
     }
 
-    /// <summary>Lets the next message of a group lead, after the first one has left.</summary>
-    private void Pass(LiveQueue queue, ulong group)
+    /// <summary>Lets the next message of a group lead, because the first one leaves.</summary>
+    private void Pass(LiveQueue queue, int slot)
     {
-        var next = group == 0 ? 0 : queue.Groups.Pass(group);
+        var next = queue.Lanes is null && Messages.GroupOf(slot) is not 0 and var group ? queue.Groups.Pass(group, slot) : 0;
         if (next == 0)
         {
             return;
         }
 
         Messages.Unseal(next);
-        if (Messages.Deliver(next).At > 0)
+        if (Messages.DueOf(next) > 0)
         {
-            Timers.Remove(Messages.Read(next).Delivery);
+            Timers.Remove(next);
         }
 
         Schedule(queue, next, delay: 0);
@@ -81,9 +79,8 @@ internal sealed partial class QueueState
     {
         if (delay > 0)
         {
-            Messages.Deliver(slot).At = Clock + delay;
-            Become(queue, slot, MessageState.Delayed);
-            Timers.Add(Messages.Read(slot).Delivery);
+            Become(queue, slot, MessageState.Delayed, Clock + delay);
+            Timers.Add(slot);
         }
         else
         {
@@ -100,21 +97,13 @@ internal sealed partial class QueueState
         if (queue.Lanes is not null)
         {
             order += Messages.GroupOf(slot);
-            Messages.Deliver(slot).Group = 0;
-        }
-
-        Messages.EndWait(slot);
-        var number = Messages.Read(slot).Delivery;
-        var expires = number == 0 ? 0 : Messages.Deliveries.Read(number).Expires;
-        if (expires > 0)
-        {
-            Messages.Deliver(slot).At = expires;
+            Messages.SetGroup(slot, 0);
         }
 
         Become(queue, slot, state, order);
-        if (expires > 0)
+        if (Messages.DueOf(slot) > 0)
         {
-            Timers.Add(number);
+            Timers.Add(slot);
         }
     }
 
@@ -154,9 +143,9 @@ internal sealed partial class QueueState
             queue.Line.Remove(slot);
         }
 
-        if (queue.IsServing && Messages.Read(slot).Delivery is not 0 and var delivery && Messages.Deliveries.Read(delivery).At > 0)
+        if (queue.IsServing && Messages.DueOf(slot) > 0)
         {
-            Timers.Remove(delivery);
+            Timers.Remove(slot);
         }
 
         queue.Dropped++;
@@ -164,7 +153,7 @@ internal sealed partial class QueueState
     }
 
     /// <summary>Changes the state of a message, and adds it to the digest.</summary>
-    private void Become(LiveQueue queue, int slot, MessageState state, ulong order = 0)
+    private void Become(LiveQueue queue, int slot, MessageState state, ulong turn)
     {
         ref var message = ref Messages[slot];
         if (message.State != MessageState.None)
@@ -174,17 +163,21 @@ internal sealed partial class QueueState
 
         queue.CountOf(state)++;
         message.State = state;
-        message.Order = order;
+        message.Turn = turn;
         Messages.Seal(slot);
         Touch(queue);
     }
 
     private void Remove(LiveQueue queue, int slot)
     {
-        var (state, group, payload) = (Messages.Read(slot).State, Messages.GroupOf(slot), Messages.Read(slot).Payload);
+        var (state, payload) = (Messages.Read(slot).State, Messages.Read(slot).Payload);
         if (queue.IsServing && state == MessageState.Waiting)
         {
-            queue.Groups.Remove(group, slot);
+            queue.Groups.Remove(Messages.GroupOf(slot), slot);
+        }
+        else if (queue.IsServing && state != MessageState.Dead)
+        {
+            Pass(queue, slot);
         }
 
         queue.Lanes?.Remove(slot);
@@ -193,9 +186,5 @@ internal sealed partial class QueueState
         Payloads.Free(payload);
         queue.Index.Remove(slot);
         Touch(queue);
-        if (queue is { IsServing: true, Lanes: null } && state is not (MessageState.Dead or MessageState.Waiting))
-        {
-            Pass(queue, group);
-        }
     }
 }

@@ -17,6 +17,7 @@ internal sealed partial class QueueState
     private readonly List<LaneSet> _lanes = [];
     private byte[] _scratch = [];
     private ulong _queueHash;
+    private long _dedupeKeys;
 
     /// <param name="payloads">Where the payloads of messages are stored.</param>
     public QueueState(PayloadOptions payloads)
@@ -29,6 +30,9 @@ internal sealed partial class QueueState
     public Arena KeyBytes { get; } = new();
 
     public TimerHeap Timers { get; }
+
+    /// <summary>About how many bytes of memory the messages and the dedupe keys take, without payloads.</summary>
+    public long IndexBytes => Messages.Bytes + ((long)Timers.Count * sizeof(int)) + (_dedupeKeys * Limits.DedupeKeyBytes);
 
     /// <summary>The keys with values.</summary>
     public KeyTable Keys { get; }
@@ -117,6 +121,8 @@ internal sealed partial class QueueState
 
         foreach (var queue in _dirty)
         {
+            var keys = queue.IsRemoved ? 0 : queue.Keys?.Count ?? 0;
+            (_dedupeKeys, queue.KeysSealed) = (_dedupeKeys + keys - queue.KeysSealed, keys);
             _queueHash += queue.Seal();
             Changed.Add(new QueueId((uint)queue.Number));
         }
@@ -191,26 +197,23 @@ internal sealed partial class QueueState
         Messages.Unseal(slot);
         if (queue.Lanes?.Lease() is { } lane)
         {
-            Messages.Deliver(slot).Group = lane;
+            Messages.SetGroup(slot, lane);
         }
         else
         {
             queue.Line.Remove(slot);
         }
 
-        ref var delivery = ref Messages.Deliver(slot);
-        delivery.Lease++;
-        delivery.Attempts++;
-        var isTimed = delivery.At > 0;
-        delivery.At = Clock + visibility;
-        Become(queue, slot, MessageState.Leased);
+        var (tries, isTimed) = (Messages.TriesOf(slot), Messages.DueOf(slot) > 0);
+        Messages.SetTries(slot, new(tries.Lease + 1, tries.Attempts + 1));
+        Become(queue, slot, MessageState.Leased, Clock + visibility);
         if (isTimed)
         {
-            Timers.Update(Messages.Read(slot).Delivery);
+            Timers.Update(slot);
         }
         else
         {
-            Timers.Add(Messages.Read(slot).Delivery);
+            Timers.Add(slot);
         }
 
         return slot;
@@ -220,8 +223,8 @@ internal sealed partial class QueueState
     {
         Invariant.Check(Messages.Read(slot).State == MessageState.Leased);
         Messages.Unseal(slot);
-        Messages.Deliver(slot).At = Clock + visibility;
-        Timers.Update(Messages.Read(slot).Delivery);
+        Messages[slot].Turn = Clock + visibility;
+        Timers.Update(slot);
         Messages.Seal(slot);
         Touch(queue);
     }
@@ -230,7 +233,7 @@ internal sealed partial class QueueState
     public void Ack(LiveQueue queue, int slot)
     {
         Invariant.Check(Messages.Read(slot).State == MessageState.Leased);
-        Timers.Remove(Messages.Read(slot).Delivery);
+        Timers.Remove(slot);
         queue.Acked++;
         Remove(queue, slot);
     }
@@ -238,14 +241,14 @@ internal sealed partial class QueueState
     /// <summary>Ends a lease before its deadline. If it gives back its attempt, the lease does not count towards the limit.</summary>
     public void Nack(LiveQueue queue, int slot, ulong delay, bool givesBack)
     {
-        ref var delivery = ref Messages.Deliver(slot);
-        Invariant.Check(Messages.Read(slot).State == MessageState.Leased && delivery.Attempts > 0);
-        Timers.Remove(Messages.Read(slot).Delivery);
+        var tries = Messages.TriesOf(slot);
+        Invariant.Check(Messages.Read(slot).State == MessageState.Leased && tries.Attempts > 0);
+        Timers.Remove(slot);
         Messages.Unseal(slot);
         queue.Nacked++;
         if (givesBack)
         {
-            delivery.Attempts--;
+            Messages.SetTries(slot, tries with { Attempts = tries.Attempts - 1 });
         }
 
         EndLease(queue, slot, delay);
@@ -256,8 +259,8 @@ internal sealed partial class QueueState
     {
         Invariant.Check(Messages.Read(slot).State == MessageState.Dead);
         Messages.Unseal(slot);
-        ref var delivery = ref Messages.Deliver(slot);
-        (delivery.Attempts, delivery.Expires) = (0, 0);
+        Messages.SetTries(slot, Messages.TriesOf(slot) with { Attempts = 0 });
+        Messages.SetExpiry(slot, 0);
         Admit(queue, slot, delay: 0);
     }
 
@@ -331,8 +334,8 @@ internal sealed partial class QueueState
         queue.Timeline.Add(Clock, offset);
         if (added.TimeToLive > 0 || added.Group > 0)
         {
-            ref var delivery = ref Messages.Deliver(slot);
-            (delivery.Expires, delivery.Group) = (added.TimeToLive == 0 ? 0 : Clock + added.TimeToLive, added.Group);
+            Messages.SetExpiry(slot, added.TimeToLive == 0 ? 0 : Clock + added.TimeToLive);
+            Messages.SetGroup(slot, added.Group);
         }
 
         Admit(queue, slot, added.Delay);

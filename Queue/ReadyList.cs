@@ -69,7 +69,5 @@ internal sealed class ReadyList(MessageStore messages, bool prefersReturned = fa
     }
 
     private int RankOf(int slot) =>
-        prefersReturned && messages.Read(slot).Delivery is not 0 and var delivery && messages.Deliveries.Read(delivery).Lease > 0
-            ? QueueLimits.PriorityMax + 1
-            : messages.Read(slot).Priority;
+        prefersReturned && messages.TriesOf(slot).Lease > 0 ? QueueLimits.PriorityMax + 1 : messages.Read(slot).Priority;
 }

@@ -76,8 +76,8 @@ internal sealed class ReplyWriter : IDisposable
     {
         var entry = _messages[index];
         entry.Offset = offset;
-        entry.Lease = delivery.Lease;
-        entry.Attempts = delivery.Attempts;
+        entry.Lease = delivery.Tries.Lease;
+        entry.Attempts = delivery.Tries.Attempts;
         entry.Deadline = delivery.At;
         entry.Priority = (byte)priority;
         entry.Large = isLarge;

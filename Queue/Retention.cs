@@ -34,7 +34,7 @@ internal static class Retention
         }
     }
 
-    /// <summary>When the next message becomes too old or changes its state, in Unix milliseconds; 0 if there is none.</summary>
+    /// <summary>When the next message or dedupe key expires or changes its state, in Unix milliseconds; 0 if there is none.</summary>
     public static ulong NextDue(QueueState state)
     {
         var due = state.NextDue;
@@ -44,6 +44,12 @@ internal static class Retention
             {
                 // What the last command had no room for is due at once.
                 due = QueueState.Earliest(due, Math.Max(queue.Timeline.FirstEnd + queue.Options.RetentionMilliseconds, state.Clock));
+            }
+
+            // During a memory alarm, no command of a publisher would make the queue forget.
+            if (queue is { IsServing: true, Options.DedupeMilliseconds: > 0, Keys.Count: > 0 })
+            {
+                due = QueueState.Earliest(due, queue.Keys.Since + queue.Options.DedupeMilliseconds);
             }
         }
 

@@ -28,7 +28,7 @@ internal readonly record struct SavedMessage(
     ulong Group = 0
 )
 {
-    /// <summary>Whether the message needs a <see cref="Delivery"/>.</summary>
+    /// <summary>Whether the message has a <see cref="Delivery"/>.</summary>
     public bool IsDelivered => Lease > 0 || At > 0 || Expires > 0 || Group > 0;
 
     public bool HasState => State != MessageState.None && Enum.IsDefined(State);
@@ -39,8 +39,8 @@ internal readonly record struct SavedMessage(
             message.State,
             message.Order,
             delivery.At,
-            delivery.Lease,
-            delivery.Attempts,
+            delivery.Tries.Lease,
+            delivery.Tries.Attempts,
             message.PayloadHash,
             delivery.Expires,
             message.Priority,
@@ -48,11 +48,8 @@ internal readonly record struct SavedMessage(
             delivery.Group
         );
 
-    public static SavedMessage Of(MessageStore messages, int slot)
-    {
-        ref readonly var message = ref messages.Read(slot);
-        return Of(messages.OffsetOf(slot), message, message.Delivery == 0 ? default : messages.Deliveries.Read(message.Delivery));
-    }
+    public static SavedMessage Of(MessageStore messages, int slot) =>
+        Of(messages.OffsetOf(slot), messages.Read(slot), messages.DeliveryOf(slot));
 
     /// <summary>Whether the fields fit together, and the message fits in its queue.</summary>
     public bool IsConsistent(LiveQueue queue, ulong clock) =>

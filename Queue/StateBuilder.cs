@@ -61,12 +61,12 @@ internal sealed class StateBuilder(QueueState state)
         {
             ref var message = ref state.Messages[slot];
             (message.Next, message.Previous) = (0, 0);
-            if (IsTimed(message))
+            if (state.Messages.DueOf(slot) > 0)
             {
-                timed.Add(message.Delivery);
+                timed.Add(slot);
             }
 
-            if (message.State is MessageState.Ready or MessageState.Waiting)
+            if (message.HasOrder)
             {
                 ready.Add(slot);
                 (isInOrder, last) = (isInOrder && message.Order > last, message.Order);
@@ -94,9 +94,9 @@ internal sealed class StateBuilder(QueueState state)
         Invariant.Check(queue is { IsServing: true, Lanes: null, Backlog: null });
         for (var slot = queue.Index.FindFrom(0); slot != 0 && state.Timers.Count > 0; slot = queue.Index.After(slot))
         {
-            if (IsTimed(state.Messages.Read(slot)))
+            if (state.Messages.DueOf(slot) > 0)
             {
-                state.Timers.Remove(state.Messages.Read(slot).Delivery);
+                state.Timers.Remove(slot);
             }
         }
 
@@ -104,23 +104,14 @@ internal sealed class StateBuilder(QueueState state)
         state.Touch(queue);
     }
 
-    private bool IsTimed(in Message message) => message.Delivery != 0 && state.Messages.Deliveries.Read(message.Delivery).At > 0;
-
     private void Set(LiveQueue queue, int slot, in SavedMessage saved)
     {
-        if (saved.IsDelivered)
-        {
-            ref var delivery = ref state.Messages.Deliver(slot);
-            (delivery.At, delivery.Lease, delivery.Attempts) = (saved.At, saved.Lease, saved.Attempts);
-            (delivery.Expires, delivery.Group) = (saved.Expires, saved.Group);
-        }
-        else
-        {
-            state.Messages.EndWait(slot);
-        }
-
+        state.Messages.SetTries(slot, new(saved.Lease, saved.Attempts));
+        state.Messages.SetExpiry(slot, saved.Expires);
+        state.Messages.SetGroup(slot, saved.Group);
         ref var message = ref state.Messages[slot];
-        (message.State, message.Order) = (saved.State, saved.Order);
+        message.State = saved.State;
+        message.Turn = message.HasOrder ? saved.Order : saved.At;
         queue.CountOf(saved.State)++;
         state.Messages.Seal(slot);
     }

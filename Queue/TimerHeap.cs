@@ -5,14 +5,13 @@ namespace Wetware.Queue;
 /// <summary>
 /// The leased and delayed messages of all queues, ordered by time, queue and offset. So messages expire in the same order on every replica,
 /// although their slots differ.
-/// Invariant: each delivery in the heap has its position in the heap.
+/// Invariant: each message in the heap has its position in the heap.
 /// </summary>
 internal sealed class TimerHeap(MessageStore messages)
 {
-    private readonly DeliveryStore _all = messages.Deliveries;
-    private int[] _deliveries = new int[256];
+    private readonly SlotList _slots = new();
 
-    public int Count { get; private set; }
+    public int Count => _slots.Count;
 
     /// <summary>The time and the slot of the message that expires first. The heap must not be empty.</summary>
     public (ulong At, int Slot) First
@@ -20,110 +19,98 @@ internal sealed class TimerHeap(MessageStore messages)
         get
         {
             Invariant.Check(Count > 0);
-            ref readonly var first = ref _all.Read(_deliveries[0]);
-            return (first.At, first.Slot);
+            return (messages.DueOf(_slots[0]), _slots[0]);
         }
     }
 
-    /// <summary>Adds a delivery, whose time is set.</summary>
-    public void Add(int delivery)
+    /// <summary>Adds a message, whose time is set.</summary>
+    public void Add(int slot)
     {
-        Invariant.Check(_all.Read(delivery).At > 0);
-        if (Count == _deliveries.Length)
-        {
-            Array.Resize(ref _deliveries, Count * 2);
-        }
-
-        Count++;
-        Rise(Count - 1, delivery);
+        var at = messages.DueOf(slot);
+        Invariant.Check(at > 0);
+        _slots.Add(slot);
+        Rise(Count - 1, (at, slot));
     }
 
-    public void Remove(int delivery)
+    public void Remove(int slot)
     {
-        var place = _all.Read(delivery).HeapPlace;
-        Invariant.Check(place < Count && _deliveries[place] == delivery);
-        Count--;
-        var last = _deliveries[Count];
+        var (place, last) = (PlaceOf(slot), _slots.Pop());
         if (place != Count)
         {
             Move(place, last);
         }
     }
 
-    /// <summary>Restores the order after the time of a delivery has changed.</summary>
-    public void Update(int delivery)
+    /// <summary>Restores the order after the time of a message has changed.</summary>
+    public void Update(int slot) => Move(PlaceOf(slot), slot);
+
+    private int PlaceOf(int slot)
     {
-        var place = _all.Read(delivery).HeapPlace;
-        Invariant.Check(place < Count && _deliveries[place] == delivery);
-        Move(place, delivery);
+        var place = messages.Read(slot).HeapPlace;
+        Invariant.Check(place < Count && _slots[place] == slot);
+        return place;
     }
 
-    private void Move(int place, int delivery)
+    private void Move(int place, int slot)
     {
-        if (place > 0 && Before(delivery, _deliveries[(place - 1) / 2]))
+        var moved = (messages.DueOf(slot), slot);
+        if (place > 0 && Before(moved, TimerAt((place - 1) / 2)))
         {
-            Rise(place, delivery);
+            Rise(place, moved);
         }
         else
         {
-            Sink(place, delivery);
+            Sink(place, moved);
         }
     }
 
-    private void Rise(int place, int delivery)
+    private void Rise(int place, (ulong At, int Slot) moved)
     {
-        while (place > 0)
+        while (place > 0 && TimerAt((place - 1) / 2) is var parent && Before(moved, parent))
         {
-            var parent = (place - 1) / 2;
-            if (!Before(delivery, _deliveries[parent]))
-            {
-                break;
-            }
-
-            Put(place, _deliveries[parent]);
-            place = parent;
+            Put(place, parent.Slot);
+            place = (place - 1) / 2;
         }
 
-        Put(place, delivery);
+        Put(place, moved.Slot);
     }
 
-    private void Sink(int place, int delivery)
+    private void Sink(int place, (ulong At, int Slot) moved)
     {
-        while (true)
+        for (var child = (place * 2) + 1; child < Count; child = (place * 2) + 1)
         {
-            var child = (place * 2) + 1;
-            if (child >= Count)
+            var first = TimerAt(child);
+            if (child + 1 < Count && TimerAt(child + 1) is var second && Before(second, first))
+            {
+                (first, child) = (second, child + 1);
+            }
+
+            if (!Before(first, moved))
             {
                 break;
             }
 
-            if (child + 1 < Count && Before(_deliveries[child + 1], _deliveries[child]))
-            {
-                child++;
-            }
-
-            if (!Before(_deliveries[child], delivery))
-            {
-                break;
-            }
-
-            Put(place, _deliveries[child]);
+            Put(place, first.Slot);
             place = child;
         }
 
-        Put(place, delivery);
+        Put(place, moved.Slot);
     }
 
-    private void Put(int place, int delivery)
+    private (ulong At, int Slot) TimerAt(int place)
     {
-        _deliveries[place] = delivery;
-        _all[delivery].HeapPlace = place;
+        var slot = _slots[place];
+        return (messages.DueOf(slot), slot);
     }
 
-    private bool Before(int left, int right)
+    private void Put(int place, int slot)
     {
-        ref readonly var a = ref _all.Read(left);
-        ref readonly var b = ref _all.Read(right);
+        _slots[place] = slot;
+        messages[slot].HeapPlace = place;
+    }
+
+    private bool Before((ulong At, int Slot) a, (ulong At, int Slot) b)
+    {
         if (a.At != b.At)
         {
             return a.At < b.At;

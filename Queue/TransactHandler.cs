@@ -71,6 +71,10 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         {
             return QueueStatus.Malformed;
         }
+        finally
+        {
+            _transaction.EndChecks();
+        }
 
         failed = 0;
         return _transaction.CheckRoom(_keys.BytesAdded, _keys.LargeBytesAdded);
@@ -79,7 +83,12 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     private QueueStatus Check(in OperationReader operation) =>
         operation.Kind switch
         {
-            OperationKind.Enqueue => _transaction.CheckEnqueue(operation.Queue, operation.HasKey, operation.Key, operation.Message),
+            OperationKind.Enqueue => _transaction.CheckEnqueue(
+                operation.Queue,
+                operation.HasKey,
+                operation.Key,
+                operation.MessageAt(state.Clock)
+            ),
             OperationKind.Ack => _transaction.CheckAck(operation.Queue, operation.Token),
             OperationKind.Nack => _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds),
             OperationKind.Extend => operation.Milliseconds is 0 or > QueueLimits.DelayMillisecondsMax
@@ -122,7 +131,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         switch (operation.Kind)
         {
             case OperationKind.Enqueue:
-                return _transaction.Enqueue(operation.Queue, operation.HasKey, operation.Key, operation.Message, out offset);
+                return _transaction.Enqueue(operation.Queue, operation.HasKey, operation.Key, operation.MessageAt(state.Clock), out offset);
             case OperationKind.Ack:
                 _transaction.Ack(operation.Queue, operation.Token);
                 break;

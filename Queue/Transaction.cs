@@ -11,6 +11,7 @@ namespace Wetware.Queue;
 internal sealed class Transaction(QueueState state)
 {
     private readonly List<LiveQueue> _touched = [];
+    private readonly List<int> _claimed = [];
     private UInt128[] _keys = new UInt128[64];
     private int _keyCount;
     private int _keyNext;
@@ -30,6 +31,17 @@ internal sealed class Transaction(QueueState state)
         _removed = 0;
         _bytesAdded = 0;
         _bytesRemoved = 0;
+    }
+
+    /// <summary>Ends the first pass, whatever its result.</summary>
+    public void EndChecks()
+    {
+        foreach (var slot in _claimed)
+        {
+            state.Messages[slot].IsClaimed = false;
+        }
+
+        _claimed.Clear();
     }
 
     public QueueStatus CheckEnqueue(QueueId id, bool hasKey, ReadOnlySpan<byte> key, in NewMessage message)
@@ -220,19 +232,20 @@ internal sealed class Transaction(QueueState state)
         }
 
         ref readonly var message = ref state.Messages.Read(slot);
-        var isHeld = message.State == MessageState.Leased && state.Messages.Deliveries.Read(message.Delivery).Lease == token.Lease;
+        var isHeld = message.State == MessageState.Leased && state.Messages.TriesOf(slot).Lease == token.Lease;
         return isHeld ? Claim(queue, slot, leaves) : QueueStatus.LeaseLost;
     }
 
     private QueueStatus Claim(LiveQueue queue, int slot, bool leaves)
     {
-        ref var delivery = ref state.Messages.Deliver(slot);
-        if (delivery.Claim == _stamp)
+        ref var message = ref state.Messages[slot];
+        if (message.IsClaimed)
         {
             return QueueStatus.Conflict;
         }
 
-        delivery.Claim = _stamp;
+        message.IsClaimed = true;
+        _claimed.Add(slot);
         Touch(queue);
         if (leaves)
         {

@@ -197,6 +197,9 @@ struct Operation {
       group @25 :UInt64;
       # Of the messages with the same number, one at a time is ready, delayed or leased; 0 for none. Clients take the first eight bytes of the
       # SHA-256 of a name, as a little-endian number. A message with a group has no delay.
+
+      isScheduled @28 :Bool;
+      # The delay counts from the start of 1970, so it names a time of the replicated clock. After this time, the message is ready at once.
     }
 
     ack :group {

@@ -53,7 +53,7 @@ public static class QueueLimits
     public const int KeyBytesMax = 8192;
 
     /// <summary>
-    /// Messages of all queues in any state, which take 32 to 84 bytes of memory each. When this is reached, enqueueing fails until messages
+    /// Messages of all queues in any state, which take 32 to 64 bytes of memory each. When this is reached, enqueueing fails until messages
     /// are removed.
     /// </summary>
     public const int MessagesMax = 32 << 20;

@@ -17,6 +17,9 @@ public readonly record struct QueueOperation
     /// <summary>The delay of an enqueue or nack, or the visibility of an extension.</summary>
     public ulong Milliseconds { get; private init; }
 
+    /// <summary>Whether the delay of a new message is a time of the cluster's clock in Unix milliseconds. It may have passed.</summary>
+    public bool IsScheduled { get; init; }
+
     /// <summary>Whether a nack gives the attempt back, so that the lease does not count towards the limit.</summary>
     public bool GivesBack { get; private init; }
 

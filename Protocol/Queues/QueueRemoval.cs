@@ -9,10 +9,24 @@ public static class QueueRemoval
     /// <param name="below">The first offset that is kept.</param>
     /// <param name="cancellationToken">Stops the removal. Some messages may have been removed.</param>
     /// <returns>Ok and the number of removed messages, or why there are none.</returns>
-    public static async Task<(QueueStatus Status, long Purged)> PurgeAsync(
+    public static Task<(QueueStatus Status, long Purged)> PurgeAsync(
         this IQueueCommands commands,
         QueueId queue,
         ulong below,
+        CancellationToken cancellationToken
+    ) => commands.PurgeAsync(queue, below, progress: null, cancellationToken);
+
+    /// <summary>Removes a queue with its messages and keys.</summary>
+    /// <returns>Ok, or why the queue still exists.</returns>
+    public static Task<QueueStatus> DeleteAsync(this IQueueCommands commands, QueueId queue, CancellationToken cancellationToken) =>
+        commands.DeleteAsync(queue, progress: null, cancellationToken);
+
+    /// <summary>Purges, and tells the number of messages that each command has removed.</summary>
+    internal static async Task<(QueueStatus Status, long Purged)> PurgeAsync(
+        this IQueueCommands commands,
+        QueueId queue,
+        ulong below,
+        Action<long>? progress,
         CancellationToken cancellationToken
     )
     {
@@ -23,14 +37,19 @@ public static class QueueRemoval
         {
             reply = await commands.ExecuteAsync(QueueCommand.Purge(queue, below), cancellationToken).ConfigureAwait(false);
             purged += reply.Purged;
+            progress?.Invoke(reply.Purged);
         } while (reply.Status == QueueStatus.Ok && reply.Purged == QueueLimits.PurgeCountMax);
 
         return (reply.Status, purged);
     }
 
-    /// <summary>Removes a queue with its messages and keys.</summary>
-    /// <returns>Ok, or why the queue still exists.</returns>
-    public static async Task<QueueStatus> DeleteAsync(this IQueueCommands commands, QueueId queue, CancellationToken cancellationToken)
+    /// <summary>Deletes, and tells the number of messages that each purge has removed.</summary>
+    internal static async Task<QueueStatus> DeleteAsync(
+        this IQueueCommands commands,
+        QueueId queue,
+        Action<long>? progress,
+        CancellationToken cancellationToken
+    )
     {
         ArgumentNullException.ThrowIfNull(commands);
         while (true)
@@ -41,7 +60,7 @@ public static class QueueRemoval
                 return reply.Status;
             }
 
-            await commands.PurgeAsync(queue, ulong.MaxValue, cancellationToken).ConfigureAwait(false);
+            await commands.PurgeAsync(queue, ulong.MaxValue, progress, cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -40,8 +40,8 @@ internal static class QueueMutants
             new(
                 "payload-freed-while-leased",
                 "Queue/QueueState.cs",
-                "delivery.Attempts++;",
-                "delivery.Attempts++; Payloads.Free(Messages.Read(slot).Payload);"
+                "queue.Line.Remove(slot);",
+                "queue.Line.Remove(slot); Payloads.Free(Messages.Read(slot).Payload);"
             ),
             Model
         ),

@@ -351,7 +351,7 @@ internal partial class Model
         queue.Times.Add(Clock);
         queue.Messages.Add(message);
         queue.Grew = true;
-        Admit(queue, message, operation.Milliseconds);
+        Admit(queue, message, DelayOf(operation));
         return new OperationResult(OperationOutcome.Done, message.Offset);
     }
 

@@ -23,6 +23,11 @@ internal partial class Model
         }
     }
 
+    private ulong DelayOf(QueueOperation operation) =>
+        !operation.IsScheduled ? operation.Milliseconds
+        : operation.Milliseconds > Clock ? operation.Milliseconds - Clock
+        : 0;
+
     private ModelMessage NewMessage(ModelQueue queue, QueueOperation operation) =>
         new()
         {

@@ -178,6 +178,7 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
         return operation with
         {
             Headers = wire.Headers.ToArray(),
+            IsScheduled = wire.IsScheduled,
             Priority = wire.Priority,
             Group = wire.Group,
             TimeToLiveMilliseconds = wire.TimeToLive,

@@ -1576,6 +1576,7 @@ internal static class Operation
             _raw.ClearPointer(0);
             _raw.ClearPointer(1);
             _raw.ClearPointer(2);
+            _raw.SetBool(88, false);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt32(3, 0);
             _raw.SetUInt64(2, 0);
@@ -1794,6 +1795,9 @@ internal static class Operation
             /// </summary>
             public ulong Group => _raw.GetUInt64(3);
 
+            /// <summary>The delay counts from the start of 1970, so it names a time of the replicated clock. After this time, the message is ready at once.</summary>
+            public bool IsScheduled => _raw.GetBool(88);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1900,6 +1904,13 @@ internal static class Operation
             {
                 get => _raw.GetUInt64(3);
                 set => _raw.SetUInt64(3, value);
+            }
+
+            /// <summary>The delay counts from the start of 1970, so it names a time of the replicated clock. After this time, the message is ready at once.</summary>
+            public bool IsScheduled
+            {
+                get => _raw.GetBool(88);
+                set => _raw.SetBool(88, value);
             }
 
             /// <summary>A reader of the current content.</summary>

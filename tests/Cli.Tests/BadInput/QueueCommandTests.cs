@@ -1,4 +1,6 @@
 using Wetware.Cli.Tests.Programs;
+using Wetware.Client;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Tests.BadInput;
 
@@ -22,6 +24,48 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
         (await RunAsync("queue", "purge", "jobs", "--yes")).Succeeded();
         (await RunAsync("queue", "rm", "jobs")).Succeeded();
         (await RunAsync("queue", "pub", "jobs", "three")).Refused(4, "there is no queue 'jobs'");
+    }
+
+    [Fact]
+    public async Task A_message_waits_for_its_date_and_a_long_removal_shows_its_progress()
+    {
+        (await RunAsync("queue", "create", "long")).Succeeded();
+        (await RunAsync("queue", "pub", "long", "m", "--at", "18:00")).Refused(2, "--at must be a date");
+        foreach (var verb in new[] { "purge", "rm" })
+        {
+            (await InShellAsync("""seq 33000 | "$@" """, "queue", "pub", "long", "--at", "2099-12-24T18:00Z")).Succeeded();
+            Assert.Contains("\"delayed\":33000", (await RunAsync("queue", "info", "long", "--json")).Output, StringComparison.Ordinal);
+            var removal = await RunAsync("queue", verb, "long", "--yes");
+            Assert.Equal((0, "32768 of 33000 messages removed"), (removal.Code, removal.ErrorLines[0]));
+        }
+    }
+
+    [Fact]
+    public async Task The_list_counts_messages_that_wait_a_quiet_reader_stores_its_position_and_a_long_retry_shows_its_progress()
+    {
+        var limit = TestContext.Current.CancellationToken;
+        await using var client = await WetwareClient.ConnectAsync([live.Nodes[0].Address], WetwareClientOptions.Default, limit);
+        var queues = client.Session.Queues;
+        var queue = await queues.OpenAsync("quiet", new QueueOptions(AttemptsMax: 1), limit);
+        var messages = Enumerable.Range(0, 1031).Select(n => QueueOperation.Enqueue(queue.Id, default) with { Group = n < 1023 ? 0 : 1UL });
+        await queues.Commands.ExecuteAsync(QueueCommand.Transact([.. messages]), limit);
+        Assert.Matches("(?s)READY +WAITING.* 1024 +7 ", (await RunAsync("queue", "ls")).Succeeded().Output);
+
+        using (new WwWatch("queue", "peek", "quiet", "--follow", "--group", "g", "--join", live.Nodes[0].Address))
+        {
+            using var patience = CancellationTokenSource.CreateLinkedTokenSource(limit);
+            patience.CancelAfter(TimeSpan.FromMinutes(2));
+            await client
+                .Session.Keys.WatchAsync("readers/quiet/", 0, patience.Token)
+                .FirstAsync(static key => key.Value.Span.EndsWith(":1031"u8), limit);
+        }
+
+        var leased = (await queues.Commands.ExecuteAsync(QueueCommand.Lease(queue.Id, 1024, 60_000), limit)).Messages;
+        await queues.Commands.ExecuteAsync(
+            QueueCommand.Transact([.. leased.Select(one => QueueOperation.Nack(queue.Id, one.Token))]),
+            limit
+        );
+        Assert.Equal(["delivered again: 1024 messages so far"], (await RunAsync("queue", "dead", "retry", "quiet")).Succeeded().ErrorLines);
     }
 
     [Fact]

@@ -55,6 +55,20 @@ public sealed class OutboxTests
         folder.Delete(recursive: true);
     }
 
+    [Fact]
+    public void A_message_keeps_its_time_in_an_outbox()
+    {
+        using var world = new World();
+        world.Publish(
+            QueueOperation.Enqueue(World.Outbox.Target, new byte[4], QueueLimits.TimeToLiveMillisecondsMax) with
+            {
+                IsScheduled = true,
+            }
+        );
+        Assert.True(World.Outbox.DeliverAsync(world, NullLogger.Instance, TestContext.Current.CancellationToken).IsCompletedSuccessfully);
+        Assert.Equal(QueueLimits.TimeToLiveMillisecondsMax, world.Groups[1].Machine.Current.NextDue);
+    }
+
     private static void Run(Move[] moves)
     {
         using var world = new World();
@@ -78,16 +92,21 @@ public sealed class OutboxTests
         public static readonly Outbox Outbox = new(new QueueId(1), new QueueId(1) { Group = new(2) });
         private int _published;
 
-        public World() => Groups[1].Execute(QueueCommand.CreateQueue("out", new(MessagesMax: 3)));
+        public World()
+        {
+            Groups[1].Machine.Apply(Groups[1].Last, time: 5000, GroupCalls.Encode(QueueCommand.Tick).Span, new ArrayBufferWriter<byte>());
+            Groups[1].Execute(QueueCommand.CreateQueue("out", new(MessagesMax: 3)));
+        }
 
         public List<OfflineGroup> Groups { get; } = [new(PayloadOptions.InMemory), new(PayloadOptions.InMemory)];
 
         public List<int> Consumed { get; } = [];
 
-        public void Publish()
+        public void Publish() => Publish(QueueOperation.Enqueue(Outbox.Target, BitConverter.GetBytes(_published++)));
+
+        public void Publish(QueueOperation message)
         {
             var bytes = new ArrayBufferWriter<byte>();
-            var message = QueueOperation.Enqueue(Outbox.Target, BitConverter.GetBytes(_published++));
             QueueCodec.Encode(QueueCommand.Transact(QueueOperation.Delete(new byte[1]), message), 0, 0, bytes);
             var command = new Outboxes(this, NullLogger.Instance).RedirectAsync(new(1), bytes.WrittenMemory, [Outbox.Target], 0, default);
             Groups[0].Apply(command.AsTask().Result);

@@ -21,6 +21,14 @@ public sealed class LimitNameTests(QueueNode shared) : IClassFixture<QueueNode>
     }
 
     [Fact]
+    public void The_limit_of_dedupe_keys_comes_with_advice()
+    {
+        var failure = QueueFailures.Explain(QueueStatus.QueueKeysFull, "q");
+        Assert.Equal("KeysMax = 25165824", failure.Limit?.ToString());
+        Assert.Contains("--dedupe-for", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_delay_just_beyond_its_limit_names_it_and_the_lease_is_still_held()
     {
         var queue = await Session.Queues.OpenAsync("late", cancellationToken: Limit);

@@ -32,6 +32,34 @@ public sealed class MessageContentTests(QueueNode shared) : IClassFixture<QueueN
     }
 
     [Fact]
+    public async Task A_message_waits_for_its_time_and_one_that_would_never_be_delivered_is_refused()
+    {
+        var (day, now) = (TimeSpan.FromDays(1), DateTimeOffset.UtcNow);
+        var queue = await Queues.OpenAsync("times", new QueueOptions { RetentionMilliseconds = 9 * 86_400_000 }, Limit);
+        foreach (var time in new[] { DateTimeOffset.MinValue, now - day, now + (2 * day) })
+        {
+            await queue.PublishAsync(new byte[1], new PublishOptions { At = time }, Limit);
+        }
+
+        (PublishOptions, string)[] refused =
+        [
+            (new() { At = now, Delay = day }, "not both"),
+            (new() { At = now, Group = "g" }, "of a group"),
+            (new() { At = DateTimeOffset.MaxValue }, "TimeToLiveMillisecondsMax"),
+            (new() { At = now + (2 * day), TimeToLive = day }, "would expire before"),
+            (new() { Delay = day, TimeToLive = day }, "would expire before"),
+            (new() { Delay = 10 * day }, "the retention of queue 'times'"),
+        ];
+        foreach (var (options, reason) in refused)
+        {
+            var failure = await Assert.ThrowsAnyAsync<WetwareException>(() => queue.PublishAsync(new byte[1], options, Limit).AsTask());
+            Assert.Contains(reason, failure.Message, StringComparison.Ordinal);
+        }
+
+        Assert.True(await queue.StatsAsync(Limit) is { Ready: 2, Delayed: 1 });
+    }
+
+    [Fact]
     public async Task A_node_accepts_only_headers_that_consumers_can_read()
     {
         var queue = await Queues.OpenAsync("headers", cancellationToken: Limit);

@@ -21,6 +21,7 @@ internal abstract record Move
 /// <param name="TimeToLive">The time to live in milliseconds; 0 for no limit.</param>
 /// <param name="Headers">The length of the headers.</param>
 /// <param name="Group">The number of its group; 0 for none.</param>
+/// <param name="IsScheduled">Whether the delay counts from the last command, and is sent as a time. That may pass before this one.</param>
 internal sealed record Enqueue(
     uint Queue,
     byte Key,
@@ -29,7 +30,8 @@ internal sealed record Enqueue(
     byte Priority = 0,
     int TimeToLive = 0,
     int Headers = 0,
-    int Group = 0
+    int Group = 0,
+    bool IsScheduled = false
 ) : Move
 {
     public override IEnumerable<Move> Simpler =>
@@ -47,13 +49,15 @@ internal sealed record Enqueue(
         // Each message has different bytes.
         var payload = new byte[Length];
         payload.AsSpan().Fill((byte)(Length + Key + world.Leases.Count));
+        var delay = (uint)Delay + (IsScheduled ? world.Model.Clock : 0);
         var operation =
             Key == 0
-                ? QueueOperation.Enqueue(new QueueId(Queue), payload, (uint)Delay)
-                : QueueOperation.Enqueue(new QueueId(Queue), new[] { Key }, payload, (uint)Delay);
+                ? QueueOperation.Enqueue(new QueueId(Queue), payload, delay)
+                : QueueOperation.Enqueue(new QueueId(Queue), new[] { Key }, payload, delay);
         return operation with
         {
             Priority = Priority,
+            IsScheduled = IsScheduled,
             TimeToLiveMilliseconds = (ulong)TimeToLive,
             Headers = new byte[Headers],
             Group = (ulong)Group,
@@ -64,6 +68,7 @@ internal sealed record Enqueue(
         $"enqueue {Length} bytes to queue {Queue}"
         + (Key == 0 ? "" : $" with key {Key}")
         + (Delay == 0 ? "" : $" in {Delay} ms")
+        + (IsScheduled ? " by the clock" : "")
         + (Priority == 0 ? "" : $" with priority {Priority}")
         + (TimeToLive == 0 ? "" : $" for {TimeToLive} ms")
         + (Group == 0 ? "" : $" in group {Group}")

@@ -48,9 +48,20 @@ internal sealed class QueuePrograms(Func<Model> model) : ModelMachine<ReplicaPai
         from time in Gen.Frequency((5, Gen.Constant(0)), (1, Gen.Choose(1, 600)))
         from headers in Gen.Frequency((5, Gen.Constant(0)), (1, Gen.Choose(1, 60)))
         from member in Gen.Frequency((2, Gen.Constant(0)), (1, Gen.Choose(1, 3)))
+        from isScheduled in Gen.Elements(true, false)
         let grouped = delay == 0 ? member : 0
         select (Move)
-            new Enqueue(queue, queue == Keyed ^ isOdd ? (byte)key : (byte)0, length, delay, (byte)priority, time, headers, grouped);
+            new Enqueue(
+                queue,
+                queue == Keyed ^ isOdd ? (byte)key : (byte)0,
+                length,
+                delay,
+                (byte)priority,
+                time,
+                headers,
+                grouped,
+                isScheduled && delay > 0
+            );
 
     // Mostly the newest leases, because they are probably still valid.
     private static readonly Gen<Move> s_onLease =
