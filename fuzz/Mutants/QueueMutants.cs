@@ -45,7 +45,7 @@ internal static class QueueMutants
             ),
             Model
         ),
-        (new("priority-lost-in-snapshot", "Queue/QueueSnapshot.cs", "message.Priority,", "0,"), Model),
+        (new("priority-lost-in-snapshot", "Queue/SavedMessage.cs", "message.Priority,", "0,"), Model),
         (
             new(
                 "group-overtakes-itself",
@@ -62,10 +62,14 @@ internal static class QueueMutants
         (new("parts-outlive-their-snapshot", "Raft/Log/SnapshotStore.cs", "Parts.ReleaseFor(name);", ""), Disk),
     ];
 
+    public static IEnumerable<Mutant> All => s_all.Select(static one => one.Bug);
+
     /// <summary>Plants each bug in turn, and returns the exit code.</summary>
     /// <exception cref="MutantException">The tests are not built, or fail without a bug.</exception>
     public static int Hunt(ulong seed)
     {
+        // A passage that has changed should not be noticed only after minutes.
+        Array.ForEach([.. All], static bug => bug.Apply(Sources.Root()));
         var survivors = 0;
         foreach (var bugs in s_all.GroupBy(static one => one.Test, static one => one.Bug))
         {
