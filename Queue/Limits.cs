@@ -41,7 +41,7 @@ internal static class Limits
     /// <summary>Pages whose gaps one command closes, so that it copies less than a quarter of a megabyte.</summary>
     internal const int SweptPagesMax = 16;
 
-    /// <summary>Bytes of memory that a dedupe key takes at most.</summary>
+    /// <summary>Bytes of memory that a dedupe key takes at most, because the tables of a large set are at least 64 % full.</summary>
     internal const int DedupeKeyBytes = 25;
 
     /// <summary>Bytes at which the tail of a short packed list becomes a block. Each lane can have so much in memory.</summary>
