@@ -72,20 +72,23 @@ internal static class CrawlBench
                 await using var node = new WwNode(new WwProgram(parsed.GetValue(ww)!), folder.Take(), join: null, expected: 1);
                 await node.ReadyAsync(stop);
                 var (count, pause) = (parsed.GetValue(pages), TimeSpan.FromMilliseconds(parsed.GetValue(delay)));
+                var rounds = new List<Round>();
                 for (var run = 0; run < parsed.GetValue(runs); run++)
                 {
                     var sites = Sites(parsed.GetValue(hosts), count, pause);
-                    await CrawlAsync(node, [.. sites], parsed.GetValue(all), stop);
+                    rounds.Add(await CrawlAsync(node, [.. sites], parsed.GetValue(all), stop));
                     if (parsed.GetValue(python) is { } program)
                     {
-                        await RivalAsync("scrapy", program, ["-c", Spider], count, stop);
+                        rounds.Add(await RivalAsync("scrapy", program, ["-c", Spider], count, stop));
                     }
 
                     if (parsed.GetValue(npm) is { } modules)
                     {
-                        await RivalAsync("crawlee", "node", ["-e", Crawlee, modules], count, stop);
+                        rounds.Add(await RivalAsync("crawlee", "node", ["-e", Crawlee, modules], count, stop));
                     }
                 }
+
+                ReportMedians(rounds);
             }
         );
         return command;
@@ -103,16 +106,16 @@ internal static class CrawlBench
         }
     }
 
-    private static async Task RivalAsync(string name, string program, string[] arguments, int pages, CancellationToken stop)
+    private static async Task<Round> RivalAsync(string name, string program, string[] arguments, int pages, CancellationToken stop)
     {
         using var host = new GeneratedHost(Math.Min(pages, RivalPagesMax), TimeSpan.Zero);
         using var rival = new Child(program, [.. arguments, host.Root + "0"]);
         var times = Array.ConvertAll((await rival.LineAsync(stop)).Split(' '), text => double.Parse(text, CultureInfo.InvariantCulture));
         await rival.EndedAsync(stop);
-        Report(name, [host], times[0], times[1], "");
+        return Report(name, [host], times[0], times[1], "");
     }
 
-    private static async Task CrawlAsync(WwNode node, GeneratedHost[] hosts, bool hasAll, CancellationToken stop)
+    private static async Task<Round> CrawlAsync(WwNode node, GeneratedHost[] hosts, bool hasAll, CancellationToken stop)
     {
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, stop);
         var all = new FetchSettings
@@ -134,12 +137,19 @@ internal static class CrawlBench
             memory = Math.Max(memory, node.Process.Usage.ResidentBytes);
         }
 
-        Report("ww", hosts, clock.Elapsed.TotalSeconds, (node.Process.Usage.Processor - before).TotalSeconds, $"{memory / 1_000_000} MB");
+        var round = Report(
+            "ww",
+            hosts,
+            clock.Elapsed.TotalSeconds,
+            (node.Process.Usage.Processor - before).TotalSeconds,
+            $"{memory / 1_000_000} MB"
+        );
         await client.Session.Crawls.DeleteAsync(id, stop);
         Array.ForEach(hosts, static host => host.Dispose());
+        return round;
     }
 
-    private static void Report(string name, GeneratedHost[] hosts, double seconds, double processor, string memory)
+    private static Round Report(string name, GeneratedHost[] hosts, double seconds, double processor, string memory)
     {
         if (Array.Find(hosts, static host => host.Requests != host.Pages || host.GapMin < host.Delay) is { } wrong)
         {
@@ -147,11 +157,31 @@ internal static class CrawlBench
         }
 
         var pages = hosts.Sum(static host => host.Pages);
-        Console.WriteLine(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{name, -7} {pages / seconds, 6:0} pages/s  {1000 * processor / pages:0.000} ms of processor time each  {memory}"
-            )
-        );
+        var round = new Round(name, pages / seconds, 1000 * processor / pages);
+        round.Print(memory);
+        return round;
+    }
+
+    private static void ReportMedians(List<Round> rounds)
+    {
+        foreach (var own in rounds.GroupBy(static round => round.Name, StringComparer.Ordinal).Where(static own => own.Skip(1).Any()))
+        {
+            new Round(own.Key, Median(static round => round.Rate), Median(static round => round.Milliseconds)).Print(
+                $"median of {own.Count()}"
+            );
+
+            double Median(Func<Round, double> of) => own.Select(of).Order().ElementAt(own.Count() / 2);
+        }
+    }
+
+    private sealed record Round(string Name, double Rate, double Milliseconds)
+    {
+        public void Print(string note) =>
+            Console.WriteLine(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{Name, -7} {Rate, 6:0} pages/s  {Milliseconds:0.000} ms of processor time each  {note}"
+                )
+            );
     }
 }

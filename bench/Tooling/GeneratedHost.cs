@@ -38,6 +38,9 @@ internal sealed class GeneratedHost : IDisposable
     /// <summary>The root of a host with as many pages, to which the links lead; this host by default.</summary>
     public string Linked { get; set; } = "/";
 
+    /// <summary>Writes the links of each page instead of the usual ones. Safe for concurrent use.</summary>
+    public Func<string>? OwnLinks { get; init; }
+
     public int Pages { get; }
 
     public TimeSpan Delay { get; }
@@ -93,7 +96,9 @@ internal sealed class GeneratedHost : IDisposable
 
     private ArraySegment<byte>[] Answer(ReadOnlySpan<byte> path)
     {
-        var isPage = long.TryParse(path[..path.IndexOf((byte)' ')], CultureInfo.InvariantCulture, out var page);
+        // As a proxy, it gets whole URLs.
+        path = path[..path.IndexOf((byte)' ')];
+        var isPage = long.TryParse(path[(path.LastIndexOf((byte)'/') + 1)..], CultureInfo.InvariantCulture, out var page);
         lock (_gate)
         {
             GapMin = isPage && Stopwatch.GetElapsedTime(_last) is var gap && gap < GapMin ? gap : GapMin;
@@ -102,7 +107,7 @@ internal sealed class GeneratedHost : IDisposable
         }
 
         var body = isPage
-            ? Links(page)
+            ? OwnLinks?.Invoke() ?? Links(page)
             : string.Create(CultureInfo.InvariantCulture, $"User-agent: *\nCrawl-delay: {Delay.TotalSeconds}\n");
         var (type, text) = isPage ? ("html; charset=utf-8", s_text) : ("plain", []);
         var head = string.Create(

@@ -62,6 +62,10 @@ internal sealed class Machine : IDisposable
         }
     }
 
+    /// <summary>The processor time of its node, and the most memory that it has had; 0 if it is not running.</summary>
+    public (TimeSpan Processor, long PeakBytes) Usage =>
+        MemoryBytes > 0 ? (_process!.TotalProcessorTime, _process.PeakWorkingSet64) : default;
+
     /// <summary>Whether it is paused.</summary>
     public bool IsStopped { get; private set; }
 
