@@ -59,6 +59,9 @@ public sealed class CanonicalUrl : IEquatable<CanonicalUrl>
             Query = _queryStart < Text.Length ? Text[(_queryStart + 1)..] : null,
         };
 
+    /// <summary>The whole URL with one spelling for its escapes.</summary>
+    internal string Spelled => field ??= Percent.HasOneSpelling(PathAndQuery) ? Text : Origin + Percent.Normalize(PathAndQuery);
+
     private int PortColon => Authority[^1] == ']' ? -1 : Authority.LastIndexOf(':');
 
     /// <summary>Parses an absolute URL.</summary>

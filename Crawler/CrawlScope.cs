@@ -38,6 +38,16 @@ internal sealed class CrawlScope
             throw new FormatException($"the scheme '{unknown}' is neither http nor https");
         }
 
+        if (
+            request.Languages.FirstOrDefault(static tag =>
+                tag.Length == 0 || !tag.All(static one => char.IsAsciiLetterOrDigit(one) || one == '-')
+            ) is
+            { } odd
+        )
+        {
+            throw new FormatException($"'{odd}' is not one language tag, such as en or de-CH");
+        }
+
         _request = request;
         _isEveryHost = request.Hosts.Contains("*", StringComparer.Ordinal);
         _authorities = new(
@@ -100,7 +110,7 @@ internal sealed class CrawlScope
 
     // An authority omits the default port of its scheme.
     private static string[] ReadHost(string host) =>
-        !host.Contains('*', StringComparison.Ordinal)
+        !host.AsSpan().ContainsAny('*', ',')
         && CanonicalUrl.TryParse("http://" + host, out var plain)
         && CanonicalUrl.TryParse("https://" + host, out var secure)
         && plain.PathAndQuery.Length == 1

@@ -23,7 +23,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
             return Retry(turn, pace, delay, Rest(visit));
         }
 
-        var page = PageReader.Read(visit, plan.Request.Fetch);
+        var page = PageReader.Read(turn.Task.Url, visit, plan.Request.Fetch);
         var twin = visit.IsPage ? _similar?.FindOrAdd(visit.FinalUrl, visit.Body.Span) : null;
         var refusal =
             twin is not null ? $"trap: nearly the same as {twin}"

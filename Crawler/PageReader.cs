@@ -14,11 +14,18 @@ public static class PageReader
     {
         ArgumentNullException.ThrowIfNull(visit);
         ArgumentNullException.ThrowIfNull(settings);
+        return Read(visit.FinalUrl, visit, settings);
+    }
+
+    /// <summary>Reads the outcome of a visit that began at a URL. A robots.txt is one wherever its redirects lead.</summary>
+    internal static PageLinks Read(CanonicalUrl asked, Visit visit, FetchSettings settings)
+    {
         var page = new PageDraft(visit.FinalUrl, settings);
-        if (settings.Sitemaps && visit.FinalUrl.PathAndQuery is "/robots.txt")
+        if (settings.Sitemaps && asked.PathAndQuery is "/robots.txt")
         {
+            // The sitemaps of an unchanged file are among the URLs of the recrawl.
             page.ListsSitemaps = true;
-            foreach (var sitemap in RobotsParser.Sitemaps(visit.Body.Span).DefaultIfEmpty("/sitemap.xml"))
+            foreach (var sitemap in visit.Status == 304 ? [] : RobotsParser.Sitemaps(visit.Body.Span).DefaultIfEmpty("/sitemap.xml"))
             {
                 page.Add(LinkKinds.Pages, sitemap);
             }

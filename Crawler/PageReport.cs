@@ -28,7 +28,7 @@ public static class PageReport
             Depth = task.Depth,
             Redirects = visit.Redirects,
             Attempts = attempts,
-            Title = page.Title,
+            Title = page.NoIndex ? "" : page.Title,
             ContentType = visit.MediaType,
             Length = (ulong)visit.Body.Length,
             ContentHash = visit.IsPage ? SHA256.HashData(visit.Body.Span) : default,
@@ -51,8 +51,11 @@ public static class PageReport
             ETag = Validator(visit.Headers["ETag"] ?? same?.ETag),
             LastModified = Validator(visit.Headers["Last-Modified"] ?? same?.LastModified),
             UnchangedSince = same?.FetchedAt ?? 0,
-            Extracted = visit.Extract.Item,
-            ExtractError = TextCut.At(visit.Extract.Error, Limits.TextCharactersMax),
+            Extracted = page.NoIndex ? "" : visit.Extract.Item,
+            ExtractError =
+                page.NoIndex && visit.Extract.Item.Length > 0
+                    ? "the page says noindex"
+                    : TextCut.At(visit.Extract.Error, Limits.TextCharactersMax),
         };
     }
 

@@ -9,6 +9,9 @@ internal static partial class Traps
 {
     /// <summary>Real paths repeat a name up to three times, as in /log/log/log/index.html.</summary>
     private const int RepeatsMax = 3;
+
+    /// <summary>Real paths have a few names again at another place, as in /src/app/src/app/app.c.</summary>
+    private const int ReturnsMax = 6;
     private const int YearsAheadMax = 2;
     private const int YearFirst = 1900;
     private const int YearStepMax = 10;
@@ -20,7 +23,10 @@ internal static partial class Traps
     public static string? Find(UrlTask task, int year) =>
         task.Referrer.Length == 0 ? null
         : Repeats(task.Url.PathAndQuery, RepeatsMax) && Repeats("/" + task.Referrer, RepeatsMax - 1) ? "trap: the URL repeats itself"
-        : IsCalendar(task.Url.Text, task.Referrer, year) ? "trap: an endless calendar"
+        : Wanders(task) ? "trap: the URL repeats itself"
+        : IsCalendar(task.Url.Text, task.Referrer, year)
+        || CalendarSteps.Leaves(task.Referrer, task.Url.Text, YearFirst, year + YearsAheadMax)
+            ? "trap: an endless calendar"
         : null;
 
     /// <summary>Whether a run of segments or parameters follows itself too often. Runs of digits do so in versions and hashes.</summary>
@@ -42,6 +48,23 @@ internal static partial class Traps
         }
 
         return false;
+    }
+
+    /// <summary>If a server answers each path with the same relative links, their names come back in every order.</summary>
+    private static bool Wanders(UrlTask task)
+    {
+        var folder = task.Referrer.Split('?')[0];
+        return task.Url.Path.Count('/') > ReturnsMax
+            && task.Url.Text.AsSpan().StartsWith(folder.AsSpan(0, folder.LastIndexOf('/') + 1))
+            && Returns(folder) >= ReturnsMax
+            && Returns(task.Url.Path.ToString()) > Math.Max(Returns(folder), ReturnsMax);
+
+        // Numbers and single characters also come back in dates, hashes and indexes.
+        static int Returns(string path) =>
+            path.Split('/')
+                .Where(static name => name.Length > 1 && !name.All(char.IsAsciiDigit))
+                .CountBy(static name => name, StringComparer.Ordinal)
+                .Sum(static name => name.Value - 1);
     }
 
     /// <summary>Whether a page links to the same page for a nearby year, far from the present and away from it.</summary>

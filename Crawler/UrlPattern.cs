@@ -1,17 +1,20 @@
 using System.Text.RegularExpressions;
 using Wetware.Core;
+using Wetware.Crawler.Urls;
 
 namespace Wetware.Crawler;
 
 /// <summary>
 /// A pattern for URLs. "re:" starts a regular expression, which is searched in the whole URL in linear time. Other patterns describe the
 /// path and query if they start with a slash, and otherwise the whole URL. A star matches any text. A pattern without one is a prefix.
+/// The spelling of its host and of its escapes does not matter.
 /// </summary>
-internal sealed class UrlPattern
+internal sealed partial class UrlPattern
 {
     public const string RegexPrefix = "re:";
     private readonly Regex? _regex;
     private readonly string[] _parts = [];
+    private readonly string[] _spelled = [];
 
     /// <exception cref="FormatException">The pattern is invalid.</exception>
     public UrlPattern(string text)
@@ -25,13 +28,17 @@ internal sealed class UrlPattern
         {
             _regex = Compile(text[RegexPrefix.Length..]);
         }
-        else if (text is ['/' or '*', ..] || text.StartsWith("http", StringComparison.Ordinal))
+        else if (text is ['/' or '*', ..] || text.StartsWith("http", StringComparison.OrdinalIgnoreCase))
         {
             var escaped = string.Concat(
-                text.EnumerateRunes()
+                Origin()
+                    .Replace(text, Canonical)
+                    .EnumerateRunes()
                     .Select(static rune => rune.Value is > ' ' and < 127 ? rune.ToString() : Uri.EscapeDataString(rune.ToString()))
             );
             _parts = (text.Contains('*', StringComparison.Ordinal) ? escaped : escaped + "*").Split('*');
+            var spelled = Array.ConvertAll(_parts, static part => Percent.Normalize(part));
+            _spelled = spelled.SequenceEqual(_parts, StringComparer.Ordinal) ? _parts : spelled;
         }
         else
         {
@@ -46,20 +53,40 @@ internal sealed class UrlPattern
             return _regex.IsMatch(url.Text);
         }
 
-        Invariant.Check(_parts.Length >= 2);
-        var rest = _parts[0].StartsWith('/') ? url.PathAndQuery : url.Text;
-        for (var i = 0; i < _parts.Length - 1; i++)
+        var start = _parts[0].StartsWith('/') ? url.Text.Length - url.PathAndQuery.Length : 0;
+        return Matches(_parts, url.Text.AsSpan(start))
+            || ((_spelled != _parts || url.Spelled != url.Text) && Matches(_spelled, url.Spelled.AsSpan(start)));
+    }
+
+    /// <summary>A number at the end of a pattern can be the start of an address, so it stays as it is.</summary>
+    private static string Canonical(Match origin) =>
+        CanonicalUrl.TryParse($"{origin.Groups["scheme"]}://{origin.Groups["host"]}", out var url)
+        && (origin.Groups["path"].Success || !char.IsAsciiDigit(url.Host.TrimEnd('.').LastOrDefault()))
+            ? $"{url.Scheme}://{origin.Groups["any"]}{url.Authority}{origin.Groups["path"]}"
+            : origin.Value;
+
+    [GeneratedRegex(
+        @"^(?<scheme>https?)://(?<any>\*\.)?(?<host>[^/*?#]+)((?<path>/)|$)",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        matchTimeoutMilliseconds: -1
+    )]
+    private static partial Regex Origin();
+
+    private static bool Matches(string[] parts, ReadOnlySpan<char> rest)
+    {
+        Invariant.Check(parts.Length >= 2);
+        for (var i = 0; i < parts.Length - 1; i++)
         {
-            var at = rest.IndexOf(_parts[i], StringComparison.Ordinal);
+            var at = rest.IndexOf(parts[i], StringComparison.Ordinal);
             if (at < 0 || (i == 0 && at > 0))
             {
                 return false;
             }
 
-            rest = rest[(at + _parts[i].Length)..];
+            rest = rest[(at + parts[i].Length)..];
         }
 
-        return rest.EndsWith(_parts[^1], StringComparison.Ordinal);
+        return rest.EndsWith(parts[^1], StringComparison.Ordinal);
     }
 
     private static Regex Compile(string expression)

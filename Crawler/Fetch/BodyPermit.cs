@@ -19,14 +19,32 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
     private bool _hasOverdraft;
     private bool _isDecoding;
 
-    /// <summary>Waits until the buffer of a download may grow.</summary>
+    /// <summary>The time of the current request.</summary>
+    public FetchDeadline? Deadline { get; set; }
+
+    /// <summary>Waits until the buffer of a download may grow. The wait ends, because each download before it has a deadline.</summary>
     public async Task GrowAsync(int bytes, CancellationToken cancellationToken)
     {
         Invariant.Check(!_isDecoding && bytes >= 0);
-        while (!_hasOverdraft && !TryCharge(bytes))
+        if (_hasOverdraft || TryCharge(bytes))
         {
-            _hasOverdraft = await s_overdraft.WaitAsync(s_pause, cancellationToken).ConfigureAwait(false);
+            return;
         }
+
+        // It keeps its place in the line for the overdraft while it looks for room in the budget.
+        Deadline?.Pause();
+        using var leave = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var turn = s_overdraft.WaitAsync(leave.Token);
+        while (!turn.IsCompleted && !TryCharge(bytes))
+        {
+            await turn.WaitAsync(s_pause, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await leave.CancelAsync().ConfigureAwait(false);
+        await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _hasOverdraft = turn.IsCompletedSuccessfully;
+        Deadline?.Resume();
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     /// <summary>Moves bytes to a larger buffer, which is valid as long as the permit. Later visits use it again.</summary>

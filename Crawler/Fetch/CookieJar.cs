@@ -30,13 +30,14 @@ internal sealed class CookieJar
     public string HeaderFor(CanonicalUrl url) =>
         string.Join("; ", _cookies.Where(one => Applies(one, url)).OrderByDescending(one => one.Path.Length).Select(one => one.Pair));
 
-    /// <summary>Takes the Set-Cookie headers of a response. Returns whether one of them did not replace another cookie.</summary>
+    /// <summary>Takes the Set-Cookie headers of a response. Returns whether one of them adds a cookie.</summary>
     public bool Take(CanonicalUrl url, ResponseHeaders headers)
     {
         var hasNewName = false;
         foreach (var cookie in headers.All("Set-Cookie").Select(header => Parse(header, url)).OfType<Cookie>())
         {
-            hasNewName |= _cookies.RemoveAll(other => other.Path == cookie.Path && other.Name.SequenceEqual(cookie.Name)) == 0;
+            var replaced = _cookies.RemoveAll(other => other.Path == cookie.Path && other.Name.SequenceEqual(cookie.Name));
+            hasNewName |= replaced == 0 && cookie.Expires > _now;
             _cookies.Add(cookie);
         }
 

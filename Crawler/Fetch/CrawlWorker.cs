@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using Wetware.Core;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
@@ -14,6 +15,9 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     private static readonly TimeSpan s_unavailable = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_slow = TimeSpan.FromMilliseconds(CrawlLimits.SlowVisitMilliseconds);
     private readonly TimeProvider _time = TimeProvider.System;
+
+    /// <summary>Why the cluster has refused the outcome of a visit; null if it takes data.</summary>
+    private volatile string? _refusal;
 
     /// <summary>The partition from which it leases.</summary>
     public int Partition { get; init; }
@@ -38,6 +42,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
                 }
 
                 await store.WhenReadyAsync(Urls, drain).ConfigureAwait(false);
+                await WaitForRoomAsync(drain).ConfigureAwait(false);
                 visits.RemoveAll(static visit => visit.Task.IsCompletedSuccessfully);
                 drain.ThrowIfCancellationRequested();
             } while (!visits.Exists(static visit => visit.Task.IsFaulted) && await LeaseAsync(visits, abort).ConfigureAwait(false));
@@ -52,11 +57,49 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
     }
 
+    /// <summary>A full cluster still grants leases. Their pages would be fetched again and again, until their URLs fail.</summary>
+    private async ValueTask WaitForRoomAsync(CancellationToken drain)
+    {
+        if (_refusal is not { } reason)
+        {
+            return;
+        }
+
+        observer.Stalled(reason);
+        try
+        {
+            var probe = QueueCommand.Transact(plan.Guard, QueueOperation.Put(Encoding.UTF8.GetBytes(plan.Keys + "room"), default));
+            while (!await TryAsync(probe, drain).ConfigureAwait(false))
+            {
+                await Task.Delay(s_unavailable, _time, drain).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            _refusal = null;
+            observer.Stalled(null);
+        }
+    }
+
+    private async ValueTask<bool> TryAsync(QueueCommand command, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await store.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (WetwareException problem)
+        {
+            observer.QueueUnavailable(problem.Message);
+            return false;
+        }
+    }
+
     /// <summary>Starts as many visits as there is room for. Returns false if the frontier is removed.</summary>
     private async ValueTask<bool> LeaseAsync(List<Running> visits, CancellationToken abort)
     {
         var isBusy = visits.Count >= options.Parallelism;
-        var counted = isBusy ? visits.Count(visit => _time.GetElapsedTime(visit.Started) < s_slow) : visits.Count;
+        var counted = isBusy ? visits.Count(visit => visit.IsStoring || _time.GetElapsedTime(visit.Started) < s_slow) : visits.Count;
         var room = Math.Min(options.Parallelism - counted, (CrawlLimits.WorkerVisitsMax * options.Parallelism) - visits.Count);
         Invariant.Check(room > 0 || isBusy);
         try
@@ -78,8 +121,9 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             var cookies = reply.Messages.Count > 0 ? visitor.Cookies.CatchUpAsync() : Task.CompletedTask;
             foreach (var message in reply.Messages)
             {
-                var task = Task.Run(() => HandleAsync(message, reply.Clock, asked, cookies, abort), CancellationToken.None);
-                visits.Add(new(task, _time.GetTimestamp()));
+                var visit = new Running(message, _time.GetTimestamp());
+                visit.Task = Task.Run(() => HandleAsync(visit, reply.Clock, asked, cookies, abort), CancellationToken.None);
+                visits.Add(visit);
             }
 
             return reply.Status != QueueStatus.QueueUnknown;
@@ -92,7 +136,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
     }
 
-    private async Task HandleAsync(LeasedMessage message, ulong now, long asked, Task cookies, CancellationToken abort)
+    private async Task HandleAsync(Running visit, ulong now, long asked, Task cookies, CancellationToken abort)
     {
         using var span = WetwareTelemetry.Activities.StartActivity("crawl.visit", ActivityKind.Consumer);
         try
@@ -102,7 +146,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             // After an election or a frozen process, the lease may be over, and another node may have the host's turn.
             if (_time.GetElapsedTime(asked).TotalMilliseconds > options.VisibilityMilliseconds / 2)
             {
-                var extend = QueueOperation.Extend(Urls, message.Token, options.VisibilityMilliseconds);
+                var extend = QueueOperation.Extend(Urls, visit.Message.Token, options.VisibilityMilliseconds);
                 if (await CommitAsync(QueueCommand.Transact(extend), abort).ConfigureAwait(false) is null)
                 {
                     return;
@@ -110,7 +154,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             }
 
             if (
-                await DecideAsync(message, now, span, abort).ConfigureAwait(false) is { } decision
+                await DecideAsync(visit, now, span, abort).ConfigureAwait(false) is { } decision
                 && await CommitAsync(decision.Command, abort).ConfigureAwait(false) is not null
             )
             {
@@ -121,6 +165,12 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         {
             // If the last command was not executed, the lease expires and the URL is visited again.
             observer.QueueUnavailable(problem.Message);
+            if (problem.Reason == FailureReason.Storage)
+            {
+                _refusal = problem.Message;
+                var back = QueueCommand.Transact(QueueOperation.Nack(Urls, visit.Message.Token, givesBack: true));
+                await ((Task)TryAsync(back, abort).AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
         catch (OperationCanceledException)
         {
@@ -132,8 +182,9 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>Does all but the last command, and extends the lease meanwhile. Returns null if a command failed.</summary>
-    private async ValueTask<CrawlDecision?> DecideAsync(LeasedMessage message, ulong now, Activity? span, CancellationToken abort)
+    private async ValueTask<CrawlDecision?> DecideAsync(Running visit, ulong now, Activity? span, CancellationToken abort)
     {
+        var message = visit.Message;
         if (!CrawlCodec.TryDecodeTask(message.Payload, out var task))
         {
             return visitor.Step.Discard(Urls, message, task: null, PageReport.Explain(FetchProblem.TaskBroken));
@@ -152,6 +203,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         using var permit = new BodyPermit(stop.Token);
         var turn = plan.TurnOf(message, task) with { Partition = Partition };
         var decision = plan.Separate(turn, await visitor.VisitAsync(turn, now, permit, stop.Token).ConfigureAwait(false));
+        visit.IsStoring = true;
         foreach (var command in decision.Before)
         {
             if (await CommitAsync(command, stop.Token).ConfigureAwait(false) is null)
@@ -231,5 +283,19 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
     }
 
-    private readonly record struct Running(Task Task, long Started);
+    private sealed class Running(LeasedMessage message, long started)
+    {
+        public LeasedMessage Message => message;
+
+        public long Started => started;
+
+        public Task Task { get; set; } = Task.CompletedTask;
+
+        /// <summary>Whether it waits for the cluster. Then it keeps its worker, because more visits would slow it down.</summary>
+        public bool IsStoring
+        {
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
+        }
+    }
 }

@@ -13,6 +13,9 @@ public sealed record FetchRequest(CanonicalUrl Url)
     /// <summary>The Cookie header; empty for none.</summary>
     public string Cookies { get; init; } = "";
 
+    /// <summary>Whether a robots.txt or an index lists the URL as a sitemap. Then its name and its type do not matter.</summary>
+    internal bool IsSitemap { get; init; }
+
     /// <summary>Whether the host has a delay. Then the request is not sent again if its connection turns out to be closed.</summary>
     internal bool IsPaced { get; init; }
 

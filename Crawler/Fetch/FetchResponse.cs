@@ -26,6 +26,9 @@ public sealed record FetchResponse
     /// <summary>Whether the response set cookies. A URL that was requested before may then answer differently.</summary>
     internal bool ChangedCookies { get; init; }
 
+    /// <summary>Whether one of these cookies has a new name. Many sites only renew theirs with each response.</summary>
+    internal bool HasNewCookie { get; init; }
+
     /// <summary>The Retry-After header in milliseconds; 0 if there is none.</summary>
     public ulong RetryAfterMilliseconds { get; init; }
 

@@ -6,8 +6,8 @@ using Wetware.Crawler.Pages;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Stands between the base library's client and a server of HTTP/1. It drops malformed header lines, as browsers do. It turns a close
-/// without a response into a failure, because the library would repeat the request at once, whatever the host's delay.
+/// Stands between the base library's client and a server of HTTP/1. It mends the status line and drops malformed header lines, as browsers
+/// do. It turns a close without a response into a failure, because the library would repeat the request at once, whatever the delay.
 /// </summary>
 internal sealed class Http1Stream(Stream inner) : Stream
 {
@@ -84,6 +84,14 @@ internal sealed class Http1Stream(Stream inner) : Stream
     private static bool IsHeader(ReadOnlySpan<byte> line) =>
         line.IndexOf((byte)':') is > 0 and var colon && HeaderText.IsToken(Encoding.Latin1.GetString(line[..colon].TrimEnd((byte)' ')));
 
+    /// <summary>Browsers accept any case, version and number of spaces in a status line.</summary>
+    private static ReadOnlySpan<byte> Mend(ReadOnlySpan<byte> status) =>
+        status.StartsWith("HTTP/1."u8) && status[7..] is [_, (byte)' ', >= (byte)'0', ..] ? status
+        : Encoding.Latin1.GetString(status).TrimStart(' ').Split(' ', 2) is [var version, var rest]
+        && version.StartsWith("HTTP/", StringComparison.OrdinalIgnoreCase)
+            ? Encoding.Latin1.GetBytes($"HTTP/{(version[5..] is "1.0" ? "1.0" : "1.1")} {rest.TrimStart(' ')}")
+        : throw new FetchException(FetchProblem.ProtocolBroken);
+
     private FetchException Unanswered() => new(FetchProblem.ProtocolBroken) { IsStale = _isReused };
 
     /// <summary>Reads up to the end of the final head. Returns its valid lines, and the bytes that came with them.</summary>
@@ -97,7 +105,7 @@ internal sealed class Http1Stream(Stream inner) : Stream
         var (got, kept) = (new ArrayBufferWriter<byte>(first.Length), new ArrayBufferWriter<byte>(first.Length));
         got.Write(first.Span);
         var (at, isStatus, isInterim, mayFold) = (0, true, false, false);
-        while (at == 0 || !isStatus || isInterim)
+        while (kept.WrittenCount == 0 || !isStatus || isInterim)
         {
             var length = got.WrittenSpan[at..].IndexOf((byte)'\n') + 1;
             if (length == 0)
@@ -107,12 +115,14 @@ internal sealed class Http1Stream(Stream inner) : Stream
             }
 
             var line = got.WrittenSpan.Slice(at, length);
-            if (isStatus && !line.StartsWith("HTTP/"u8))
+            var isEnd = line.TrimEnd("\r\n"u8).IsEmpty;
+            if (isStatus && isEnd)
             {
-                throw new FetchException(FetchProblem.ProtocolBroken);
+                at += length;
+                continue;
             }
 
-            var isEnd = line.TrimEnd("\r\n"u8).IsEmpty;
+            line = isStatus ? Mend(line) : line;
             isInterim = isStatus ? line.Length > 9 && line[9] == '1' && !line[9..].StartsWith("101"u8) : isInterim;
             mayFold = !isStatus && (line[0] is (byte)' ' or (byte)'\t' ? mayFold : IsHeader(line));
             kept.Write(isStatus || isEnd || mayFold ? line : []);
@@ -120,7 +130,7 @@ internal sealed class Http1Stream(Stream inner) : Stream
         }
 
         kept.Write(got.WrittenSpan[at..]);
-        Invariant.Check(kept.WrittenCount > 0 && kept.WrittenCount <= got.WrittenCount);
+        Invariant.Check(kept.WrittenCount > 0 && at <= got.WrittenCount);
         return kept.WrittenMemory;
     }
 

@@ -54,8 +54,8 @@ public sealed class HttpFetcher : IFetcher, IDisposable
     {
         ArgumentNullException.ThrowIfNull(request);
         using var watch = FetchWatch.Begin(request.Url);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(_settings.Timeout);
+        using var deadline = new FetchDeadline(_settings.Timeout, _time, cancellationToken);
+        request.Permit?.Deadline = deadline;
         var client = _kept.TryKeep(request.Url.Origin, _time.GetElapsedTime(0)) ? _client : _closingClient;
         for (var tries = 1; ; tries++)
         {
@@ -75,7 +75,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
             catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var isLate = failure is OperationCanceledException || deadline.IsCancellationRequested;
+                var isLate = failure is OperationCanceledException || deadline.Token.IsCancellationRequested;
                 return watch.End(new FetchResponse { Problem = isLate ? FetchProblem.Timeout : FetchProblems.Classify(failure, HasProxy) });
             }
         }

@@ -19,4 +19,7 @@ internal interface ICrawlObserver
 
     /// <summary>The cluster has no room for what a visit has found. The URL is visited again.</summary>
     void QueueFull();
+
+    /// <summary>The worker waits because disks or memory are full, so that not even a pause can be stored. Null when it goes on.</summary>
+    void Stalled(string? reason);
 }

@@ -19,7 +19,7 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
         }
 
         var type = ContentType.MediaTypeOf(head.ContentType);
-        if (isSuccess && !request.IsRobots && !MayBeSitemapFile(request.Url, type) && !IsWanted(type))
+        if (isSuccess && !request.IsRobots && !MayBeSitemapFile(request, type) && !IsWanted(request, type))
         {
             return head with { Problem = FetchProblem.ContentTypeUnwanted };
         }
@@ -28,6 +28,7 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
         var stream = await message.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         var sent = await Body.ReadAsync(stream, message.Content.Headers.ContentLength, most, request.Permit, cancellationToken)
             .ConfigureAwait(false);
+        sent = sent with { IsCut = sent.IsCut || (head.Status == 206 && message.Content.Headers.ContentRange?.Length != sent.Bytes.Count) };
         head = archives ? head with { Exchange = ExchangeOf(request.Url, message, head, sent) } : head;
         return isSuccess ? await DecodeAsync(request, head, type, sent).ConfigureAwait(false) : head;
     }
@@ -47,13 +48,15 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
 
     private static async ValueTask<Body?> UnpackAsync(FetchResponse head, Body sent, bool isSitemap, int most, BodyPermit? permit = null)
     {
-        var decoded = await sent.DecodeAsync(head.Headers.Joined("Content-Encoding"), most, permit).ConfigureAwait(false);
+        // The base library undoes only the transfer coding "chunked" (RFC 9112, section 7).
+        var transfer = head.Headers.Joined("Transfer-Encoding").Replace("chunked", "", StringComparison.OrdinalIgnoreCase);
+        var decoded = await sent.DecodeAsync($"{head.Headers.Joined("Content-Encoding")},{transfer}", most, permit).ConfigureAwait(false);
         return isSitemap && decoded is { IsGzip: true } file ? await file.DecodeAsync("gzip", most, permit).ConfigureAwait(false) : decoded;
     }
 
     private async ValueTask<FetchResponse> DecodeAsync(FetchRequest request, FetchResponse head, string type, Body sent)
     {
-        var (most, isSitemap) = (BytesMaxOf(request), !request.IsRobots && MayBeSitemapFile(request.Url, type));
+        var (most, isSitemap) = (BytesMaxOf(request), !request.IsRobots && MayBeSitemapFile(request, type));
         var decoded = await UnpackAsync(head, sent, isSitemap, Math.Min(most, Limits.SmallBodyBytesMax)).ConfigureAwait(false);
         if (most > Limits.SmallBodyBytesMax && (decoded?.IsCut == true || sent.Bytes.Count > Limits.SmallBodyBytesMax))
         {
@@ -70,7 +73,7 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
         Invariant.Check(body.Bytes.Count <= most);
         head = isSitemap && !ContentType.IsXml(type) ? head with { ContentType = ContentType.Sniff(null, body.Bytes) } : head;
         type = isSitemap || type.Length == 0 ? ContentType.Sniff(head.ContentType, body.Bytes, head.Headers.ForbidsSniffing) : type;
-        return request.IsRobots || IsWanted(type)
+        return request.IsRobots || IsWanted(request, type)
             ? head with
             {
                 Body = body.Bytes,
@@ -82,8 +85,12 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
             };
     }
 
-    /// <summary>Sitemaps are often files that gzip has packed, and only their names tell them from other archives.</summary>
-    private static bool MayBeSitemapFile(CanonicalUrl url, string type) =>
+    /// <summary>Sitemaps are often packed with gzip, and only their names or their listing tell them from other archives.</summary>
+    private static bool MayBeSitemapFile(FetchRequest request, string type) =>
+        IsSitemapName(request.Url, type)
+        || (request.IsSitemap && !type.StartsWith("text/", StringComparison.Ordinal) && !ContentType.IsXml(type));
+
+    private static bool IsSitemapName(CanonicalUrl url, string type) =>
         url.Path.EndsWith(".xml.gz")
         || url.Path.EndsWith(".txt.gz")
         || (
@@ -91,8 +98,11 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
             && url.PathAndQuery.Contains("sitemap", StringComparison.OrdinalIgnoreCase)
         );
 
-    private bool IsWanted(string type) =>
-        type.Length == 0 || settings.Wants(type) || (settings.Sitemaps && type is "text/plain" or "text/xml" or "application/xml");
+    private bool IsWanted(FetchRequest request, string type) =>
+        type.Length == 0
+        || settings.Wants(type)
+        || (settings.Sitemaps && type is "text/plain" or "text/xml" or "application/xml")
+        || (request.IsSitemap && (type is "text/plain" || ContentType.IsXml(type)));
 
     private FetchResponse ReadHead(HttpResponseMessage message)
     {
@@ -121,7 +131,8 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
     /// <summary>A date counts from the server's own Date, because its clock may be wrong.</summary>
     private ulong RetryAfter(string? text, HttpResponseHeaders headers)
     {
-        if (double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds))
+        // A proxy can join two such headers with a comma.
+        if (double.TryParse(text?.Split(',')[0], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds))
         {
             return ulong.CreateSaturating(seconds * 1000);
         }

@@ -16,6 +16,9 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
     private readonly byte[] _prefix = Encoding.UTF8.GetBytes(plan.Keys + "cookies/");
     private volatile bool _areUsed;
 
+    /// <summary>Whether this node knows that the crawl has a cookie.</summary>
+    public bool AreUsed => _areUsed;
+
     /// <summary>Learns whether the crawl has any cookie. Call it once for each batch of leases, before their requests.</summary>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public async Task CatchUpAsync()
@@ -42,11 +45,13 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
         }
 
         _areUsed = true;
+        var isNew = false;
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
             var jar = JarOf(stored);
             // If responses overlap, either value of a cookie can be the last. So only a new name is worth another attempt.
             var (hasNewName, value) = (jar.Take(url, response.Headers), jar.Encode());
+            isNew |= hasNewName;
             var isNeeded = (attempt == 0 || hasNewName) && !value.AsSpan().SequenceEqual(stored.GetValueOrDefault().Value.Span);
             if (!isNeeded || await TryStoreAsync(KeyOf(url), stored?.Revision ?? 0, value, cancellationToken).ConfigureAwait(false))
             {
@@ -59,6 +64,7 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
         return response with
         {
             ChangedCookies = true,
+            HasNewCookie = isNew,
         };
     }
 

@@ -105,6 +105,7 @@ internal sealed class Visitor
                     new(url)
                     {
                         Validators = task.Validators,
+                        IsSitemap = task is { Depth: 0, Referrer.Length: > 0 },
                         IsPaced = isPaced,
                         Permit = permit,
                     },
@@ -120,10 +121,13 @@ internal sealed class Visitor
 
             var problem =
                 !CanonicalUrl.TryResolve(url, response.Location, out var next) ? FetchProblem.RedirectBroken
-                : (next.Equals(task.Url) || task.Hops.Contains(next)) && !response.ChangedCookies ? FetchProblem.RedirectLoop
+                // A wall can lead back some steps after it has set its cookie, so a URL then gets a second request.
+                : RequestsFor(task, next) > (Cookies.AreUsed ? 1 : 0) && !response.ChangedCookies ? FetchProblem.RedirectLoop
                 : task.Hops.Count >= _redirectsMax ? FetchProblem.RedirectsTooMany
                 : !_plan.Scope.Contains(next, task.Depth) ? FetchProblem.OutOfScope
-                : !response.ChangedCookies && await IsKnownAsync(task, next, cancellationToken).ConfigureAwait(false)
+                : !response.HasNewCookie
+                && RequestsFor(task, next) == 0
+                && await IsKnownAsync(task, next, cancellationToken).ConfigureAwait(false)
                     ? FetchProblem.RedirectKnown
                 : FetchProblem.None;
             if (problem != FetchProblem.None)
@@ -140,6 +144,8 @@ internal sealed class Visitor
             }
         }
     }
+
+    private static int RequestsFor(UrlTask task, CanonicalUrl url) => task.Hops.Prepend(task.Url).Count(url.Equals);
 
     /// <summary>Whether another result has or will have the target of a redirect.</summary>
     private async Task<bool> IsKnownAsync(UrlTask task, CanonicalUrl target, CancellationToken cancellationToken)

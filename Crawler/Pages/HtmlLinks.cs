@@ -62,6 +62,9 @@ internal static class HtmlLinks
             case "meta" when tag.Has("http-equiv", "refresh") && MetaRefresh.Target(tag["content"]) is { Length: > 0 } target:
                 page.Add(LinkKinds.Pages, target);
                 break;
+            case "meta" when tag.Has("http-equiv", "content-language"):
+                page.Language ??= tag["content"];
+                break;
             case "title" when !scanner.IsForeign:
                 page.Title ??= scanner.Text();
                 break;

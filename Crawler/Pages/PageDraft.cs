@@ -35,8 +35,11 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
 
     public bool Follows(LinkKinds kind) => (settings.Follow & kind) != 0;
 
+    /// <summary>As in robots.txt, a name ends at its first digit. So the crawler "bot2" obeys what a site tells "bot2".</summary>
     public bool IsOurName(ReadOnlySpan<char> name) =>
-        name.Equals("robots", StringComparison.OrdinalIgnoreCase) || name.Equals(settings.ProductToken, StringComparison.OrdinalIgnoreCase);
+        name.Equals("robots", StringComparison.OrdinalIgnoreCase)
+        || name[..(name.IndexOfAnyInRange('0', '9') is > 0 and var digit ? digit : name.Length)]
+            .Equals(settings.ProductToken, StringComparison.OrdinalIgnoreCase);
 
     public WebUrl? Resolve(string? reference) =>
         reference is { Length: <= Limits.ReferenceCharactersMax } ? UrlParser.Parse(reference, Base, Encoding) : null;

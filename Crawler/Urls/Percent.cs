@@ -45,6 +45,8 @@ internal static class Percent
         return result.Append(Encode(text, Rfc3986)).ToString();
     }
 
+    public static bool HasOneSpelling(ReadOnlySpan<char> text) => !text.ContainsAnyExcept(Rfc3986);
+
     public static bool StartsWithEscape(ReadOnlySpan<char> text) =>
         text is ['%', var high, var low, ..] && char.IsAsciiHexDigit(high) && char.IsAsciiHexDigit(low);
 

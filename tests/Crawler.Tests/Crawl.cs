@@ -108,6 +108,10 @@ internal sealed class Crawl : IAsyncDisposable
 
         public void LeaseLost() => Interlocked.Increment(ref _lost);
 
+        public Action<string?>? OnStall { get; set; }
+
+        public void Stalled(string? reason) => OnStall?.Invoke(reason);
+
         public void QueueFull() => Assert.Fail("the queue is full");
 
         public void QueueUnavailable(string reason)

@@ -173,6 +173,23 @@ public class HostileWebTests
     }
 
     [Fact]
+    public async Task The_time_for_a_request_stands_still_while_it_waits_for_memory()
+    {
+        var time = new OneTimer();
+        using var deadline = new FetchDeadline(TimeSpan.FromSeconds(30), time, default);
+        using BodyPermit slow = new(default),
+            other = new(default) { Deadline = deadline };
+        await slow.GrowAsync(Limits.DownloadBytesMax + 1, default);
+        time.Now = TimeSpan.FromSeconds(10);
+        var waiting = other.GrowAsync(Limits.DownloadBytesMax + 1, deadline.Token);
+        Assert.Equal(Timeout.InfiniteTimeSpan, time.Due);
+        time.Now = TimeSpan.FromHours(1);
+        slow.Dispose();
+        await waiting;
+        Assert.Equal(TimeSpan.FromSeconds(20), time.Due);
+    }
+
+    [Fact]
     public void Only_some_servers_keep_their_connections()
     {
         var kept = new KeptOrigins();
@@ -327,5 +344,24 @@ public class HostileWebTests
         }
 
         return bytes;
+    }
+
+    private sealed class OneTimer : TimeProvider, ITimer
+    {
+        public TimeSpan Now { get; set; }
+
+        public TimeSpan Due { get; private set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Now.Ticks;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => this;
+
+        public bool Change(TimeSpan dueTime, TimeSpan period) => (Due = dueTime) == dueTime;
+
+        public void Dispose() { }
+
+        public ValueTask DisposeAsync() => default;
     }
 }

@@ -17,12 +17,15 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
     /// <summary>Called before each command. If it returns true, the command takes effect, but its answer is lost.</summary>
     public Func<QueueCommand, bool>? LosesAnswer { get; set; }
 
+    /// <summary>Called before each command. If it returns true, the command is refused as by a full disk.</summary>
+    public Func<QueueCommand, bool>? Refuses { get; set; }
+
     public void Dispose() => _machine.Dispose();
 
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var reply = Execute(command);
+        var reply = Refuses?.Invoke(command) == true ? throw new WetwareException(FailureReason.Storage, "no space") : Execute(command);
         return LosesAnswer?.Invoke(command) == true
             ? throw new WetwareException(FailureReason.Unavailable, "the answer got lost")
             : ValueTask.FromResult(reply);

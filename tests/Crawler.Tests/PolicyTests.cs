@@ -106,6 +106,12 @@ public class PolicyTests
     [InlineData("/a*b*b", "/abb", "/ab")]
     [InlineData("*?sort=*", "/l?sort=a", "/lxsort=a")]
     [InlineData("/caf\u00e9", "/caf%C3%A9/1", "/cafe")]
+    [InlineData("/caf\u00e9", "/%63af%c3%a9", "/caf%c3%a8")]
+    [InlineData("*{a}?n='z'", "/{a}?n='z'", "/a?n=z")]
+    [InlineData("*%*", "/%41", "/A")]
+    [InlineData("HTTP://Site.example:80/a", "/a", "/A")]
+    [InlineData("http://\uff53ite.example/a", "/a", "/b")]
+    [InlineData("http://*.EXAMPLE/a*", "/a", "/b")]
     [InlineData("http://site.*/a", "/a", "/b")]
     [InlineData("re:/(a+)+$", "/aaa", "/aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaab")]
     public void Patterns_include_and_exclude(string pattern, string match, string other)
@@ -139,6 +145,14 @@ public class PolicyTests
                 Plain with
                 {
                     Include = ["docs"],
+                },
+                Plain with
+                {
+                    Hosts = ["a.example,b.example"],
+                },
+                Plain with
+                {
+                    Languages = ["en,de"],
                 },
                 Plain with
                 {
@@ -189,6 +203,18 @@ public class PolicyTests
     [InlineData("/events/2028/", "/events/2029/", true)]
     [InlineData("/c?Year=2028", "/c?Year=2030", true)]
     [InlineData("/e?d=31-12-2028", "/e?d=01-01-2029", true)]
+    [InlineData("/c?jahr=2028&monat=12", "/c?jahr=2029&monat=1", true)]
+    [InlineData("/c/01-1900", "/c/12-1899", true)]
+    [InlineData("/c/2028/December", "/c/2029/January", true)]
+    [InlineData("/?m=202812", "/?m=202901", true)]
+    [InlineData("/c/20281225", "/c/20290101", true)]
+    [InlineData("/c?time=1859241600", "/c?time=1861920000", true)]
+    [InlineData("/en/de/fr/de/en/fr/en/de/fr/", "/en/de/fr/de/en/fr/en/de/fr/de/", true)]
+    [InlineData("/en/de/fr/de/en/fr/en/de/fr/", "/en/de/fr/de/en/fr/en/de/fr/index", false)]
+    [InlineData("/a/b/a/c/b/a/c/a/b/", "/a/b/a/c/b/a/c/a/b/c/", false)]
+    [InlineData("/?m=202612", "/?m=202701", false)]
+    [InlineData("/list/12/2028", "/list/12/2029", false)]
+    [InlineData("/item/2861920000", "/item/2862020001", false)]
     [InlineData("/archive/1990/01", "/archive/1989/12", false)]
     [InlineData("/tile?x=1&y=1500", "/tile?x=1&y=1499", false)]
     [InlineData("/", "/f/all/all/all/all", false)]
@@ -251,6 +277,21 @@ public class PolicyTests
             links,
             Decide(Plain, Page(html) with { Extract = ItemExtract.None with { Links = [new(Url("/b"), null)] } }).Item!.Links
         );
+
+    [Theory]
+    [InlineData("<meta name=robots content=noindex>", "", "the page says noindex")]
+    [InlineData("<meta name=BOT2 content=noindex>", "", "the page says noindex")]
+    [InlineData("<meta name=bots content=noindex>", "t", "")]
+    public void Noindex_keeps_title_and_item_out_of_the_result(string html, string text, string error)
+    {
+        var visit = Page(html + "<title>t</title><a href=b>") with { Extract = new("t", "") };
+        var item = Decide(Plain with { Fetch = new() { UserAgent = "bot2/1.0" } }, visit).Item!;
+        Assert.Equal((text, text, error, 1u), (item.Title, item.Extracted, item.ExtractError, item.Links));
+    }
+
+    [Fact]
+    public void A_meta_element_can_name_the_language() =>
+        Assert.Equal("de", Decide(Plain, Page("<meta http-equiv=Content-Language content=de>")).Item!.Language);
 
     [Theory]
     [InlineData("big5", "8740 8862 A440 8122 FF 87", "\u43F0\u00CA\u0304\u4E00\uFFFD\"\uFFFD\uFFFD")]

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Threading.Channels;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
@@ -82,6 +83,49 @@ public class PolitenessTests
     }
 
     [Fact]
+    public async Task A_visit_that_waits_for_the_cluster_does_not_lend_its_worker()
+    {
+        using RawServer first = new(_ => RawServer.Response("A: b")),
+            second = new(_ => "");
+        using var queue = new LocalQueue();
+        using var fetcher = new HttpFetcher(Loopback);
+        using var stop = new CancellationTokenSource();
+        var (plan, store) = (queue.Plan(new([]) { IgnoreRobots = true }, first.Url()), new StuckStore(queue));
+        queue.Seed(plan, first.Url());
+        var run = new CrawlWorker(plan, store, new(plan, store, fetcher, Loopback), new(1, 600_000), new Crawl.Recorder()).RunAsync(
+            stop.Token,
+            stop.Token
+        );
+        for (var round = 0; round < 6; round++)
+        {
+            await store.Rounds.Reader.ReadAsync(TestContext.Current.CancellationToken);
+            if (round == 0)
+            {
+                queue.Seed(plan, second.Url());
+            }
+        }
+
+        await stop.CancelAsync();
+        await run;
+        Assert.Equal(1UL, queue.Status(plan).Leased);
+    }
+
+    [Fact]
+    public async Task While_the_disks_are_full_no_page_is_fetched_and_no_attempt_is_lost()
+    {
+        using var server = new RawServer(_ => RawServer.Response("A: b"));
+        await using var crawl = new Crawl(server.Url(), rules: new([]) { IgnoreRobots = true });
+        var (refusals, stalls) = (0, new ConcurrentQueue<string?>());
+        crawl.Observer.OnStall = stalls.Enqueue;
+        crawl.Queue.Refuses = command =>
+            command.Operations.Any(one => one.Kind is OperationKind.Enqueue or OperationKind.Put)
+            && Interlocked.Increment(ref refusals) < 4;
+        crawl.AddWorker(parallelism: 1);
+        Assert.Equal((1u, 2), ((await crawl.FinishAsync())["/"].Attempts, server.Requests.Count));
+        Assert.Equal(["no space", null], stalls);
+    }
+
+    [Fact]
     public async Task A_new_crawl_waits_for_the_rest_that_an_earlier_one_was_asked_for()
     {
         using var server = new RawServer(_ => RawServer.Response("Retry-After: 3000", status: 429));
@@ -128,5 +172,29 @@ public class PolitenessTests
         await using var crawl = new Crawl(site.Url("/"));
         crawl.AddWorker();
         Assert.Equal(2, (await crawl.FinishAsync()).Values.Count(item => item.Outcome == PageOutcome.Page));
+    }
+
+    /// <summary>Never answers the end of a lease. From then on, it reports each round of the worker.</summary>
+    private sealed class StuckStore(LocalQueue queue) : ICrawlStore
+    {
+        private volatile bool _isStuck;
+
+        public Channel<bool> Rounds { get; } = Channel.CreateUnbounded<bool>();
+
+        public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
+        {
+            if (command.Operations.Any(one => one.Kind == OperationKind.Ack))
+            {
+                _isStuck = true;
+                await Task.Delay(Timeout.Infinite, cancellationToken);
+            }
+
+            return queue.Execute(command);
+        }
+
+        public Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear) => queue.AskAsync(query, isLinear);
+
+        public Task WhenReadyAsync(QueueId urls, CancellationToken cancellationToken) =>
+            _isStuck ? Rounds.Writer.WriteAsync(true, cancellationToken).AsTask() : Task.CompletedTask;
     }
 }

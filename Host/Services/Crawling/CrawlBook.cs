@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Crawler;
 using Wetware.Protocol.Crawls;
@@ -18,6 +19,9 @@ internal sealed class CrawlBook(CrawlStore store)
 
     public CrawlStore Store => store;
 
+    /// <summary>Why the workers of this node wait, for each crawl whose workers do.</summary>
+    public ConcurrentDictionary<ulong, string> Stalls { get; } = new();
+
     /// <summary>The stored status of a crawl, which has counts only after its end, and its revision.</summary>
     /// <exception cref="WetwareException">There is no such crawl.</exception>
     public async Task<(CrawlStatus Status, ulong Revision)> FindAsync(ulong id, bool isLinear) =>
@@ -32,7 +36,7 @@ internal sealed class CrawlBook(CrawlStore store)
         var hosts = (int)Math.Min(hostsMax, QueueLimits.LaneAnswerCountMax);
         if (await CountAsync(status, hosts).ConfigureAwait(false) is { } counted)
         {
-            return counted;
+            return counted.State == CrawlState.Running && Stalls.TryGetValue(id, out var why) ? counted with { Reason = why } : counted;
         }
 
         var (last, _) = await FindAsync(id, isLinear: false).ConfigureAwait(false);

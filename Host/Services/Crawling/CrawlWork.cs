@@ -84,6 +84,9 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
 
     public void QueueFull() => _trouble = "the cluster has no room; delete old crawls, messages or keys, and resume this crawl";
 
+    public void Stalled(string? reason) =>
+        _ = reason is null ? book.Stalls.TryRemove(id, out _) : book.Stalls.TryAdd(id, $"it waits for room: {reason}");
+
     /// <summary>The counts can need other nodes, so the runner does not wait for them.</summary>
     private async Task CountAsync()
     {
