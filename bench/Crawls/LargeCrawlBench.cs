@@ -100,7 +100,7 @@ internal sealed class LargeCrawlBench(Cluster cluster, WideWeb web, CrawlClient 
         Check(status, (ulong)web.Proxy.Requests - status.Pages);
     }
 
-    /// <summary>A response without a result has named URLs that nobody has stored.</summary>
+    /// <summary>A response without a result has named URLs that are not stored.</summary>
     private void Check(CrawlStatus status, ulong lost)
     {
         var missing = web.Urls - (long)status.Found;
