@@ -157,7 +157,10 @@ internal static class QueuePeekCommand
             await ((Task)next.WaitAsync(s_commitAfter)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             try
             {
-                await (next.IsCompleted ? ValueTask.CompletedTask : paused()).ConfigureAwait(false);
+                if (!next.IsCompleted)
+                {
+                    await paused().ConfigureAwait(false);
+                }
             }
             catch
             {

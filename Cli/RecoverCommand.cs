@@ -42,6 +42,11 @@ internal static class RecoverCommand
 
     private static int Run(string data, string[] others, string? identity, string ns, bool isAgreed)
     {
+        if (others.Prepend(data).FirstOrDefault(static folder => !Path.Exists(folder)) is { } missing)
+        {
+            throw new FileNotFoundException(null, missing);
+        }
+
         using var recovery = ClusterRecovery.Open(data, identity, ns);
         Array.ForEach(others, recovery.Include);
         var voters = recovery.Voters.Count;

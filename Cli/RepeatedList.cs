@@ -8,7 +8,8 @@ internal static class RepeatedList
 {
     private static readonly Option<bool> s_watch = new("--watch", "-w")
     {
-        Description = "Ask every second until interrupted, and print the result whenever it has changed.",
+        Description =
+            "Ask every second until interrupted, and print the result whenever it has changed. In a pipe, an empty line ends each.",
     };
 
     /// <summary>Adds the option to the commands below <paramref name="parent"/> that show a state which can change.</summary>
@@ -40,7 +41,9 @@ internal static class RepeatedList
                 var next = await CaptureAsync(run, isFirst: shown is null);
                 if (next != shown)
                 {
-                    Console.Write((Console.IsOutputRedirected || !Paint.HasEscapes ? "" : "\e[H\e[J") + next.Output);
+                    // Without a screen to clear, an empty line ends each result. Otherwise an empty list would not show.
+                    var isAppended = Console.IsOutputRedirected || !Paint.HasEscapes;
+                    Console.Write(isAppended ? next.Output + Environment.NewLine : "\e[H\e[J" + next.Output);
                     Console.Error.Write(next.Error);
                     shown = next;
                 }

@@ -51,7 +51,7 @@ internal sealed class RomOptions
 
     /// <summary>The choice among the engines of a node, for commands that start programs there.</summary>
     public Option<string> Engine { get; } =
-        new("--engine") { Description = "wasmtime or managed. [default: the engine of the node]", HelpName = "name" };
+        new("--engine") { Description = "The engine. [default: that of the node]", HelpName = "wasmtime|managed" };
 
     /// <summary>Adds the options to a command.</summary>
     public static RomOptions AddTo(Command command)

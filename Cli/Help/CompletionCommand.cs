@@ -108,7 +108,7 @@ internal static class CompletionCommand
         symbols.Where(static symbol => !symbol.Hidden).Select(static symbol => (symbol.Name, ManualPage.FirstSentence(symbol)));
 
     private static IEnumerable<(string Word, string Help)> Values(Symbol symbol) =>
-        symbol.Name.TrimStart('-') == "context"
-            ? Contexts.Names.Select(static name => (name, ""))
-            : symbol.GetCompletions(CompletionContext.Empty).Select(static item => (item.Label, ""));
+        symbol.Name.TrimStart('-') == "context" ? Contexts.Names.Select(static name => (name, ""))
+        : symbol is Option { HelpName: { } choices } && choices.Contains('|') ? choices.Split('|').Select(static name => (name, ""))
+        : symbol.GetCompletions(CompletionContext.Empty).Select(static item => (item.Label, ""));
 }

@@ -136,6 +136,7 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
     [Theory]
     [InlineData("ww  help queue de", "dead\n")]
     [InlineData("ww member ls --wa", "--watch\n")]
+    [InlineData("ww results 1 --format c", "csv\n")]
     [InlineData("ww start --log W", "Warning\n")]
     public async Task A_line_is_completed(string line, string words) =>
         Assert.StartsWith(words, (await Ww.RunAsync("completion", "bash", "--line", line)).Succeeded().Output, StringComparison.Ordinal);

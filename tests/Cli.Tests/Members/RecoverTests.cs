@@ -57,6 +57,7 @@ public class RecoverTests
     {
         using var folder = new Folder();
         (await Ww.RunAsync("recover", "--data", folder.FullPath, "--yes")).Refused(1, "it contains no log to recover");
+        (await Ww.RunAsync("recover", "--data", Path.Combine(folder.FullPath, "missing"), "--yes")).Refused(4, "missing");
     }
 
     private static Task<Protocol.GroupStatus?> LedAsync(WwNode node, int voters) =>
