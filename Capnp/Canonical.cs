@@ -11,9 +11,11 @@ public static class Canonical
     /// <summary>The canonical form of a struct as a root: one segment, without a table.</summary>
     /// <param name="root">Counts twice against the traversal limit of its message.</param>
     /// <exception cref="DecodeException">The struct is malformed or contains a capability, which has no canonical form.</exception>
-    public static byte[] Encode(StructReader root)
+    public static byte[] Encode(StructReader root) => Encode(root, WireMeasure.Words(root) + 1);
+
+    /// <summary>The same for a struct whose words, with its pointer, are measured already.</summary>
+    internal static byte[] Encode(StructReader root, long words)
     {
-        var words = WireMeasure.Words(root) + 1;
         if (words > Limits.SegmentWordsMax)
         {
             DecodeException.Throw("the message is too large for one segment");

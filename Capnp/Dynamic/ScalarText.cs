@@ -5,6 +5,12 @@ namespace Wetware.Capnp.Dynamic;
 /// <summary>Parses and prints numbers for JSON and the text format.</summary>
 internal static class ScalarText
 {
+    private const int ShortCharacters = 80;
+
+    /// <summary>The start of a word of the input, for an error of one line.</summary>
+    public static string Short(string word) =>
+        (word.Length <= ShortCharacters ? word : word[..ShortCharacters] + "...").ReplaceLineEndings(" ");
+
     /// <summary>The bits of a number.</summary>
     /// <exception cref="SchemaException">The text is not a number, or out of range.</exception>
     public static ulong Parse(string text, TypeKind kind) =>
@@ -42,7 +48,7 @@ internal static class ScalarText
             return (long)real;
         }
 
-        throw new SchemaException($"'{text}' is out of range for its type");
+        throw new SchemaException($"'{Short(text)}' is out of range for its type");
     }
 
     private static ulong Unsigned(string text, ulong max)
@@ -63,7 +69,7 @@ internal static class ScalarText
             return (ulong)real;
         }
 
-        throw new SchemaException($"'{text}' is out of range for its type");
+        throw new SchemaException($"'{Short(text)}' is out of range for its type");
     }
 
     // Parse the exact type. A conversion from double would round twice.
@@ -80,6 +86,6 @@ internal static class ScalarText
             // The quiet NaN without a sign, as in C++. The one of .NET has a sign.
             "nan" or "NaN" => BitConverter.UInt64BitsToDouble(0x7FF8_0000_0000_0000UL),
             _ when double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) => value,
-            _ => throw new SchemaException($"'{text}' is not a number"),
+            _ => throw new SchemaException($"'{Short(text)}' is not a number"),
         };
 }

@@ -52,7 +52,8 @@ public sealed class StructSchema : NodeSchema
 
     /// <summary>A field by name.</summary>
     /// <exception cref="SchemaException">The schema does not contain it.</exception>
-    public FieldSchema GetField(string name) => FindField(name) ?? throw new SchemaException($"{this} has no field '{name}'");
+    public FieldSchema GetField(string name) =>
+        FindField(name) ?? throw new SchemaException($"{this} has no field '{ScalarText.Short(name)}'");
 
     /// <summary>A field by name; null if there is none.</summary>
     public FieldSchema? FindField(string name) => _byName.GetValueOrDefault(name);

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using Wetware.Capnp.Dynamic;
 
@@ -16,37 +15,32 @@ public static class JsonCodec
     /// <summary>The deepest nesting of values: that of a received message, and some groups. Deeper values are rejected.</summary>
     internal const int DepthMax = 256;
 
-    /// <summary>Writes a struct.</summary>
+    /// <summary>Writes a struct. After an error, nothing is written.</summary>
+    /// <param name="value">The struct.</param>
+    /// <param name="output">Receives UTF-8.</param>
+    /// <param name="indented">Whether each value has its own line.</param>
+    /// <param name="bytesMax">The limit for the text, up to <see cref="Limits.CodecBytesMax"/>.</param>
     /// <exception cref="DecodeException">The message is malformed.</exception>
-    /// <exception cref="SchemaException">The struct contains a value without a JSON form, or is nested too deeply.</exception>
-    public static void Encode(DynamicStructReader value, IBufferWriter<byte> output, bool indented = false)
-    {
-        var options = new JsonWriterOptions
-        {
-            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-            Indented = indented,
-            MaxDepth = DepthMax * 2,
-            SkipValidation = true,
-        };
-        using var writer = new Utf8JsonWriter(output, options);
-        new JsonEncoder(writer).Struct(value, JsonAnnotations.DiscriminatorOf(value.Schema.Annotations, null), 0);
-        writer.Flush();
-    }
+    /// <exception cref="SchemaException">A value has no JSON form or is nested too deeply, or the text would exceed the limit.</exception>
+    public static void Encode(
+        DynamicStructReader value,
+        IBufferWriter<byte> output,
+        bool indented = false,
+        long bytesMax = Limits.TextBytesMax
+    ) => output.Write(Print(value, indented, bytesMax).Written.Span);
 
     /// <summary>Returns a struct as a string.</summary>
-    public static string Encode(DynamicStructReader value, bool indented = false)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        Encode(value, output, indented);
-        return Encoding.UTF8.GetString(output.WrittenSpan);
-    }
+    public static string Encode(DynamicStructReader value, bool indented = false, long bytesMax = Limits.TextBytesMax) =>
+        Print(value, indented, bytesMax).ToString();
 
     /// <summary>Reads a struct. Properties that the schema does not know are ignored.</summary>
     /// <param name="utf8">One JSON object.</param>
     /// <param name="target">A new struct, which is filled.</param>
-    /// <exception cref="SchemaException">The input is not JSON or does not match the schema.</exception>
-    public static void Decode(ReadOnlyMemory<byte> utf8, DynamicStructBuilder target)
+    /// <param name="bytesMax">The limit for the text and for the message, up to <see cref="Limits.CodecBytesMax"/>.</param>
+    /// <exception cref="SchemaException">The input is not JSON, does not match the schema, or exceeds the limit.</exception>
+    public static void Decode(ReadOnlyMemory<byte> utf8, DynamicStructBuilder target, long bytesMax = Limits.TextBytesMax)
     {
+        var decoder = new JsonDecoder(CodecBudget.ForReading(utf8.Length, target.Schema, bytesMax));
         JsonDocument document;
         try
         {
@@ -59,10 +53,18 @@ public static class JsonCodec
 
         using (document)
         {
-            JsonDecoder.Struct(document.RootElement, target, JsonAnnotations.DiscriminatorOf(target.Schema.Annotations, null));
+            decoder.Struct(document.RootElement, target, JsonAnnotations.DiscriminatorOf(target.Schema.Annotations, null));
         }
     }
 
     /// <summary>Reads a struct from a string.</summary>
-    public static void Decode(string json, DynamicStructBuilder target) => Decode(Encoding.UTF8.GetBytes(json), target);
+    public static void Decode(string json, DynamicStructBuilder target, long bytesMax = Limits.TextBytesMax) =>
+        Decode(Encoding.UTF8.GetBytes(json), target, bytesMax);
+
+    private static LimitedOutput Print(DynamicStructReader value, bool indented, long bytesMax)
+    {
+        var output = new LimitedOutput(bytesMax);
+        new JsonEncoder(new(output, indented), new(bytesMax)).Root(value);
+        return output;
+    }
 }

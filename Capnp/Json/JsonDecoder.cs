@@ -4,13 +4,16 @@ using Wetware.Capnp.Dynamic;
 namespace Wetware.Capnp.Json;
 
 /// <summary>Fills structs from JSON.</summary>
-internal static class JsonDecoder
+internal sealed class JsonDecoder(CodecBudget budget)
 {
-    public static void Struct(JsonElement json, DynamicStructBuilder target, JsonDiscriminator? discriminator)
+    /// <summary>Characters of a prefix that cost as much time as the search for a field.</summary>
+    private const int StepCharacters = 16;
+
+    public void Struct(JsonElement json, DynamicStructBuilder target, JsonDiscriminator? discriminator)
     {
         if (JsonValues.Describes(target.Schema))
         {
-            JsonValues.Fill(json, new(target.Raw));
+            JsonValues.Fill(json, new(target.Raw), budget);
             return;
         }
 
@@ -28,7 +31,7 @@ internal static class JsonDecoder
         Members(properties, target, discriminator, "", 0);
     }
 
-    private static void Members(
+    private void Members(
         Dictionary<string, JsonElement> properties,
         DynamicStructBuilder target,
         JsonDiscriminator? discriminator,
@@ -40,6 +43,8 @@ internal static class JsonDecoder
         {
             throw new SchemaException("the schema flattens a struct into itself");
         }
+
+        budget.Steps((1L + target.Schema.Fields.Count) * (1 + (prefix.Length / StepCharacters)));
 
         // Without its tag, a member of the union can still be known by its own name.
         var isNamed = discriminator?.ValueName is null;
@@ -58,7 +63,7 @@ internal static class JsonDecoder
         }
     }
 
-    private static void Tagged(
+    private void Tagged(
         Dictionary<string, JsonElement> properties,
         DynamicStructBuilder target,
         JsonDiscriminator discriminator,
@@ -81,7 +86,7 @@ internal static class JsonDecoder
         }
     }
 
-    private static void Member(
+    private void Member(
         Dictionary<string, JsonElement> properties,
         DynamicStructBuilder target,
         FieldSchema field,
@@ -95,7 +100,7 @@ internal static class JsonDecoder
             // Only a discriminator identifies a flattened member of a union.
             if (field.Discriminant is null || target.AsReader().Which == field)
             {
-                var flattened = target.InitStruct(field);
+                var flattened = budget.InitStruct(target, field);
                 Members(properties, flattened, JsonAnnotations.DiscriminatorOf(field, flattened.Schema), prefix + inner, depth + 1);
             }
         }
@@ -105,7 +110,7 @@ internal static class JsonDecoder
         }
     }
 
-    private static void Set(JsonElement json, DynamicStructBuilder target, FieldSchema field)
+    private void Set(JsonElement json, DynamicStructBuilder target, FieldSchema field)
     {
         var type = target.TypeOf(field);
         if (json.ValueKind == JsonValueKind.Null && !(type.Kind == TypeKind.Struct && JsonValues.Describes(type.Struct)))
@@ -122,7 +127,7 @@ internal static class JsonDecoder
         switch (type.Kind)
         {
             case TypeKind.Struct:
-                var inner = target.InitStruct(field);
+                var inner = budget.InitStruct(target, field);
                 Struct(json, inner, JsonAnnotations.DiscriminatorOf(field, inner.Schema));
                 break;
             case TypeKind.Void:
@@ -141,25 +146,25 @@ internal static class JsonDecoder
         }
     }
 
-    private static void Pointer(JsonElement json, TypeSchema type, PointerBuilder target, FieldSchema field)
+    private void Pointer(JsonElement json, TypeSchema type, PointerBuilder target, FieldSchema field)
     {
         switch (type.Kind)
         {
             case TypeKind.Text when json.ValueKind == JsonValueKind.String:
-                target.SetText(JsonScalars.Text(json));
+                target.SetText(budget.Text(JsonScalars.Text(json)));
                 break;
             case TypeKind.Data:
-                target.SetData(JsonScalars.Data(json, field));
+                target.SetData(budget.Bytes(JsonScalars.Data(json, field)));
                 break;
             case TypeKind.List when json.ValueKind == JsonValueKind.Array:
-                List(json, DynamicListBuilder.Init(type.Element!, target, json.GetArrayLength()), field);
+                List(json, budget.InitList(type.Element!, target, json.GetArrayLength()), field);
                 break;
             default:
                 throw new SchemaException($"'{field.Name}' of type {type.Kind} cannot be a JSON {json.ValueKind}");
         }
     }
 
-    private static void List(JsonElement json, DynamicListBuilder target, FieldSchema field)
+    private void List(JsonElement json, DynamicListBuilder target, FieldSchema field)
     {
         var i = 0;
         foreach (var element in json.EnumerateArray())

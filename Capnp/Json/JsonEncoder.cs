@@ -1,22 +1,14 @@
-using System.Buffers;
-using System.Globalization;
-using System.Text;
-using System.Text.Json;
-using System.Text.Unicode;
 using Wetware.Capnp.Dynamic;
 using AnyJson = Wetware.Capnp.Standard.Generated.Value;
 
 namespace Wetware.Capnp.Json;
 
 /// <summary>Writes values as JSON.</summary>
-internal sealed class JsonEncoder(Utf8JsonWriter writer)
+internal sealed class JsonEncoder(JsonWriter writer, CodecBudget budget)
 {
-    private readonly ArrayBufferWriter<byte> _text = new();
-    private readonly TextBudget _budget = new();
+    public void Root(DynamicStructReader value) => Struct(value, JsonAnnotations.DiscriminatorOf(value.Schema.Annotations, null), 0);
 
-    private long Length => writer.BytesCommitted + writer.BytesPending;
-
-    public void Struct(DynamicStructReader value, JsonDiscriminator? discriminator, int depth)
+    private void Struct(DynamicStructReader value, JsonDiscriminator? discriminator, int depth)
     {
         if (JsonValues.Describes(value.Schema))
         {
@@ -24,15 +16,15 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
             return;
         }
 
-        writer.WriteStartObject();
+        writer.Open("{"u8);
         Members(value, discriminator, "", depth + 1);
-        writer.WriteEndObject();
+        writer.Close("}"u8);
     }
 
     private void Members(DynamicStructReader value, JsonDiscriminator? discriminator, string prefix, int depth)
     {
         CheckDepth(depth);
-        _budget.Struct(Length);
+        budget.Print(value.Schema.Fields.Count + prefix.Length);
         foreach (var field in value.Schema.Fields)
         {
             if (field.Discriminant is null && value.Has(field))
@@ -52,7 +44,8 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
         var name = JsonAnnotations.NameOf(member);
         if (discriminator is not null)
         {
-            writer.WriteString(prefix + discriminator.TagName, name);
+            writer.Name(prefix + discriminator.TagName);
+            writer.Text(name);
             if (member.Type.Kind == TypeKind.Void)
             {
                 return;
@@ -74,7 +67,7 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
             return;
         }
 
-        writer.WritePropertyName(prefix + name);
+        writer.Name(prefix + name);
         Value(value.Get(field), field, depth);
     }
 
@@ -83,28 +76,28 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
         switch (value.Type.Kind)
         {
             case TypeKind.Void:
-                writer.WriteNullValue();
+                writer.Literal("null"u8);
                 break;
             case TypeKind.Bool:
-                writer.WriteBooleanValue(value.AsBool);
+                writer.Bool(value.AsBool);
                 break;
             case TypeKind.Int8 or TypeKind.Int16 or TypeKind.Int32:
-                writer.WriteNumberValue(value.AsInt64);
+                writer.Number(value.AsInt64);
                 break;
             case TypeKind.UInt8 or TypeKind.UInt16 or TypeKind.UInt32:
-                writer.WriteNumberValue(value.Bits);
+                writer.Number(value.Bits);
                 break;
             case TypeKind.Int64:
-                writer.WriteStringValue(value.AsInt64.ToString(CultureInfo.InvariantCulture));
+                writer.QuotedNumber(value.AsInt64);
                 break;
             case TypeKind.UInt64:
-                writer.WriteStringValue(value.Bits.ToString(CultureInfo.InvariantCulture));
+                writer.QuotedNumber(value.Bits);
                 break;
             case TypeKind.Float32 or TypeKind.Float64:
                 Number(value.AsFloat64);
                 break;
             case TypeKind.Text:
-                Text(value.AsText);
+                writer.Text(value.AsText.Utf8);
                 break;
             case TypeKind.Data:
                 Data(value.AsData, field);
@@ -130,70 +123,57 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
     private void List(DynamicListReader list, FieldSchema? field, int depth)
     {
         CheckDepth(depth);
-        writer.WriteStartArray();
+        writer.Open("["u8);
         foreach (var element in list)
         {
-            TextBudget.Check(Length);
             Value(element, element.Type.Kind == TypeKind.Struct ? null : field, depth);
         }
 
-        writer.WriteEndArray();
+        writer.Close("]"u8);
     }
 
     private void Any(AnyJson.Reader value, int depth)
     {
         CheckDepth(depth);
-        _budget.Struct(Length);
+        budget.Print(0);
         switch (value.Which)
         {
             case AnyJson.Which.Null:
-                writer.WriteNullValue();
+                writer.Literal("null"u8);
                 break;
             case AnyJson.Which.Boolean:
-                writer.WriteBooleanValue(value.Boolean);
+                writer.Bool(value.Boolean);
                 break;
             case AnyJson.Which.Number:
                 Number(value.Number);
                 break;
             case AnyJson.Which.String:
-                Text(value.String);
+                writer.Text(value.String.Utf8);
                 break;
             case AnyJson.Which.Array:
-                writer.WriteStartArray();
+                writer.Open("["u8);
                 foreach (var element in value.Array)
                 {
                     Any(element, depth + 1);
                 }
 
-                writer.WriteEndArray();
+                writer.Close("]"u8);
                 break;
             case AnyJson.Which.Object:
-                writer.WriteStartObject();
+                writer.Open("{"u8);
                 foreach (var field in value.Object)
                 {
-                    writer.WritePropertyName(field.Name.ToString());
+                    writer.Name(field.Name.Utf8);
                     Any(field.Value, depth + 1);
                 }
 
-                writer.WriteEndObject();
+                writer.Close("}"u8);
                 break;
             case AnyJson.Which.Raw:
-                Raw(value.Raw_);
+                writer.Raw(value.Raw_.Utf8);
                 break;
             default:
                 throw new SchemaException($"a Json.Value of kind {value.Which} has no JSON form");
-        }
-    }
-
-    private void Raw(TextReader json)
-    {
-        try
-        {
-            writer.WriteRawValue(json.ToString());
-        }
-        catch (Exception error) when (error is JsonException or ArgumentException)
-        {
-            throw new SchemaException("the raw text of a Json.Value is not JSON", error);
         }
     }
 
@@ -209,11 +189,11 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
     {
         if (double.IsFinite(value))
         {
-            writer.WriteNumberValue(value);
+            writer.Number(value);
         }
         else
         {
-            writer.WriteStringValue(
+            writer.Text(
                 double.IsNaN(value) ? "NaN"
                 : value > 0 ? "Infinity"
                 : "-Infinity"
@@ -221,34 +201,25 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
         }
     }
 
-    // Characters beyond U+FFFF are not escaped. The base library would escape them as surrogates, which older C++ readers do not
-    // join.
-    private void Text(TextReader text)
-    {
-        _text.ResetWrittenCount();
-        JsonText.Write(_text, Utf8.IsValid(text.Utf8) ? text.Utf8 : Encoding.UTF8.GetBytes(text.ToString()));
-        writer.WriteRawValue(_text.WrittenSpan, skipInputValidation: true);
-    }
-
     private void Data(DataReader data, FieldSchema? field)
     {
         if (field is not null && JsonAnnotations.IsBase64(field))
         {
-            writer.WriteBase64StringValue(data.Span);
+            writer.Base64Text(data.Span);
         }
         else if (field is not null && JsonAnnotations.IsHex(field))
         {
-            writer.WriteStringValue(Convert.ToHexStringLower(data.Span));
+            writer.HexText(data.Span);
         }
         else
         {
-            writer.WriteStartArray();
+            writer.Open("["u8);
             foreach (var b in data.Span)
             {
-                writer.WriteNumberValue(b);
+                writer.Number(b);
             }
 
-            writer.WriteEndArray();
+            writer.Close("]"u8);
         }
     }
 
@@ -256,12 +227,12 @@ internal sealed class JsonEncoder(Utf8JsonWriter writer)
     {
         if (value.Bits < (ulong)value.Type.Enum.Enumerants.Count)
         {
-            writer.WriteStringValue(JsonAnnotations.NameOf(value.Type.Enum.Enumerants[(int)value.Bits]));
+            writer.Text(JsonAnnotations.NameOf(value.Type.Enum.Enumerants[(int)value.Bits]));
         }
         else
         {
             // A number that this schema does not know is written as a number.
-            writer.WriteNumberValue(value.Bits);
+            writer.Number(value.Bits);
         }
     }
 }

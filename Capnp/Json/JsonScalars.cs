@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Wetware.Capnp.Dynamic;
 
@@ -7,6 +8,9 @@ namespace Wetware.Capnp.Json;
 /// <summary>Reads single values of JSON.</summary>
 internal static class JsonScalars
 {
+    // A search through a large enum for each value would take too long.
+    private static readonly ConditionalWeakTable<EnumSchema, Dictionary<string, ushort>> EnumNames = [];
+
     /// <summary>The bits of a number, truth value or enum's value.</summary>
     public static ulong Parse(JsonElement json, TypeSchema type) =>
         type.Kind switch
@@ -80,15 +84,20 @@ internal static class JsonScalars
         }
 
         var name = json.ValueKind == JsonValueKind.String ? Text(json) : throw Unfit(json, type);
-        for (var i = 0; i < type.Enum.Enumerants.Count; i++)
+        return EnumNames.GetValue(type.Enum, NamesOf).TryGetValue(name, out var value)
+            ? value
+            : throw new SchemaException($"{type.Enum} has no value '{ScalarText.Short(name)}'");
+    }
+
+    private static Dictionary<string, ushort> NamesOf(EnumSchema schema)
+    {
+        var names = new Dictionary<string, ushort>(StringComparer.Ordinal);
+        for (var i = 0; i < schema.Enumerants.Count; i++)
         {
-            if (JsonAnnotations.NameOf(type.Enum.Enumerants[i]) == name)
-            {
-                return (ulong)i;
-            }
+            _ = names.TryAdd(JsonAnnotations.NameOf(schema.Enumerants[i]), (ushort)i);
         }
 
-        throw new SchemaException($"{type.Enum} has no value '{name}'");
+        return names;
     }
 
     private static string NumberText(JsonElement json, TypeSchema type) =>

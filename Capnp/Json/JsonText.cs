@@ -1,4 +1,5 @@
 using System.Buffers;
+using Wetware.Capnp.Dynamic;
 
 namespace Wetware.Capnp.Json;
 
@@ -14,8 +15,8 @@ internal static class JsonText
 
     /// <summary>Writes a string in quotes.</summary>
     /// <param name="output">Receives the string.</param>
-    /// <param name="utf8">Valid UTF-8.</param>
-    public static void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> utf8)
+    /// <param name="utf8">The text. What is not UTF-8 becomes U+FFFD.</param>
+    public static void Write(LimitedOutput output, ReadOnlySpan<byte> utf8)
     {
         output.Write("\""u8);
         while (!utf8.IsEmpty)
@@ -23,11 +24,11 @@ internal static class JsonText
             var plain = utf8.IndexOfAny(Escaped);
             if (plain < 0)
             {
-                output.Write(utf8);
+                output.WriteRepaired(utf8);
                 break;
             }
 
-            output.Write(utf8[..plain]);
+            output.WriteRepaired(utf8[..plain]);
             Escape(output, utf8[plain]);
             utf8 = utf8[(plain + 1)..];
         }
@@ -35,7 +36,7 @@ internal static class JsonText
         output.Write("\""u8);
     }
 
-    private static void Escape(IBufferWriter<byte> output, byte b)
+    private static void Escape(LimitedOutput output, byte b)
     {
         switch (b)
         {

@@ -10,7 +10,7 @@ internal static class JsonValues
     /// <summary>Whether this is the struct. Any schema can claim its id, so the size counts too.</summary>
     public static bool Describes(StructSchema schema) => schema.Id == Value.TypeId && schema.Size == SizeOf<Value.Builder>();
 
-    public static void Fill(JsonElement json, Value.Builder target)
+    public static void Fill(JsonElement json, Value.Builder target, CodecBudget budget)
     {
         switch (json.ValueKind)
         {
@@ -21,22 +21,25 @@ internal static class JsonValues
                 target.Number = BitConverter.UInt64BitsToDouble(ScalarText.Parse(json.GetRawText(), TypeKind.Float64));
                 break;
             case JsonValueKind.String:
-                target.SetString(JsonScalars.Text(json));
+                target.SetString(budget.Text(JsonScalars.Text(json)));
                 break;
             case JsonValueKind.Array:
+                budget.Structs(SizeOf<Value.Builder>(), json.GetArrayLength());
                 var elements = target.InitArray(json.GetArrayLength());
                 foreach (var (i, element) in json.EnumerateArray().Index())
                 {
-                    Fill(element, elements[i]);
+                    Fill(element, elements[i], budget);
                 }
 
                 break;
             case JsonValueKind.Object:
+                budget.Structs(SizeOf<Value.Field.Builder>(), json.GetPropertyCount());
                 var fields = target.InitObject(json.GetPropertyCount());
                 foreach (var (i, property) in json.EnumerateObject().Index())
                 {
-                    fields[i].SetName(JsonScalars.Name(property));
-                    Fill(property.Value, fields[i].InitValue());
+                    fields[i].SetName(budget.Text(JsonScalars.Name(property)));
+                    budget.Words(SizeOf<Value.Builder>().TotalWords);
+                    Fill(property.Value, fields[i].InitValue(), budget);
                 }
 
                 break;

@@ -24,7 +24,7 @@ internal static class NumberLiteral
 
         return kind is TypeKind.Float32 or TypeKind.Float64 && (char.IsAsciiDigit(digits[0]) || digits is "inf" or "nan")
             ? word
-            : throw new SchemaException($"'{word}' is not a number of type {kind}");
+            : throw new SchemaException($"'{ScalarText.Short(word)}' is not a number of type {kind}");
     }
 
     private static ulong? Whole(ReadOnlySpan<char> digits, int radix)

@@ -1,4 +1,3 @@
-using System.Text;
 using Wetware.Capnp.Dynamic;
 
 namespace Wetware.Capnp.Text;
@@ -14,32 +13,35 @@ public static class TextCodec
     internal const int DepthMax = 256;
 
     /// <summary>Prints a struct on one line.</summary>
+    /// <param name="value">What to print.</param>
+    /// <param name="bytesMax">The limit for the text, up to <see cref="Limits.CodecBytesMax"/>.</param>
     /// <exception cref="DecodeException">The message is malformed.</exception>
-    /// <exception cref="SchemaException">The text would be longer than <see cref="Limits.TextBytesMax"/>.</exception>
-    public static string Encode(DynamicStructReader value)
+    /// <exception cref="SchemaException">The text would exceed the limit.</exception>
+    public static string Encode(DynamicStructReader value, long bytesMax = Limits.TextBytesMax)
     {
-        var output = new StringBuilder();
-        new TextPrinter(output).Struct(value, 0);
+        var output = new LimitedOutput(bytesMax);
+        new TextPrinter(output, new(bytesMax)).Struct(value, 0);
         return output.ToString();
     }
 
     /// <summary>Prints a value of any type on one line.</summary>
-    /// <inheritdoc cref="Encode(DynamicStructReader)" path="/exception"/>
-    public static string Encode(DynamicValue value)
+    /// <inheritdoc cref="Encode(DynamicStructReader, long)"/>
+    public static string Encode(DynamicValue value, long bytesMax = Limits.TextBytesMax)
     {
-        var output = new StringBuilder();
-        new TextPrinter(output).Value(value, 0);
+        var output = new LimitedOutput(bytesMax);
+        new TextPrinter(output, new(bytesMax)).Value(value, 0);
         return output.ToString();
     }
 
     /// <summary>Reads a struct.</summary>
     /// <param name="text">The text in parentheses.</param>
     /// <param name="target">A new struct, which is filled.</param>
-    /// <exception cref="SchemaException">The text is malformed or does not match the schema.</exception>
-    public static void Decode(string text, DynamicStructBuilder target)
+    /// <param name="bytesMax">The limit for the text and for the message, up to <see cref="Limits.CodecBytesMax"/>.</param>
+    /// <exception cref="SchemaException">The text is malformed, does not match the schema, or exceeds the limit.</exception>
+    public static void Decode(string text, DynamicStructBuilder target, long bytesMax = Limits.TextBytesMax)
     {
         ArgumentNullException.ThrowIfNull(text);
-        var parser = new TextParser(text);
+        var parser = new TextParser(text, CodecBudget.ForReading(text.Length, target.Schema, bytesMax));
         parser.Struct(target, 0);
         parser.End();
     }

@@ -3,8 +3,11 @@ using Wetware.Capnp.Dynamic;
 namespace Wetware.Capnp.Text;
 
 /// <summary>Reads values in the notation of the schema language. Use each instance once.</summary>
-internal ref struct TextParser(string text)
+internal ref struct TextParser(string text, CodecBudget budget)
 {
+    /// <summary>Characters that are skipped in one step. Each list around a character skips it once.</summary>
+    private const int StepCharacters = 16;
+
     private TextLexer _lexer = new(text);
 
     public void Struct(DynamicStructBuilder target, int depth)
@@ -42,7 +45,7 @@ internal ref struct TextParser(string text)
         var type = target.TypeOf(field);
         if (type.Kind == TypeKind.Struct)
         {
-            Struct(target.InitStruct(field), depth);
+            Struct(budget.InitStruct(target, field), depth);
         }
         else if (type.IsPointer)
         {
@@ -59,10 +62,10 @@ internal ref struct TextParser(string text)
         switch (type.Kind)
         {
             case TypeKind.Text:
-                target.SetText(_lexer.Quoted());
+                target.SetText(budget.Bytes(_lexer.Quoted(), isText: true));
                 break;
             case TypeKind.Data:
-                target.SetData(_lexer.Bytes());
+                target.SetData(budget.Bytes(_lexer.Bytes()));
                 break;
             case TypeKind.List:
                 List(type.Element!, target, depth + 1);
@@ -85,7 +88,8 @@ internal ref struct TextParser(string text)
         var count = _lexer.SkipElements();
         var end = _lexer;
         _lexer = start;
-        var list = DynamicListBuilder.Init(element, target, count);
+        budget.Steps((end.Position - start.Position) / StepCharacters);
+        var list = budget.InitList(element, target, count);
         for (var i = 0; i < count; i++)
         {
             Element(list, i, depth);
@@ -132,16 +136,18 @@ internal ref struct TextParser(string text)
         switch (type.Kind)
         {
             case TypeKind.Void:
-                return word == "void" ? 0UL : throw new SchemaException($"'{word}' is not void");
+                return word == "void" ? 0UL : throw new SchemaException($"'{ScalarText.Short(word)}' is not void");
             case TypeKind.Bool:
                 return word switch
                 {
                     "true" => 1UL,
                     "false" => 0UL,
-                    _ => throw new SchemaException($"'{word}' is neither true nor false"),
+                    _ => throw new SchemaException($"'{ScalarText.Short(word)}' is neither true nor false"),
                 };
             case TypeKind.Enum:
-                return type.Enum.TryGetValue(word, out var value) ? value : throw new SchemaException($"{type.Enum} has no value '{word}'");
+                return type.Enum.TryGetValue(word, out var value)
+                    ? value
+                    : throw new SchemaException($"{type.Enum} has no value '{ScalarText.Short(word)}'");
             default:
                 return ScalarText.Parse(NumberLiteral.ToDecimal(word, type.Kind), type.Kind);
         }

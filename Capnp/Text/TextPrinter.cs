@@ -5,10 +5,8 @@ using Wetware.Capnp.Dynamic;
 namespace Wetware.Capnp.Text;
 
 /// <summary>Prints values in the schema language's notation.</summary>
-internal sealed class TextPrinter(StringBuilder output)
+internal sealed class TextPrinter(LimitedOutput output, CodecBudget budget)
 {
-    private readonly TextBudget _budget = new();
-
     public void Struct(DynamicStructReader value, int depth)
     {
         if (depth > TextCodec.DepthMax)
@@ -16,10 +14,10 @@ internal sealed class TextPrinter(StringBuilder output)
             throw new SchemaException("the message is nested too deeply for text");
         }
 
-        _budget.Struct(output.Length);
+        budget.Print(value.Schema.Fields.Count);
         var which = value.Which;
-        output.Append('(');
-        var separator = "";
+        output.Write("("u8);
+        var separator = ""u8;
         foreach (var field in value.Schema.Fields)
         {
             // The first member of a union is omitted if it has no value.
@@ -28,13 +26,15 @@ internal sealed class TextPrinter(StringBuilder output)
                 : ReferenceEquals(which, field) && (field.Discriminant != 0 || value.Has(field));
             if (isShown)
             {
-                output.Append(separator).Append(field.Name).Append(" = ");
-                separator = ", ";
+                output.Write(separator);
+                output.Write(field.Name);
+                output.Write(" = "u8);
+                separator = ", "u8;
                 Value(value.Get(field), depth + 1);
             }
         }
 
-        output.Append(')');
+        output.Write(")"u8);
     }
 
     public void Value(DynamicValue value, int depth)
@@ -42,16 +42,16 @@ internal sealed class TextPrinter(StringBuilder output)
         switch (value.Type.Kind)
         {
             case TypeKind.Void:
-                output.Append("void");
+                output.Write("void"u8);
                 break;
             case TypeKind.Bool:
-                output.Append(value.AsBool ? "true" : "false");
+                output.Write(value.AsBool ? "true"u8 : "false"u8);
                 break;
             case TypeKind.Int8 or TypeKind.Int16 or TypeKind.Int32 or TypeKind.Int64:
-                output.Append(CultureInfo.InvariantCulture, $"{value.AsInt64}");
+                output.WriteNumber(value.AsInt64);
                 break;
             case TypeKind.UInt8 or TypeKind.UInt16 or TypeKind.UInt32 or TypeKind.UInt64:
-                output.Append(CultureInfo.InvariantCulture, $"{value.Bits}");
+                output.WriteNumber(value.Bits);
                 break;
             case TypeKind.Float32:
                 Number(BitConverter.UInt32BitsToSingle((uint)value.Bits).ToString("R", CultureInfo.InvariantCulture));
@@ -66,7 +66,7 @@ internal sealed class TextPrinter(StringBuilder output)
                 Quoted(value.AsData.Span);
                 break;
             case TypeKind.Enum:
-                output.Append(value.AsEnumerant ?? string.Create(CultureInfo.InvariantCulture, $"({value.Bits})"));
+                output.Write(value.AsEnumerant ?? string.Create(CultureInfo.InvariantCulture, $"({value.Bits})"));
                 break;
             case TypeKind.List:
                 List(value.AsList, depth);
@@ -75,10 +75,10 @@ internal sealed class TextPrinter(StringBuilder output)
                 Struct(value.AsStruct, depth);
                 break;
             case TypeKind.Interface:
-                output.Append("<external capability>");
+                output.Write("<external capability>");
                 break;
             default:
-                output.Append("<opaque pointer>");
+                output.Write("<opaque pointer>");
                 break;
         }
     }
@@ -90,21 +90,20 @@ internal sealed class TextPrinter(StringBuilder output)
             throw new SchemaException("the message is nested too deeply for text");
         }
 
-        output.Append('[');
-        var separator = "";
+        output.Write("["u8);
+        var separator = ""u8;
         foreach (var element in list)
         {
-            output.Append(separator);
-            separator = ", ";
-            TextBudget.Check(output.Length);
+            output.Write(separator);
+            separator = ", "u8;
             Value(element, depth + 1);
         }
 
-        output.Append(']');
+        output.Write("]"u8);
     }
 
     private void Number(string digits) =>
-        output.Append(
+        output.Write(
             digits switch
             {
                 "Infinity" => "inf",
@@ -116,13 +115,13 @@ internal sealed class TextPrinter(StringBuilder output)
 
     private void Quoted(ReadOnlySpan<byte> bytes)
     {
-        output.Append('"');
+        output.Write("\""u8);
         while (!bytes.IsEmpty)
         {
             var status = Rune.DecodeFromUtf8(bytes, out var rune, out var length);
-            if (status == System.Buffers.OperationStatus.Done && rune.Value >= ' ' && rune.Value != 127)
+            if (status == System.Buffers.OperationStatus.Done && rune.Value is >= ' ' and not (127 or '"' or '\\'))
             {
-                output.Append(rune.Value is '"' or '\\' ? "\\" : "").Append(rune.ToString());
+                output.Write(bytes[..length]);
             }
             else
             {
@@ -132,20 +131,22 @@ internal sealed class TextPrinter(StringBuilder output)
             bytes = bytes[length..];
         }
 
-        output.Append('"');
+        output.Write("\""u8);
     }
 
     private void Escaped(ReadOnlySpan<byte> bytes)
     {
+        var digits = "0123456789abcdef"u8;
         foreach (var b in bytes)
         {
-            _ = b switch
+            if ("\n\r\t\"\\"u8.IndexOf(b) is >= 0 and var index)
             {
-                (byte)'\n' => output.Append("\\n"),
-                (byte)'\r' => output.Append("\\r"),
-                (byte)'\t' => output.Append("\\t"),
-                _ => output.Append("\\x").Append(b.ToString("x2", CultureInfo.InvariantCulture)),
-            };
+                output.Write([(byte)'\\', "nrt\"\\"u8[index]]);
+            }
+            else
+            {
+                output.Write([(byte)'\\', (byte)'x', digits[b >> 4], digits[b & 15]]);
+            }
         }
     }
 }

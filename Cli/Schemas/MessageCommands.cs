@@ -1,7 +1,9 @@
 using System.CommandLine;
+using Wetware.Capnp;
 using Wetware.Compiler;
 using Wetware.Compiler.Tools;
 using Wetware.Core;
+using Wetware.Host.Settings;
 
 namespace Wetware.Cli.Schemas;
 
@@ -47,11 +49,13 @@ internal static class MessageCommands
             HelpName = "format",
             DefaultValueFactory = _ => "text",
         };
-        var (oneLine, imports) = (ShortOption(), CapnpCommand.ImportOption());
-        return CapnpCommand.With(new Command("eval", "Print a constant of a schema.") { file, name, format, oneLine, imports }, parsed =>
+        var (oneLine, limit, imports) = (ShortOption(), LimitOption(), CapnpCommand.ImportOption());
+        var command = new Command("eval", "Print a constant of a schema.") { file, name, format, oneLine, limit, imports };
+        return CapnpCommand.With(command, parsed =>
         {
             using var output = Console.OpenStandardOutput();
-            var converter = new MessageConverter(null, Format(parsed.GetValue(format)!), parsed.GetValue(oneLine), output);
+            var to = Format(parsed.GetValue(format)!);
+            var converter = new MessageConverter(null, to, parsed.GetValue(oneLine), output, parsed.GetValue(limit));
             converter.Write(Load(parsed.GetValue(file)!, parsed.GetValue(imports)!).Value(parsed.GetValue(name)!));
             return ExitCode.Success;
         });
@@ -61,10 +65,11 @@ internal static class MessageCommands
     {
         var file = new Argument<string?>("schema") { Description = "The .capnp file.", Arity = arity };
         var name = new Argument<string?>("type") { Description = "The struct at the root of each message.", Arity = arity };
-        var (oneLine, imports) = (ShortOption(), CapnpCommand.ImportOption());
+        var (oneLine, limit, imports) = (ShortOption(), LimitOption(), CapnpCommand.ImportOption());
         command.Add(file);
         command.Add(name);
         command.Add(oneLine);
+        command.Add(limit);
         command.Add(imports);
         return CapnpCommand.With(command, parsed =>
         {
@@ -72,7 +77,7 @@ internal static class MessageCommands
             var type = parsed.GetValue(name) is { } root ? Load(parsed.GetValue(file)!, parsed.GetValue(imports)!).Struct(root) : null;
             using var input = Console.OpenStandardInput();
             using var output = new BufferedStream(Console.OpenStandardOutput());
-            new MessageConverter(type, to, parsed.GetValue(oneLine), output).Convert(
+            new MessageConverter(type, to, parsed.GetValue(oneLine), output, parsed.GetValue(limit)).Convert(
                 from,
                 SchemaCompiler.ReadAll(input, "the input", CompilerLimits.InputBytesMax)
             );
@@ -81,6 +86,24 @@ internal static class MessageCommands
     }
 
     private static Option<bool> ShortOption() => new("--short") { Description = "Print each message of text or json on one line." };
+
+    private static Option<long> LimitOption() =>
+        new("--bytes")
+        {
+            Description = "Refuse a message that needs more bytes than this, such as 200MiB.",
+            HelpName = "size",
+            DefaultValueFactory = _ => Limits.TextBytesMax,
+            CustomParser = result =>
+            {
+                if (SettingText.Parse(typeof(ulong), result.Tokens[0].Value) is ulong limit and > 0 and <= Limits.CodecBytesMax)
+                {
+                    return (long)limit;
+                }
+
+                result.AddError($"--bytes must be a size from 1 to {Limits.CodecBytesMax}, such as 200MiB.");
+                return 0;
+            },
+        };
 
     private static LoadedSchema Load(string path, string[] imports)
     {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using System.Text.Unicode;
 using Wetware.Capnp;
 using Wetware.Capnp.Dynamic;
 using Wetware.Capnp.Json;
@@ -15,8 +16,15 @@ namespace Wetware.Compiler.Tools;
 /// <param name="to">The format of the output.</param>
 /// <param name="oneLine">Whether text and JSON have one line for each message.</param>
 /// <param name="output">Gets the converted messages.</param>
-internal sealed class MessageConverter(StructSchema? type, string to, bool oneLine, Stream output)
+/// <param name="bytesMax">The limit for each message. Nothing of a message that exceeds it is written.</param>
+internal sealed class MessageConverter(StructSchema? type, string to, bool oneLine, Stream output, long bytesMax = Limits.TextBytesMax)
 {
+    private readonly LimitedOutput _converted = new(
+        bytesMax,
+        to is "text" or "json" ? CodecBudget.TextSubject : CodecBudget.MessageSubject
+    );
+    private readonly LimitedOutput _line = new(bytesMax);
+
     private bool IsFramed => to is "binary" or "packed";
 
     private StructSchema Type => type ?? throw new SchemaException("text and json need a schema and the name of a struct");
@@ -27,13 +35,21 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         switch (from)
         {
             case "text":
-                ReadText(new SourceText("input", "input", input));
+                ReadText(input);
                 break;
             case "json":
                 ReadJson(input);
                 break;
+            case "packed":
+                var packed = new PackedInput(input, bytesMax);
+                while (packed.HasMore)
+                {
+                    ReadBinary(from, packed.NextFrame());
+                }
+
+                break;
             default:
-                ReadBinary(from, from is "packed" or "flat-packed" ? Unpack(input) : input);
+                ReadBinary(from, from == "flat-packed" ? new PackedInput(input, bytesMax).Segment() : input);
                 break;
         }
     }
@@ -45,16 +61,21 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         {
             Write(value.AsStruct.Raw, () => value.AsStruct);
         }
+        else if (to == "text")
+        {
+            WriteText(printer => printer.Value(value, 0));
+        }
         else
         {
-            WriteText(to == "text" ? TextCodec.Encode(value) : throw new SchemaException($"only a struct can be written as {to}"));
+            throw new SchemaException($"only a struct can be written as {to}");
         }
     }
 
     private void ReadBinary(string from, ReadOnlyMemory<byte> input)
     {
         // A message is traversed up to twice, and may be larger than one from the network.
-        using var message = new MessageReader(new() { TraversalWordsMax = Math.Max(Limits.TraversalWordsMax, input.Length / 2) });
+        var words = Math.Max(Limits.TraversalWordsMax, Math.Max(input.Length / 2, bytesMax / 8));
+        using var message = new MessageReader(new() { TraversalWordsMax = words });
         while (!input.IsEmpty)
         {
             if (from is "binary" or "packed")
@@ -82,27 +103,9 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         }
     }
 
-    private static ReadOnlyMemory<byte> Unpack(ReadOnlySpan<byte> packed)
+    private void ReadText(byte[] input)
     {
-        var words = new ArrayBufferWriter<byte>();
-        var unpacker = default(Unpacker);
-        while (!packed.IsEmpty || unpacker.IsInsideRun)
-        {
-            const int Step = 1 << 16;
-            var room = words.GetSpan(Step)[..Step];
-            unpacker.Unpack(ref packed, ref room);
-            words.Advance(room.Length < Step ? Step - room.Length : throw new DecodeException("the packed input is cut off"));
-            if (words.WrittenCount > CompilerLimits.InputBytesMax)
-            {
-                throw new DecodeException($"the unpacked input is larger than {CompilerLimits.InputBytesMax >> 20} MiB");
-            }
-        }
-
-        return words.WrittenMemory;
-    }
-
-    private void ReadText(SourceText source)
-    {
+        var source = new SourceText("input", "input", input);
         var (start, depth) = (0, 0);
         foreach (var token in new Lexer(source).Tokens().Where(token => token.Kind != TokenKind.Comment))
         {
@@ -113,7 +116,7 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
                 : 0;
             if (depth <= 0)
             {
-                Build(root => TextCodec.Decode(DecodeKeepingBytes(Encoding.Latin1.GetBytes(source.Text[start..token.End])), root));
+                Build(root => TextCodec.Decode(DecodeKeepingBytes(input.AsSpan(start..token.End)), root, bytesMax));
             }
         }
 
@@ -126,6 +129,11 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
     // The reference tool prints the bytes of a text as they are, also where they are not UTF-8.
     private static string DecodeKeepingBytes(ReadOnlySpan<byte> bytes)
     {
+        if (Utf8.IsValid(bytes))
+        {
+            return Encoding.UTF8.GetString(bytes);
+        }
+
         var text = new StringBuilder(bytes.Length);
         while (!bytes.IsEmpty)
         {
@@ -145,7 +153,7 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
             var start = (int)reader.TokenStartIndex;
             reader.Skip();
             var json = input.AsMemory(start..(int)reader.BytesConsumed);
-            Build(root => JsonCodec.Decode(json, root));
+            Build(root => JsonCodec.Decode(json, root, bytesMax));
         }
     }
 
@@ -162,13 +170,14 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         switch (to)
         {
             case "text":
-                WriteText(TextCodec.Encode(typed()));
+                WriteText(printer => printer.Struct(typed(), 0));
                 break;
             case "json":
-                WriteLine(JsonCodec.Encode(typed(), !oneLine));
+                new JsonEncoder(new(_converted, !oneLine), new(bytesMax)).Root(typed());
+                EndLine();
                 break;
             case "canonical":
-                output.Write(Canonical.Encode(root));
+                output.Write(Canonical.Encode(root, WordsOf(root)));
                 break;
             default:
                 WriteBinary(root);
@@ -176,9 +185,17 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         }
     }
 
+    // Many pointers can share one object, so a copy can be much larger than its source.
+    private int WordsOf(StructReader root)
+    {
+        var words = WireMeasure.Words(root) + 1;
+        _converted.Require(words * 8);
+        return (int)words;
+    }
+
     private void WriteBinary(StructReader root)
     {
-        using var message = new MessageBuilder((int)WireMeasure.Words(root) + 1);
+        using var message = new MessageBuilder(WordsOf(root));
         message.Root.Set(root);
         WriteSegments(message);
     }
@@ -193,21 +210,38 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         }
 
         Array.ForEach(segments, segment => WriteWords(segment.Span));
+        Flush();
     }
 
     private void WriteWords(ReadOnlySpan<byte> words)
     {
         if (to is "packed" or "flat-packed")
         {
-            var packed = new ArrayBufferWriter<byte>();
-            Packer.Pack(words, packed);
-            words = packed.WrittenSpan;
+            Packer.Pack(words, _converted);
         }
-
-        output.Write(words);
+        else
+        {
+            _converted.Write(words);
+        }
     }
 
-    private void WriteText(string line) => WriteLine(oneLine ? line : TextLayout.Indent(line));
+    private void WriteText(Action<TextPrinter> print)
+    {
+        print(new(oneLine ? _converted : _line, new(bytesMax)));
+        TextLayout.Indent(_line.Written.Span, _converted);
+        _line.Clear();
+        EndLine();
+    }
 
-    private void WriteLine(string text) => output.Write(Encoding.UTF8.GetBytes(text + "\n"));
+    private void EndLine()
+    {
+        _converted.Write("\n"u8);
+        Flush();
+    }
+
+    private void Flush()
+    {
+        output.Write(_converted.Written.Span);
+        _converted.Clear();
+    }
 }

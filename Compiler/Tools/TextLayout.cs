@@ -1,47 +1,55 @@
-using System.Text;
+using Wetware.Capnp.Dynamic;
 
 namespace Wetware.Compiler.Tools;
 
 /// <summary>Breaks the text of a message into lines. Short structs and lists stay on one line.</summary>
 internal static class TextLayout
 {
-    private const int ShortCharacters = 80;
+    private const int ShortBytes = 80;
 
-    public static string Indent(string line)
+    public static void Indent(ReadOnlySpan<byte> line, LimitedOutput text)
     {
-        var text = new StringBuilder();
         for (int at = 0, depth = 0; at < line.Length; at++)
         {
             var end = EndOf(line, at);
-            _ = line[at] switch
+            switch ((char)line[at])
             {
-                '(' or '[' when end == at => text.Append(line[at]).Append('\n').Append(' ', 2 * ++depth),
-                ')' or ']' => text.Append('\n').Append(' ', 2 * --depth).Append(line[at]),
-                ' ' when line[at - 1] == ',' => text.Append('\n').Append(' ', 2 * depth),
-                _ => text.Append(line, at, end - at + 1),
-            };
+                case '(' or '[' when end == at:
+                    text.Write(line.Slice(at, 1));
+                    text.WriteLineBreak(++depth);
+                    break;
+                case ')' or ']':
+                    text.WriteLineBreak(--depth);
+                    text.Write(line.Slice(at, 1));
+                    break;
+                case ' ' when line[at - 1] == ',':
+                    text.WriteLineBreak(depth);
+                    break;
+                default:
+                    text.Write(line[at..(end + 1)]);
+                    break;
+            }
+
             at = end;
         }
-
-        return text.ToString();
     }
 
-    // The last character of the literal or the short brackets at an offset; otherwise the offset itself.
-    private static int EndOf(string line, int start)
+    // The last byte of the literal or the short brackets at an offset; otherwise the offset itself.
+    private static int EndOf(ReadOnlySpan<byte> line, int start)
     {
-        for (int at = start, depth = 0; at < start + ShortCharacters; at++)
+        for (int at = start, depth = 0; at < start + ShortBytes; at++)
         {
             if (line[at] == '"')
             {
                 do
                 {
                     at += line[at] == '\\' ? 2 : 1;
-                } while (line[at] != '"');
+                } while (line[at] != '"' && (depth == 0 || at < start + ShortBytes));
             }
 
             depth +=
-                line[at] is '(' or '[' ? 1
-                : line[at] is ')' or ']' ? -1
+                (char)line[at] is '(' or '[' ? 1
+                : (char)line[at] is ')' or ']' && at < start + ShortBytes ? -1
                 : 0;
             if (depth <= 0)
             {

@@ -42,6 +42,7 @@ public sealed class CapnpCommandTests : IDisposable
     [InlineData("sed s/Int32/Text/ a.capnp > b.capnp; capnp compile b.capnp", 1, "b.capnp(2,")]
     [InlineData("sed s/Int32/Int64/ a.capnp > b.capnp; capnp diff a.capnp b.capnp >&2", 1, "Point.x: its type changed")]
     [InlineData("capnp format --check a.capnp >&2", 1, "a.capnp")]
+    [InlineData("echo '(x = 1)' | capnp encode a.capnp Point --bytes 24", 1, "longer than 24 bytes")]
     [InlineData("capnp convert binary:yaml", 2, "'yaml' is not one of")]
     [InlineData("""echo '{"\ud800":1}' | capnp convert json:text a.capnp Point""", 1, "not valid Unicode")]
     public async Task A_failure_has_its_code_and_its_reason(string script, int code, string reason) =>

@@ -1,0 +1,104 @@
+namespace Wetware.Capnp.Dynamic;
+
+/// <summary>
+/// Limits the time that a codec takes for one message, and the objects that it makes. A word of a message can stand for millions of empty
+/// structs, and two characters of text for a large one. Objects count before they exist, also those that a later value replaces.
+/// </summary>
+/// <param name="bytesMax">The limit for bytes, and for steps. A step takes about as long as a byte of text.</param>
+internal sealed class CodecBudget(long bytesMax)
+{
+    public const string TextSubject = "the text of the message";
+    public const string MessageSubject = "the message";
+
+    /// <summary>The steps of printing a struct, even an empty one.</summary>
+    private const int StructSteps = 64;
+
+    private readonly long _bytesMax = Checked(bytesMax);
+    private long _steps;
+    private long _words;
+
+    public static long Checked(long bytesMax)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(bytesMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(bytesMax, Limits.CodecBytesMax);
+        return bytesMax;
+    }
+
+    public static SchemaException TooLong(string subject, long bytesMax) => new($"{subject} would be longer than {bytesMax} bytes");
+
+    /// <summary>The budget for reading text into a root.</summary>
+    public static CodecBudget ForReading(int textLength, StructSchema root, long bytesMax)
+    {
+        var budget = new CodecBudget(bytesMax);
+        if (textLength > bytesMax)
+        {
+            throw new SchemaException($"{TextSubject} is longer than {bytesMax} bytes");
+        }
+
+        budget.Words(1 + root.Size.TotalWords);
+        return budget;
+    }
+
+    public void Steps(long count)
+    {
+        if ((_steps += count) > _bytesMax)
+        {
+            throw new SchemaException($"the message has too many parts for the limit of {_bytesMax} bytes");
+        }
+    }
+
+    /// <summary>Counts the time for printing a struct. Absent fields take time too.</summary>
+    public void Print(int fields) => Steps(Math.Max(StructSteps, fields));
+
+    public DynamicStructBuilder InitStruct(DynamicStructBuilder target, FieldSchema field)
+    {
+        Words(field.IsGroup ? 0 : target.TypeOf(field).Struct.Size.TotalWords);
+        return target.InitStruct(field);
+    }
+
+    public DynamicListBuilder InitList(TypeSchema element, PointerBuilder target, int count)
+    {
+        if (element.Kind == TypeKind.Struct)
+        {
+            Structs(element.Struct.Size, count);
+        }
+        else
+        {
+            Elements(Wire.BitsOf(element.ElementSize), count);
+        }
+
+        return DynamicListBuilder.Init(element, target, count);
+    }
+
+    /// <summary>Counts a list of structs.</summary>
+    public void Structs(StructSize size, int count) => Words(1 + ((long)count * size.TotalWords));
+
+    /// <summary>Counts a text, and returns it.</summary>
+    public string Text(string text)
+    {
+        Elements(8, System.Text.Encoding.UTF8.GetByteCount(text) + 1L);
+        return text;
+    }
+
+    /// <summary>Counts data, or a text with its last zero, and returns it.</summary>
+    public byte[] Bytes(byte[] bytes, bool isText = false)
+    {
+        Elements(8, bytes.Length + (isText ? 1L : 0));
+        return bytes;
+    }
+
+    public void Words(long count)
+    {
+        if ((_words += count) * 8 > _bytesMax)
+        {
+            throw TooLong(MessageSubject, _bytesMax);
+        }
+    }
+
+    private void Elements(int bits, long count) =>
+        Words(
+            count <= Limits.ListElementsMax
+                ? Wire.WordsOfBits(count * bits)
+                : throw new SchemaException($"a list or text has more than {Limits.ListElementsMax} elements")
+        );
+}

@@ -1,0 +1,117 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using System.Text.Unicode;
+using Wetware.Core;
+
+namespace Wetware.Capnp.Dynamic;
+
+/// <summary>
+/// Collects the output for one message. Invariant: it never has more bytes than the limit. Its arrays together have about twice as many.
+/// </summary>
+/// <param name="bytesMax">The limit. A write beyond it throws <see cref="SchemaException"/>.</param>
+/// <param name="subject">What the bytes are, for the error.</param>
+internal sealed class LimitedOutput(long bytesMax, string subject = CodecBudget.TextSubject) : IBufferWriter<byte>
+{
+    /// <summary>Room after the limit, for writers that ask for more than they use.</summary>
+    private const int SpareBytes = 8 * 1024;
+
+    private readonly long _bytesMax = CodecBudget.Checked(bytesMax);
+    private byte[] _bytes = [];
+    private int _length;
+
+    public ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, _length);
+
+    public void Clear() => _length = 0;
+
+    /// <summary>Refuses now if this many further bytes do not fit.</summary>
+    public void Require(long bytes)
+    {
+        if (_length + bytes > _bytesMax)
+        {
+            throw CodecBudget.TooLong(subject, _bytesMax);
+        }
+    }
+
+    public void Advance(int count)
+    {
+        Invariant.Check(count >= 0 && count <= _bytes.Length - _length);
+        Require(count);
+        _length += count;
+    }
+
+    public Memory<byte> GetMemory(int sizeHint = 0)
+    {
+        Reserve(Math.Max(sizeHint, 1));
+        return _bytes.AsMemory(_length);
+    }
+
+    public Span<byte> GetSpan(int sizeHint = 0)
+    {
+        Reserve(Math.Max(sizeHint, 1));
+        return _bytes.AsSpan(_length);
+    }
+
+    public void Write(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Take(bytes.Length));
+
+    public void Write(string text) => Encoding.UTF8.GetBytes(text, Take(Encoding.UTF8.GetByteCount(text)));
+
+    /// <summary>Writes a number with the fewest digits that read back.</summary>
+    public void WriteNumber<T>(T number)
+        where T : IUtf8SpanFormattable
+    {
+        var fits = number.TryFormat(GetSpan(32), out var length, default, CultureInfo.InvariantCulture);
+        Invariant.Check(fits);
+        Advance(length);
+    }
+
+    /// <summary>Writes text, with U+FFFD in the place of what is not UTF-8.</summary>
+    public void WriteRepaired(ReadOnlySpan<byte> text)
+    {
+        if (Utf8.IsValid(text))
+        {
+            Write(text);
+            return;
+        }
+
+        while (!text.IsEmpty)
+        {
+            _ = Rune.DecodeFromUtf8(text, out var rune, out var length);
+            _ = rune.EncodeToUtf8(Take(rune.Utf8SequenceLength));
+            text = text[length..];
+        }
+    }
+
+    /// <summary>Begins a line with two spaces for each level.</summary>
+    public void WriteLineBreak(int depth)
+    {
+        var line = Take(1 + (2 * depth));
+        line.Fill((byte)' ');
+        line[0] = (byte)'\n';
+    }
+
+    /// <summary>Adds bytes, which the caller must fill.</summary>
+    public Span<byte> Take(long count)
+    {
+        Require(count);
+        Reserve((int)count);
+        _length += (int)count;
+        return _bytes.AsSpan(_length - (int)count, (int)count);
+    }
+
+    public override string ToString() => Encoding.UTF8.GetString(Written.Span);
+
+    private void Reserve(int count)
+    {
+        if (count <= _bytes.Length - _length)
+        {
+            return;
+        }
+
+        Require(count - SpareBytes);
+        var wanted = Math.Max(_length + (long)count, Math.Max(256, 2L * _bytes.Length));
+        var grown = GC.AllocateUninitializedArray<byte>((int)(wanted > _bytesMax / 2 ? _bytesMax + SpareBytes : wanted));
+        Written.CopyTo(grown);
+        _bytes = grown;
+    }
+}
