@@ -110,13 +110,13 @@ internal sealed class ServiceStack : IAsyncDisposable
         Queues = () => groups.Router.First.Proposer.ReadQueues(consensus.Queues);
         var queues = groups.Commands;
         Revocations = new RevocationBook(queues, groups.ReadAsync, _admission.Authorities, peer, _logger);
-        Copy = new AdmissionCopy(_admission, Revocations, _policy);
         var queueService = new QueuesService(groups.Router, groups.Homes, groups.ListAsync, _logger)
         {
             Alarms = () => consensus.Group.Alarms,
         };
         var book = new CrawlBook(new CrawlStore(groups.Router, new Outboxes(groups.Router, _logger)));
         Policies = new PolicyBook(queues, groups.ReadAsync);
+        Copy = new AdmissionCopy(_admission, Revocations, _policy, Policies, () => consensus.Group.Status.IsReady);
         _crawls = new CrawlRunner(
             book,
             () => consensus.Group.Changed,

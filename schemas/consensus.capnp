@@ -61,9 +61,9 @@ interface Consensus {
   places @13 (node :UInt64, history :UInt64) -> (places :List(Data));
   # Tells a member that an operator has removed where the groups are, so that it can delete its replicas. Empty for other nodes.
 
-  admission @14 (from :UInt32) -> (statements :List(Data), policy :Text, policyVersion :UInt64);
+  admission @14 (from :UInt32) -> (statements :List(Data), policy :Text, policyVersion :UInt64, knowsPolicy :Bool);
   # The next signed statements of the cluster's authority that this node has accepted, in its order, and the cluster's policy. Version
-  # zero means that the node knows no policy. A node asks before it joins and while it is behind, because its replica cannot tell it then.
+  # zero means that none was stored. A node asks before it joins and while it is behind, because its replica cannot tell it then.
 }
 
 struct Message {

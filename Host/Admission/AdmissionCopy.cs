@@ -13,7 +13,15 @@ namespace Wetware.Host.Admission;
 /// <param name="admission">Decides which nodes are believed.</param>
 /// <param name="book">Receives the statements of the authority.</param>
 /// <param name="policy">Receives the policy.</param>
-internal sealed class AdmissionCopy(ClusterAdmission admission, RevocationBook book, PolicyWatch policy)
+/// <param name="policies">The policy in this node's replica.</param>
+/// <param name="isReady">Returns whether that replica is up to date.</param>
+internal sealed class AdmissionCopy(
+    ClusterAdmission admission,
+    RevocationBook book,
+    PolicyWatch policy,
+    PolicyBook policies,
+    Func<bool> isReady
+)
 {
     /// <summary>The most statements in one answer. Each has a few hundred bytes.</summary>
     private const int PageMax = 256;
@@ -28,18 +36,20 @@ internal sealed class AdmissionCopy(ClusterAdmission admission, RevocationBook b
     public bool IsOpen => admission.IsOpen;
 
     /// <summary>Answers another node.</summary>
-    public void Write(uint from, Results.Builder results)
+    public async ValueTask AnswerAsync(CallContext<Protocol.Wire.Consensus.AdmissionParams.Reader, Results.Builder> call)
     {
-        var page = admission.Authorities.Statements.Skip((int)Math.Min(from, int.MaxValue)).Take(PageMax).ToArray();
+        var knowsPolicy = isReady();
+        var (text, version) = knowsPolicy ? await policies.ReadAsync(0, isLinear: false).ConfigureAwait(false) : default;
+        var page = admission.Authorities.Statements.Skip((int)Math.Min(call.Params.From, int.MaxValue)).Take(PageMax).ToArray();
+        var results = call.Results;
         var wire = results.InitStatements(page.Length);
         for (var i = 0; i < page.Length; i++)
         {
             wire.SetData(i, page[i].Span);
         }
 
-        var latest = policy.Latest;
-        results.SetPolicy(latest.Text);
-        results.PolicyVersion = latest.Version;
+        results.SetPolicy(text ?? "");
+        (results.PolicyVersion, results.KnowsPolicy) = (version, knowsPolicy);
     }
 
     /// <summary>Asks another node. It need not be admitted: its certificate may be from a successor that this node has missed.</summary>
@@ -91,7 +101,7 @@ internal sealed class AdmissionCopy(ClusterAdmission admission, RevocationBook b
             }
         }
 
-        if (isMember)
+        if (isMember && results.KnowsPolicy)
         {
             policy.Offer(new StoredPolicy(results.Policy.ToString(), results.PolicyVersion));
         }

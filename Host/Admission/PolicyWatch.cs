@@ -16,9 +16,10 @@ internal sealed class PolicyWatch
     private readonly string? _file;
     private readonly string[] _services;
     private readonly ILogger _logger;
+    private readonly Lock _gate = new();
     private FileStamp _stamp;
     private volatile StoredPolicy _stored = new("", 0);
-    private volatile StoredPolicy? _offered;
+    private StoredPolicy? _offered;
     private StoredPolicy? _tried;
     private string? _saved;
 
@@ -49,9 +50,6 @@ internal sealed class PolicyWatch
         }
     }
 
-    /// <summary>The newest policy of the cluster that this node has seen. Safe for concurrent use.</summary>
-    public StoredPolicy Latest => _offered is { } offered && offered.Version > _stored.Version ? offered : _stored;
-
     /// <summary>Adopts a changed policy. An invalid one is logged, and the last one stays.</summary>
     public async Task CheckAsync(PolicyBook book)
     {
@@ -59,12 +57,6 @@ internal sealed class PolicyWatch
         {
             CheckFile(_file);
             return;
-        }
-
-        if (_offered is { Version: > 0 })
-        {
-            // The replica may not answer for long.
-            AdoptLatest();
         }
 
         try
@@ -80,12 +72,32 @@ internal sealed class PolicyWatch
             return;
         }
 
-        AdoptLatest();
+        lock (_gate)
+        {
+            AdoptLatest();
+        }
+
+        // The policy applies even if the disk fails. Then the next check saves it.
+        if (_rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
+        {
+            _folder.SavePolicy(current);
+            _saved = current;
+        }
     }
 
-    /// <summary>Takes the policy that another node knows, if it is newer than that of the replica. Safe for concurrent use.</summary>
+    /// <summary>Adopts the policy that another node knows, if it is newer than that of the replica. Safe for concurrent use.</summary>
     /// <param name="policy">The policy; null to forget all offers.</param>
-    public void Offer(StoredPolicy? policy) => _offered = policy?.Version < _offered?.Version ? _offered : policy;
+    public void Offer(StoredPolicy? policy)
+    {
+        lock (_gate)
+        {
+            _offered = policy?.Version < _offered?.Version ? _offered : policy;
+            if (policy is not null && _file is null)
+            {
+                AdoptLatest();
+            }
+        }
+    }
 
     /// <summary>Reads a policy of the cluster.</summary>
     /// <returns>Null if it is empty: there is no policy.</returns>
@@ -94,7 +106,7 @@ internal sealed class PolicyWatch
 
     private void AdoptLatest()
     {
-        var latest = Latest;
+        var latest = _offered?.Version > _stored.Version ? _offered : _stored;
         if (latest.Version == 0)
         {
             _rules.AdoptIfUnknown();
@@ -105,13 +117,6 @@ internal sealed class PolicyWatch
         }
 
         _tried = latest;
-
-        // The policy applies even if the disk fails. Then the next check saves it.
-        if (_rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
-        {
-            _folder.SavePolicy(current);
-            _saved = current;
-        }
     }
 
     private void CheckFile(string file)

@@ -174,13 +174,13 @@ public static class Consensus
 
         /// <summary>
         /// The next signed statements of the cluster's authority that this node has accepted, in its order, and the cluster's policy. Version
-        /// zero means that the node knows no policy. A node asks before it joins and while it is behind, because its replica cannot tell it then.
+        /// zero means that none was stored. A node asks before it joins and while it is behind, because its replica cannot tell it then.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Consensus.AdmissionParams.Builder, global::Wetware.Protocol.Wire.Consensus.AdmissionResults.Reader, global::Wetware.Rpc.NoPipeline> AdmissionRequest() => new(Capability.NewRequest(TypeId, 14));
 
         /// <summary>
         /// The next signed statements of the cluster's authority that this node has accepted, in its order, and the cluster's policy. Version
-        /// zero means that the node knows no policy. A node asks before it joins and while it is behind, because its replica cannot tell it then.
+        /// zero means that none was stored. A node asks before it joins and while it is behind, because its replica cannot tell it then.
         /// </summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Consensus.AdmissionResults.Reader, global::Wetware.Rpc.NoPipeline> Admission(uint from, global::System.Threading.CancellationToken cancellationToken = default)
         {
@@ -270,7 +270,7 @@ public static class Consensus
 
         /// <summary>
         /// The next signed statements of the cluster's authority that this node has accepted, in its order, and the cluster's policy. Version
-        /// zero means that the node knows no policy. A node asks before it joins and while it is behind, because its replica cannot tell it then.
+        /// zero means that none was stored. A node asks before it joins and while it is behind, because its replica cannot tell it then.
         /// </summary>
         global::System.Threading.Tasks.ValueTask AdmissionAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.AdmissionParams.Reader, global::Wetware.Protocol.Wire.Consensus.AdmissionResults.Builder> call) => call.UnimplementedAsync();
 
@@ -2726,6 +2726,9 @@ public static class Consensus
             /// <summary>The field policyVersion.</summary>
             public ulong PolicyVersion => _raw.GetUInt64(0);
 
+            /// <summary>The field knowsPolicy.</summary>
+            public bool KnowsPolicy => _raw.GetBool(64);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -2785,14 +2788,21 @@ public static class Consensus
                 set => _raw.SetUInt64(0, value);
             }
 
+            /// <summary>The field knowsPolicy.</summary>
+            public bool KnowsPolicy
+            {
+                get => _raw.GetBool(64);
+                set => _raw.SetBool(64, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Consensus.AdmissionResults.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 2)));
         }
     }
 }

@@ -278,11 +278,8 @@ internal sealed class ConsensusServer(
     public ValueTask CopyAsync(CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call) =>
         groups.CopyAsync(peer, call);
 
-    public ValueTask AdmissionAsync(CallContext<Wire.Consensus.AdmissionParams.Reader, Wire.Consensus.AdmissionResults.Builder> call)
-    {
-        copy.Write(call.Params.From, call.Results);
-        return ValueTask.CompletedTask;
-    }
+    public ValueTask AdmissionAsync(CallContext<Wire.Consensus.AdmissionParams.Reader, Wire.Consensus.AdmissionResults.Builder> call) =>
+        copy.AnswerAsync(call);
 
     /// <summary>Whether a message counts. Nodes forward commands and transfers in other ways than by these messages.</summary>
     private bool IsHeard(GroupId group, in Message message) =>

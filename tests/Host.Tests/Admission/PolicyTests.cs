@@ -268,18 +268,43 @@ public sealed class PolicyTests : IDisposable
     }
 
     [Fact]
+    public async Task Listed_nodes_form_a_cluster_whose_policy_shuts_a_listed_client_out()
+    {
+        var (file, peer) = _cluster.Identity("client");
+        string[] listed = [_cluster.Identity("one").Peer.ToString(), _cluster.Identity("two").Peer.ToString(), peer.ToString()];
+        Array.ForEach(Directory.GetFiles(_cluster.Folder, "*.cert", SearchOption.AllDirectories), File.Delete);
+        var options = WetwareOptions.Default with { Allow = listed, DataFolder = Path.Combine(_cluster.Folder, "one") };
+        await using var one = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        options = options with { DataFolder = Path.Combine(_cluster.Folder, "two"), Join = [one.Addresses[0].ToString()] };
+        await using var two = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        await UntilReadyAsync(two);
+
+        await using var client = await ClosedCluster.ConnectAsync(two, file);
+        var closed = client.Closed;
+        await one.Session.Members.SetPolicyAsync($"[peer.{peer}]\n", Limit);
+        await closed.WaitAsync(TimeSpan.FromSeconds(60), Limit);
+        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(two, file));
+    }
+
+    [Fact]
     public async Task A_removed_node_that_still_runs_follows_the_policy()
     {
         await using var one = await _cluster.StartAsync("one");
         await using var two = await _cluster.StartAsync("two", one);
-        while ((await two.Session.StatusAsync(Limit))[0] is not { IsReady: true })
-        {
-            await Task.Delay(50, Limit);
-        }
-
+        await UntilReadyAsync(two);
         await one.Session.Members.RemoveAsync((await two.Session.StatusAsync(Limit))[0].Node, TimeSpan.FromSeconds(60), Limit);
         await one.Session.Members.SetPolicyAsync("[anyone]\nview = true\n", Limit);
         await UntilPolicyAsync(two);
+    }
+
+    private static async Task UntilReadyAsync(WetwareNode node)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Limit);
+        limit.CancelAfter(TimeSpan.FromSeconds(60));
+        while ((await node.Session.StatusAsync(limit.Token))[0] is not { IsReady: true })
+        {
+            await Task.Delay(50, limit.Token);
+        }
     }
 
     /// <summary>Waits until a client has logged in again with other rights.</summary>
