@@ -130,7 +130,7 @@ internal sealed class PolicyWatch
             Adopt(() =>
                 PolicyReader.ReadFile(file, _services) is { Text.Length: > 0 } policy
                     ? policy
-                    : throw new WetwareOptionsException($"policy {file} is empty; write '[anyone]' to grant nothing")
+                    : throw new WetwareOptionsException($"policy {file} is empty")
             );
         }
     }

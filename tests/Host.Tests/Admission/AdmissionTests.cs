@@ -169,9 +169,11 @@ public sealed class AdmissionTests : IDisposable
         await using var two = await _cluster.StartAsync("two", one);
         await using (await _cluster.StartAsync("three", one))
         {
-            while ((await one.Session.StatusAsync(Limit))[0].Voters.Length < 3)
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(Limit);
+            limit.CancelAfter(TimeSpan.FromSeconds(90));
+            while ((await one.Session.StatusAsync(limit.Token))[0].Voters.Length < 3)
             {
-                await Task.Delay(50, Limit);
+                await Task.Delay(50, limit.Token);
             }
         }
 
