@@ -11,7 +11,7 @@ namespace Wetware.Crawler;
 internal static class Frontier
 {
     /// <summary>The options of the queues for results and archives.</summary>
-    public static QueueOptions Output => new() { IsPacked = true };
+    public static QueueOptions Output => new() { IsPacked = true, IsCompressed = true };
 
     public static QueueOptions Options(CrawlRequest request, int partition = 0) =>
         new(
@@ -23,6 +23,7 @@ internal static class Frontier
         {
             Lanes = new LaneOptions((uint)request.Delay.TotalMilliseconds, request.HostPagesMax),
             IsPacked = true,
+            IsCompressed = true,
         };
 
     /// <summary>A partition's part of a total. The parts of all add up to it.</summary>

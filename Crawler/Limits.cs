@@ -46,12 +46,10 @@ public static class Limits
     internal const int ReferenceCharactersMax = 2 * UrlCharactersMax;
 
     /// <summary>
-    /// Code points of an international domain. A longer one is invalid: the DNS cannot hold it, and it is slow to encode.
+    /// Characters of a host and its port. Links to longer ones are ignored, because the DNS cannot hold them. An international domain
+    /// has the same limit before it is encoded, so that each accepted host is accepted again.
     /// </summary>
-    internal const int DomainCharactersMax = 255;
-
-    /// <summary>Characters of a host and its port. Links to longer ones are ignored, because the DNS cannot hold them.</summary>
-    internal const int AuthorityCharactersMax = DomainCharactersMax + 6;
+    internal const int AuthorityCharactersMax = 255 + 6;
 
     /// <summary>Links of a page that a crawl can ask for: four full sitemaps. A crawl that asks for more is refused.</summary>
     internal const int LinksMax = 200_000;

@@ -54,13 +54,13 @@ internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, Lane
         var (end, position) = (list.Taken, (uint)list.Position);
         foreach (var block in list.Blocks.Items)
         {
-            SnapshotReader.Require(block.End > end && backlog.Blocks.LengthOf(block.Number) > position, Damage);
+            SnapshotReader.Require(block.End > end && backlog.Blocks.LengthOf(block.Number) > 0, Damage);
             (end, position) = (block.End, 0);
         }
 
         var lane = number / Backlog.Priorities;
         var fits = lanes is null ? number == 0 && list.Taken == 0 : lane > 0 && lane <= lanes.All.Count;
-        SnapshotReader.Require(fits && position == 0 && end <= list.Added && list.Count > 0 && backlog.TryRestore(number, list), Damage);
+        SnapshotReader.Require(fits && position == 0 && list.Position >= 0 && end <= list.Added && list.Count > 0 && backlog.TryRestore(number, list), Damage);
         lanes?.All[lane - 1].Open += list.Count;
         lanes?.Pack(lane, list.Count);
     }

@@ -7,7 +7,7 @@ namespace Wetware.Queue;
 /// The blocks of a packed queue, which never change. Each is stored like a message, under the negative number of the queue. So files,
 /// compaction, digests, snapshots and repair treat it like any payload. Invariant: all replicas have the same blocks with the same numbers.
 /// </summary>
-internal sealed class BlockStore(int queue, MessageStore messages, PayloadStore payloads)
+internal sealed class BlockStore(int queue, MessageStore messages, PayloadStore payloads, BlockCodec? codec)
 {
     public OffsetIndex Index { get; } = new(messages, -queue);
 
@@ -22,6 +22,12 @@ internal sealed class BlockStore(int queue, MessageStore messages, PayloadStore 
         Place(Next, payloads.Add(-queue, Next, bytes, hasHeaders: false), (uint)StateHash.Of(bytes));
         return Next++;
     }
+
+    /// <summary>Adds a block with messages, for <see cref="ReadMessages"/>.</summary>
+    public uint AddMessages(ReadOnlySpan<byte> bytes) => Add(codec is null ? bytes : codec.Compress(bytes));
+
+    /// <inheritdoc cref="Read"/>
+    public ReadOnlySpan<byte> ReadMessages(uint number) => codec is null ? Read(number) : codec.Expand(Read(number));
 
     /// <summary>Adds a block whose bytes are stored already. Numbers must be ascending.</summary>
     public void Place(uint number, PayloadPlace place, uint hash)

@@ -171,7 +171,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         && options.DedupeMilliseconds <= QueueLimits.TimeToLiveMillisecondsMax
         && (options.Lanes is null || (account == 0 && options is { Dedupe: true, DedupeMilliseconds: 0, AttemptsMax: 0 }))
         && (!options.IsPacked || (account == 0 && options is { BytesMax: 0, MessagesMax: 0, RetentionMilliseconds: 0 }))
-        && (!options.IsPacked || options.Dedupe == options.Lanes.HasValue)
+        && (options.IsPacked ? options.Dedupe == options.Lanes.HasValue : !options.IsCompressed)
         && (options.Dedupe || options.DedupeMilliseconds == 0)
         && System.Text.Encoding.UTF8.GetByteCount(options.DeadLetters) <= QueueLimits.QueueNameBytesMax
         && (!options.DropsOldest || options.MessagesMax > 0 || options.BytesMax > 0);

@@ -8,10 +8,11 @@ internal static class LaneSnapshot
     public const int LaneBytesMin = 44 + (8 * QueueLimits.LaneCounters);
     private const byte WithLanes = 2;
     private const byte Packed = 4;
+    private const byte Compressed = 8;
 
     public static void SaveKind(ref SnapshotWriter writer, in QueueOptions options)
     {
-        var packed = options.IsPacked ? Packed : 0;
+        var packed = (options.IsPacked ? Packed : 0) | (options.IsCompressed ? Compressed : 0);
         if (options.Lanes is not { } lanes)
         {
             writer.Byte((byte)(packed | (options.Dedupe ? 1 : 0)));
@@ -23,12 +24,17 @@ internal static class LaneSnapshot
         writer.UInt64(lanes.AcceptedMax);
     }
 
-    public static (bool Dedupe, LaneOptions? Lanes, bool IsPacked) LoadKind(SnapshotReader reader)
+    public static QueueOptions LoadKind(SnapshotReader reader)
     {
         var flags = reader.Byte();
-        var kind = flags & ~Packed;
+        var kind = flags & ~(Packed | Compressed);
         SnapshotReader.Require(kind <= WithLanes, "the snapshot's queue options are unknown");
-        return (kind > 0, kind == WithLanes ? new LaneOptions(reader.UInt32(), reader.UInt64()) : null, flags != kind);
+        return new(Dedupe: kind > 0)
+        {
+            Lanes = kind == WithLanes ? new LaneOptions(reader.UInt32(), reader.UInt64()) : null,
+            IsPacked = (flags & Packed) != 0,
+            IsCompressed = (flags & Compressed) != 0,
+        };
     }
 
     public static void Save(ref SnapshotWriter writer, LaneRecord[]? lanes)

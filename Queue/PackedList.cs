@@ -47,7 +47,7 @@ internal struct PackedList
         Added++;
         if (Tail.Count >= blockBytes)
         {
-            Blocks.Add(new(store.Add(Tail.Items), Added));
+            Blocks.Add(new(store.AddMessages(Tail.Items), Added));
             Tail = default;
         }
     }
@@ -57,7 +57,8 @@ internal struct PackedList
     public byte[] Take(BlockStore store)
     {
         Invariant.Check(Count > 0);
-        var rest = Blocks.Count == 0 ? Tail.Items : store.Read(Blocks.Items[0].Number)[Position..];
+        var rest = Blocks.Count == 0 ? Tail.Items : store.ReadMessages(Blocks.Items[0].Number);
+        rest = rest[Math.Min(Position, rest.Length)..];
         var payload = Next(ref rest).ToArray();
         Taken++;
         if (Blocks.Count == 0)
@@ -90,7 +91,7 @@ internal struct PackedList
             (low, high) = Blocks.Items[middle].End <= index ? (middle + 1, high) : (low, middle);
         }
 
-        var rest = low == Blocks.Count ? Tail.Items : store.Read(Blocks.Items[low].Number);
+        var rest = low == Blocks.Count ? Tail.Items : store.ReadMessages(Blocks.Items[low].Number);
         for (var at = low == 0 ? 0 : Blocks.Items[low - 1].End; at < index; at++)
         {
             Next(ref rest);

@@ -36,9 +36,8 @@ internal sealed class QueueHead(LiveQueue queue)
             name.Length > 0 && state.Queues.Find(name) is null,
             "the snapshot contains a queue without a name or with a duplicate one"
         );
-        var (dedupe, lanes, isPacked) = LaneSnapshot.LoadKind(reader);
-        var (attemptsMax, flags) = (reader.UInt32(), 0);
-        var options = new QueueOptions(dedupe, reader.UInt64(), attemptsMax, reader.UInt64()) { Lanes = lanes, IsPacked = isPacked };
+        var (options, flags) = (LaneSnapshot.LoadKind(reader), 0);
+        options = options with { AttemptsMax = reader.UInt32(), AcceptedMax = reader.UInt64(), MessagesMax = reader.UInt64() };
         if (format >= 5)
         {
             (options, flags) = (options with { BytesMax = reader.UInt64() }, reader.Byte());

@@ -15,6 +15,7 @@ internal sealed partial class QueueState
     private readonly List<LiveQueue> _dirty = [];
     private readonly List<LiveQueue> _withLanes = [];
     private readonly List<LaneSet> _lanes = [];
+    private readonly BlockCodec _codec = new();
     private byte[] _scratch = [];
     private ulong _queueHash;
     private long _dedupeKeys;
@@ -136,7 +137,7 @@ internal sealed partial class QueueState
         Invariant.Check(Queues.Find(name) is null);
         var queue = new LiveQueue(number, name.ToArray(), options, account, Messages)
         {
-            Backlog = options.IsPacked ? new Backlog(new BlockStore(number, Messages, Payloads)) : null,
+            Backlog = options.IsPacked ? new Backlog(new BlockStore(number, Messages, Payloads, options.IsCompressed ? _codec : null)) : null,
         };
         if (options.Lanes is { } lanes)
         {

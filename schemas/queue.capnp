@@ -115,6 +115,9 @@ struct Retention {
   isPacked @6 :Bool;
   # Keys and waiting messages are in blocks on disk (decision 0512). Only the cluster itself can create such a queue. Its messages have no
   # headers, delay or expiry. Without lanes, they can only be scanned. A purge of all messages removes the keys too.
+
+  isCompressed @7 :Bool;
+  # The blocks with the messages of a packed queue are compressed (decision 0514).
 }
 
 struct LaneOptions {

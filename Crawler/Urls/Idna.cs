@@ -19,7 +19,7 @@ internal static class Idna
     public static string? ToAscii(string domain)
     {
         var mapped = domain.EnumerateRunes().SelectMany(rune => Mappings.GetValueOrDefault(rune.Value) ?? [rune.Value]).ToList();
-        if (mapped.Count > Limits.DomainCharactersMax)
+        if (mapped.Count > Limits.AuthorityCharactersMax)
         {
             return null;
         }

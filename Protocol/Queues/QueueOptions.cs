@@ -46,4 +46,7 @@ public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMa
 
     /// <summary>Whether keys and waiting messages are in blocks on disk: <c>isPacked</c> in <c>queue.capnp</c>.</summary>
     internal bool IsPacked { get; init; }
+
+    /// <summary>Whether the blocks with messages are compressed. Those of earlier crawls are not.</summary>
+    internal bool IsCompressed { get; init; }
 }

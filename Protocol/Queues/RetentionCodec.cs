@@ -18,7 +18,7 @@ internal static class RetentionCodec
     {
         wire.BytesMax = options.BytesMax;
         wire.DropsOldest = options.DropsOldest;
-        wire.IsPacked = options.IsPacked;
+        (wire.IsPacked, wire.IsCompressed) = (options.IsPacked, options.IsCompressed);
         wire.Milliseconds = options.RetentionMilliseconds;
         wire.DedupeMilliseconds = options.DedupeMilliseconds;
         wire.SetDeadLetters(options.DeadLetters);
@@ -38,6 +38,7 @@ internal static class RetentionCodec
             BytesMax = wire.BytesMax,
             DropsOldest = wire.DropsOldest,
             IsPacked = wire.IsPacked,
+            IsCompressed = wire.IsCompressed,
             RetentionMilliseconds = wire.Milliseconds,
             DedupeMilliseconds = wire.DedupeMilliseconds,
             DeadLetters = wire.DeadLetters.ToString(),

@@ -20,8 +20,8 @@ public sealed class PackedQueueTests
     {
         foreach (var replica in All)
         {
-            replica.Queue("urls", new(Dedupe: true) { Lanes = new(0, 0), IsPacked = replica != _model });
-            replica.Queue("results", new() { IsPacked = replica != _model });
+            replica.Queue("urls", new(Dedupe: true) { Lanes = new(0, 0), IsPacked = replica != _model, IsCompressed = replica != _model });
+            replica.Queue("results", new() { IsPacked = replica != _model, IsCompressed = replica != _model });
         }
     }
 
@@ -72,7 +72,7 @@ public sealed class PackedQueueTests
     public void Keys_with_the_same_bucket_and_tag_are_told_apart()
     {
         using var payloads = new PayloadStore(MemoryPayloadFiles.Tiny);
-        var keys = new StoredKeys(new BlockStore(1, new MessageStore(), payloads));
+        var keys = new StoredKeys(new BlockStore(1, new MessageStore(), payloads, codec: null));
         var all = Enumerable.Range(1, 2500).Select(static i => (UInt128)i << 32).ToList();
         all[..2200].ForEach(keys.Add);
         Assert.Equal(all[..2200], all.Where(keys.Contains));
@@ -84,7 +84,7 @@ public sealed class PackedQueueTests
         for (var i = 0; i < count; i++)
         {
             var (key, payload) = (_random.Below(8000), new byte[_random.Between(0, _random.Chance(0.01) ? 10_000 : 100)]);
-            _random.Fill(payload);
+            _random.Fill(payload.AsSpan(0, _random.Between(0, payload.Length)));
             links[i] = QueueOperation.Enqueue(s_urls, BitConverter.GetBytes(key), payload) with
             {
                 Group = key % 7,

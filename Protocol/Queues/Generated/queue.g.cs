@@ -870,6 +870,9 @@ internal static class Retention
         /// </summary>
         public bool IsPacked => _raw.GetBool(65);
 
+        /// <summary>The blocks with the messages of a packed queue are compressed (decision 0514).</summary>
+        public bool IsCompressed => _raw.GetBool(66);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -958,6 +961,13 @@ internal static class Retention
         {
             get => _raw.GetBool(65);
             set => _raw.SetBool(65, value);
+        }
+
+        /// <summary>The blocks with the messages of a packed queue are compressed (decision 0514).</summary>
+        public bool IsCompressed
+        {
+            get => _raw.GetBool(66);
+            set => _raw.SetBool(66, value);
         }
 
         /// <summary>A reader of the current content.</summary>
