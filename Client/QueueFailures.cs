@@ -133,7 +133,7 @@ internal static class QueueFailures
             QueueStatus.AccountFull => new(
                 FailureReason.Exhausted,
                 $"no room for '{queue}': this client has created as many queues ({QueueLimits.AccountQueuesMax}) or keys "
-                    + $"({QueueLimits.AccountKeysMax}, with {QueueLimits.AccountKeyBytesMax >> 20} MiB) as one client can; delete some"
+                    + $"({QueueLimits.AccountKeysMax}, with {QueueLimits.AccountKeyBytesMax >> 30} GiB) as one client can; delete some"
             ),
             QueueStatus.LeaseLost => new(
                 FailureReason.Conflict,
@@ -144,7 +144,7 @@ internal static class QueueFailures
                 FailureReason.Exhausted,
                 $"no room for '{queue}': all queues together are full ({QueueLimits.MessagesMax} messages or "
                     + $"{QueueLimits.PayloadBytesTotalMax >> 30} GiB), or all keys ({QueueLimits.KeyValuesMax} or "
-                    + $"{QueueLimits.KeyValueBytesTotalMax >> 20} MiB in memory); delete some"
+                    + $"{QueueLimits.KeyValueBytesTotalMax >> 30} GiB without large values); delete some"
             ),
             QueueStatus.QueueMessagesFull => Full(queue, "messages", nameof(QueueOptions.MessagesMax), options.MessagesMax),
             QueueStatus.QueueBytesFull => Full(queue, "bytes", nameof(QueueOptions.BytesMax), options.BytesMax),

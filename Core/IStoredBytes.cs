@@ -10,6 +10,9 @@ public interface IStoredBytes : IDisposable
     /// <exception cref="IOException">They cannot be read, or are damaged.</exception>
     void Read(long position, Span<byte> destination);
 
+    /// <summary>Reads like <see cref="Read"/> if that needs no disk. Returns whether it has filled the destination.</summary>
+    bool TryReadCached(long position, Span<byte> destination) => false;
+
     /// <summary>Opens the part that starts at a position, if an <see cref="IPartWriter"/> has stored it on its own.</summary>
     /// <returns>The part, which stays until the caller disposes of it; null if no part starts there.</returns>
     IStoredBytes? OpenPart(long position) => null;

@@ -14,7 +14,7 @@ internal sealed class Backlog(BlockStore blocks)
 
     public BlockStore Blocks { get; } = blocks;
 
-    public StoredKeys Keys { get; private set; } = new(blocks);
+    public KeySet Keys { get; private set; } = new(blocks, Limits.RecentKeysMax);
 
     /// <summary>The lists, by the number of the lane times <see cref="Priorities"/>, plus the priority. Without lanes, only 0.</summary>
     public Dictionary<int, PackedList> Lists { get; private set; } = [];
@@ -100,7 +100,7 @@ internal sealed class Backlog(BlockStore blocks)
     }
 
     /// <summary>Forgets all messages and keys at once. Their blocks stay until they are purged.</summary>
-    public void Clear() => (Keys, Lists, Count, Bytes, TailBytes) = (new(Blocks), [], 0, 0, 0);
+    public void Clear() => (Keys, Lists, Count, Bytes, TailBytes) = (new(Blocks, Limits.RecentKeysMax), [], 0, 0, 0);
 
     /// <summary>Adds a list from a snapshot. Returns false if its number is taken.</summary>
     public bool TryRestore(int number, in PackedList list)

@@ -31,13 +31,13 @@ internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, Lane
             LoadList();
         }
 
-        backlog.Keys.Buckets.Clear();
-        for (var left = reader.Count(int.MaxValue, FrozenBacklog.BucketBytesMin); left > 0; left--)
+        var buckets = reader.Count(int.MaxValue, FrozenBacklog.BucketBytesMin);
+        for (var i = 0; i < buckets; i++)
         {
-            LoadBucket();
+            backlog.Keys.Restore(i, LoadBucket());
         }
 
-        SnapshotReader.Require(backlog.Keys.Buckets.Count == (backlog.Keys.Count / Limits.BucketKeys) + 1, Damage);
+        SnapshotReader.Require(buckets == (backlog.Keys.Count / Limits.BucketKeys) + 1, Damage);
     }
 
     private void LoadList()
@@ -65,7 +65,7 @@ internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, Lane
         lanes?.Pack(lane, list.Count);
     }
 
-    private void LoadBucket()
+    private KeyBucket LoadBucket()
     {
         var bucket = new KeyBucket
         {
@@ -79,8 +79,7 @@ internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, Lane
             SnapshotReader.Require(backlog.Blocks.LengthOf(block) == Limits.BlockKeys * Unsafe.SizeOf<UInt128>(), Damage);
         }
 
-        backlog.Keys.Buckets.Add(bucket);
-        backlog.Keys.Count += bucket.Tags.Count + bucket.Newest.Count;
+        return bucket;
     }
 
     private AppendList<T> Read<T>()

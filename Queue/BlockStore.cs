@@ -7,7 +7,7 @@ namespace Wetware.Queue;
 /// The blocks of a packed queue, which never change. Each is stored like a message, under the negative number of the queue. So files,
 /// compaction, digests, snapshots and repair treat it like any payload. Invariant: all replicas have the same blocks with the same numbers.
 /// </summary>
-internal sealed class BlockStore(int queue, MessageStore messages, PayloadStore payloads, BlockCodec? codec)
+internal sealed class BlockStore(int queue, MessageStore messages, PayloadStore payloads, BlockCodec? codec) : IBlocks
 {
     public OffsetIndex Index { get; } = new(messages, -queue);
 
@@ -43,8 +43,6 @@ internal sealed class BlockStore(int queue, MessageStore messages, PayloadStore 
     /// <summary>The bytes of a block; 0 if there is none with this number.</summary>
     public int LengthOf(uint number) => Index.Find(number) is not 0 and var slot ? messages.Read(slot).Payload.Length : 0;
 
-    /// <summary>A block. Valid until the next payload is read, added or freed.</summary>
-    /// <exception cref="IOException">It cannot be read from the disk.</exception>
     public ReadOnlySpan<byte> Read(uint number) => payloads.ReadAlone(messages.Read(SlotOf(number)), -queue, number);
 
     public void Free(uint number) => Remove(SlotOf(number));

@@ -142,7 +142,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
                 Refuse(queue.IsServing ? QueueStatus.QueueDiffers : QueueStatus.QueueMoving);
             }
         }
-        else if (state.Keys.Find([.. QueueLimits.HomeKeys, .. name]) != 0)
+        else if (state.Keys.Find([.. QueueLimits.HomeKeys, .. name]).Exists)
         {
             Refuse(QueueStatus.QueueElsewhere);
         }

@@ -75,15 +75,15 @@ internal static class Compaction
 
     private static bool ReadValue(QueueState state, Chunk chunk, int start, bool isMoved)
     {
-        if (state.Keys.Large.OwnerOf(chunk.Number, start) is not (> 0 and var slot))
+        if (state.Keys.OwnerOf(chunk.Number, start) is not { Exists: true } entry)
         {
             return false;
         }
 
-        var value = state.Keys.ValueOf(slot);
+        var value = state.Keys.ValueOf(entry);
         if (isMoved)
         {
-            state.Keys.Move(slot, value);
+            state.Keys.Move(entry, value);
         }
 
         return true;

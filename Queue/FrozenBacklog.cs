@@ -10,10 +10,11 @@ internal sealed class FrozenBacklog(Backlog backlog)
 
     public readonly uint BlockCount = (uint)backlog.Blocks.Count;
 
+    public readonly FrozenKeys Keys = new(backlog.Keys);
+
     private readonly uint _nextBlock = backlog.Blocks.Next;
     private readonly ulong[] _counters = [backlog.Bytes, backlog.KeysAccepted, backlog.History];
     private readonly KeyValuePair<int, PackedList>[] _lists = [.. backlog.Lists];
-    private readonly KeyBucket[] _buckets = [.. backlog.Keys.Buckets];
 
     /// <summary>About how many bytes <see cref="Save"/> would write. A key takes its tag, and a share of the newest keys.</summary>
     public static long Measure(Backlog backlog) =>
@@ -39,8 +40,8 @@ internal sealed class FrozenBacklog(Backlog backlog)
             writer.Bytes(list.Tail.Items);
         }
 
-        writer.UInt32((uint)_buckets.Length);
-        foreach (var bucket in _buckets)
+        writer.UInt32((uint)Keys.BucketCount);
+        foreach (var bucket in Keys.Buckets)
         {
             writer.Bytes(MemoryMarshal.AsBytes(bucket.Blocks.Items));
             writer.Bytes(MemoryMarshal.AsBytes(bucket.Tags.Items));

@@ -1,14 +1,17 @@
 namespace Wetware.Queue;
 
-/// <summary>A copy of some keys that any thread can read until it is released.</summary>
+/// <summary>A copy of a set of keys that any thread can read until it is released.</summary>
 /// <param name="keys">The keys.</param>
 internal sealed class FrozenKeys(KeySet keys)
 {
     /// <summary>The number of keys.</summary>
     public readonly uint Count = (uint)keys.Count;
 
-    /// <summary>The keys in any order, with zeros between them.</summary>
-    public readonly PagedArray<UInt128>[] All = keys.Freeze();
+    public readonly int BucketCount = keys.BucketCount;
+
+    private readonly PagedArray<KeyBucket> _buckets = keys.Freeze();
+
+    public IEnumerable<KeyBucket> Buckets => Enumerable.Range(0, BucketCount).Select(i => i < _buckets.Length ? _buckets[i] : default);
 
     /// <summary>Ends the use of this copy.</summary>
     public void Release() => keys.Release();

@@ -19,6 +19,7 @@ internal sealed class FrozenQueue(LiveQueue queue)
     /// <summary>Ends the use of this copy.</summary>
     public void Release()
     {
+        Backlog?.Keys.Release();
         foreach (var keys in Keys)
         {
             keys.Release();

@@ -4,32 +4,41 @@ namespace Wetware.Queue;
 /// <param name="Clock">The replicated clock.</param>
 /// <param name="LastNumber">The last number that a queue got.</param>
 /// <param name="Queues">The queues in the order of their numbers.</param>
-/// <param name="Messages">The messages, in pages by their numbers.</param>
+/// <param name="Messages">The pages of messages in memory, by their numbers.</param>
+/// <param name="ColdPages">The other pages.</param>
 /// <param name="Revision">The revision of the last change of a key.</param>
 /// <param name="KeyCount">The number of keys with values.</param>
-/// <param name="Keys">The slots of keys. Those without a revision are free.</param>
-/// <param name="KeyBytes">The keys and their small values.</param>
+/// <param name="Leaves">The keys and their small values.</param>
+/// <param name="Cold">What the indexes have on disk.</param>
 /// <param name="Payloads">The payloads of the messages, and the large values.</param>
 internal sealed record FrozenState(
     ulong Clock,
     int LastNumber,
     FrozenQueue[] Queues,
     PagedArray<MessagePage?> Messages,
+    PagedArray<ColdPage> ColdPages,
     ulong Revision,
     int KeyCount,
-    PagedArray<KeyRecord> Keys,
-    Arena KeyBytes,
+    PagedArray<KeyLeaf> Leaves,
+    ColdStore.Frozen Cold,
     FrozenPayloads Payloads
 )
 {
-    /// <summary>The pages by the number of their queue, in the order of their offsets. Blocks have the negative number.</summary>
-    public ILookup<int, MessagePage> Pages =>
+    /// <summary>The leaves that have keys, in their order.</summary>
+    public int[] LeafNumbers =>
+        field ??= [
+            .. Enumerable
+                .Range(0, Leaves.Length)
+                .Where(number => Leaves[number].Used > 0)
+                .OrderBy(number => Leaves[number].First, Comparer<byte[]>.Create(static (a, b) => a.AsSpan().SequenceCompareTo(b))),
+        ];
+
+    private ILookup<int, int> PageNumbers =>
         field ??= Enumerable
             .Range(0, Messages.Length)
-            .Select(number => Messages[number])
-            .OfType<MessagePage>()
-            .OrderBy(static page => page.First)
-            .ToLookup(static page => page.Queue);
+            .Where(number => Messages[number] is not null || (number < ColdPages.Length && ColdPages[number].Block != 0))
+            .OrderBy(number => Messages[number]?.First ?? ColdPages[number].First)
+            .ToLookup(number => Messages[number]?.Queue ?? ColdPages[number].Queue);
 
     /// <summary>Copies a state. There can be one copy at a time.</summary>
     public static FrozenState Of(QueueState state)
@@ -40,20 +49,45 @@ internal sealed record FrozenState(
             state.Queues.LastNumber,
             [.. state.Queues.All.Select(queue => new FrozenQueue(queue))],
             pages,
+            state.Messages.Cache.Freeze(),
             state.Keys.Revision,
             state.Keys.Count,
-            state.Keys.Freeze(),
-            state.KeyBytes.Freeze(),
+            state.Keys.Leaves.Freeze(),
+            state.Cold.Freeze(),
             state.Payloads.Freeze()
         );
     }
+
+    /// <summary>The pages of a queue in the order of their offsets, each valid until the next. Blocks have the negative number.</summary>
+    /// <exception cref="IOException">One cannot be read from the disk.</exception>
+    public IEnumerable<MessagePage> PagesOf(int queue)
+    {
+        MessagePage? loaded = null;
+        foreach (var number in PageNumbers[queue])
+        {
+            if (Messages[number] is null)
+            {
+                loaded = loaded is { IsWhole: true } ? loaded : new();
+                loaded.Clear();
+                loaded.Load(ColdPages[number], Cold.Read(ColdPages[number].Block), epoch: 0);
+            }
+
+            yield return Messages[number] ?? loaded!;
+        }
+    }
+
+    /// <summary>The first key of a leaf. Valid until the next leaf or page is read.</summary>
+    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    public KeyEntry Read(int leaf) =>
+        new(Leaves[leaf].Bytes is { } bytes ? bytes.AsSpan(0, Leaves[leaf].Used) : Cold.Read(Leaves[leaf].Block));
 
     /// <summary>Ends the use of this copy.</summary>
     public void Release(QueueState state)
     {
         state.Messages.Release();
-        state.Keys.Release();
-        state.KeyBytes.Release();
+        state.Messages.Cache.Release();
+        state.Keys.Leaves.Release();
+        state.Cold.Release();
         state.Payloads.Release();
         foreach (var queue in Queues)
         {

@@ -4,7 +4,7 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>
-/// Some keys of <see cref="StoredKeys"/>. The newest are in memory. The others are in blocks, and 16 bits of each stay in memory as its
+/// Some keys of <see cref="KeySet"/>. The newest are in memory. The others are in blocks, and 16 bits of each stay in memory as its
 /// tag. A copy of this struct is a frozen copy. Invariant: tag i belongs to key i of the blocks.
 /// </summary>
 internal struct KeyBucket
@@ -15,7 +15,7 @@ internal struct KeyBucket
 
     /// <summary>Reads only the blocks with a matching tag. The whole key decides.</summary>
     /// <exception cref="IOException">A block cannot be read from the disk.</exception>
-    public readonly bool Contains(UInt128 key, BlockStore store)
+    public readonly bool Contains(UInt128 key, IBlocks store)
     {
         for (var block = 0; Tags.Items[(block * Limits.BlockKeys)..].IndexOf(TagOf(key)) is >= 0 and var found; block++)
         {
@@ -29,7 +29,7 @@ internal struct KeyBucket
         return Newest.Items.Contains(key);
     }
 
-    public void Add(ReadOnlySpan<UInt128> keys, BlockStore store)
+    public void Add(ReadOnlySpan<UInt128> keys, IBlocks store)
     {
         if (Newest.Count > 0)
         {
@@ -58,20 +58,27 @@ internal struct KeyBucket
         Invariant.Check(Tags.Count == Blocks.Count * Limits.BlockKeys);
     }
 
-    /// <summary>Removes all keys, and returns them.</summary>
+    /// <summary>Returns all keys.</summary>
     /// <exception cref="IOException">A block cannot be read from the disk.</exception>
-    public UInt128[] TakeAll(BlockStore store)
+    public readonly UInt128[] ReadAll(IBlocks store)
     {
         var keys = new UInt128[Tags.Count + Newest.Count];
         for (var i = 0; i < Blocks.Count; i++)
         {
             store.Read(Blocks.Items[i]).CopyTo(MemoryMarshal.AsBytes(keys.AsSpan(i * Limits.BlockKeys)));
-            store.Free(Blocks.Items[i]);
         }
 
         Newest.Items.CopyTo(keys.AsSpan(Tags.Count));
-        this = default;
         return keys;
+    }
+
+    /// <summary>Frees its blocks.</summary>
+    public readonly void Free(IBlocks store)
+    {
+        foreach (var block in Blocks.Items)
+        {
+            store.Free(block);
+        }
     }
 
     private static ushort TagOf(UInt128 key) => (ushort)(key >> 112);

@@ -5,12 +5,13 @@ namespace Wetware.Queue;
 
 /// <summary>The operations of transactions on keys. Like those on queues, they are checked first and performed in a second pass.</summary>
 /// <param name="state">The state.</param>
-internal sealed class KeyOperations(QueueState state)
+/// <param name="share">What one account can create.</param>
+internal sealed class KeyOperations(QueueState state, KeyLimits share)
 {
     private int _added;
     private uint _account;
 
-    /// <summary>The bytes that the checked operations add to memory.</summary>
+    /// <summary>The bytes that the checked operations add to the leaves.</summary>
     public long BytesAdded { get; private set; }
 
     /// <summary>The bytes that they add to the payloads.</summary>
@@ -26,8 +27,7 @@ internal sealed class KeyOperations(QueueState state)
             return QueueStatus.Malformed;
         }
 
-        var slot = state.Keys.Find(key);
-        return (slot == 0 ? 0 : state.Keys[slot].Revision) == revision ? QueueStatus.Ok : QueueStatus.KeyChanged;
+        return state.Keys.Find(key).Revision == revision ? QueueStatus.Ok : QueueStatus.KeyChanged;
     }
 
     public QueueStatus CheckPut(ReadOnlySpan<byte> key, int valueLength, ulong timeToLive)
@@ -37,8 +37,8 @@ internal sealed class KeyOperations(QueueState state)
             return QueueStatus.Malformed;
         }
 
-        var slot = state.Keys.Find(key);
-        if (slot == 0)
+        var old = state.Keys.Find(key);
+        if (!old.Exists)
         {
             _added++;
             if (state.Keys.Count + _added > QueueLimits.KeyValuesMax)
@@ -46,7 +46,7 @@ internal sealed class KeyOperations(QueueState state)
                 return QueueStatus.Full;
             }
 
-            if (_account != 0 && state.Keys.CountOf(_account) + _added > QueueLimits.AccountKeysMax)
+            if (_account != 0 && state.Keys.CountOf(_account) + _added > share.Count)
             {
                 return QueueStatus.AccountFull;
             }
@@ -56,8 +56,8 @@ internal sealed class KeyOperations(QueueState state)
         var large = LargeValues.Takes(key, valueLength) ? valueLength : 0;
         BytesAdded += key.Length + valueLength - large;
         LargeBytesAdded += large;
-        var owner = slot == 0 ? _account : state.Keys[slot].Account;
-        return owner != 0 && state.Keys.BytesOf(owner) + BytesAdded > QueueLimits.AccountKeyBytesMax
+        var owner = old.Exists ? old.Record.Account : _account;
+        return owner != 0 && state.Keys.BytesOf(owner) + BytesAdded > share.Bytes
             ? QueueStatus.AccountFull
             : QueueStatus.Ok;
     }

@@ -18,49 +18,39 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
 
     public void Get(ReadOnlySpan<byte> key)
     {
-        var slot = key.Length > QueueLimits.KeyNameBytesMax ? 0 : state.Keys.Find(key);
-        Write(slot == 0 ? [] : [slot], isLast: true);
+        var entry = state.Keys.Find(key);
+        var list = Begin(entry.Exists ? 1 : 0, isLast: true);
+        if (entry.Exists)
+        {
+            Write(list[0], entry);
+        }
     }
 
     public void List(Wire.Query.List.Reader query)
     {
-        var prefix = query.Prefix.Span;
-        var after = query.After.Span;
-        if (prefix.Length > QueueLimits.KeyNameBytesMax || after.Length > QueueLimits.KeyNameBytesMax)
+        if (query.Prefix.Span.Length > QueueLimits.KeyNameBytesMax || query.After.Span.Length > QueueLimits.KeyNameBytesMax)
         {
             answer.Status = Wire.Status.Malformed;
             return;
         }
 
-        var isAfter = after.SequenceCompareTo(prefix) >= 0 && !after.IsEmpty;
-        var bytesMax = BytesMax(query.Bytes);
-        var (found, bytes, reads, isLast) = (new List<int>(), 0L, 0, true);
-        foreach (var slot in state.Keys.From(isAfter ? after : prefix, isAfter))
+        var (count, bytes, reads, isLast) = (0, 0L, 0, true);
+        for (var entry = First(query); entry.Exists; entry = Listed(state.Keys.Next(), query), count++)
         {
-            ref readonly var record = ref state.Keys[slot];
-            var key = state.KeyBytes.Read(record.Key);
-            if (!key.StartsWith(prefix))
-            {
-                break;
-            }
-
-            if (key.StartsWith(QueueLimits.ReservedNames) != query.Reserved)
-            {
-                continue;
-            }
-
-            bytes += record.Key.Length + record.ValueLength;
-            reads += state.Keys.Large.IsOnDisk(record) ? 1 : 0;
-            if (found.Count > 0 && (bytes > bytesMax || reads > ReadsMax || found.Count == PassedMax))
+            bytes += entry.Key.Length + entry.Record.ValueLength;
+            reads += state.Keys.Large.IsOnDisk(entry.Record) ? 1 : 0;
+            if (count > 0 && (bytes > BytesMax(query.Bytes) || reads > ReadsMax || count == PassedMax))
             {
                 isLast = false;
                 break;
             }
-
-            found.Add(slot);
         }
 
-        Write(found, isLast);
+        var list = Begin(count, isLast);
+        for (var i = 0; i < count; i++)
+        {
+            Write(list[i], i == 0 ? First(query) : Listed(state.Keys.Next(), query));
+        }
     }
 
     public void Changes(Wire.Query.Changes.Reader query)
@@ -105,18 +95,40 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
 
     private static long BytesMax(uint asked) => asked is 0 or > QueueLimits.ScanBytesMax ? QueueLimits.ScanBytesMax : asked;
 
-    private void Write(List<int> slots, bool isLast)
+    private KeyEntry First(Wire.Query.List.Reader query)
+    {
+        var after = query.After.Span;
+        var entry = state.Keys.From(after.SequenceCompareTo(query.Prefix.Span) > 0 ? after : query.Prefix.Span);
+        return Listed(entry.Exists && entry.Key.SequenceEqual(after) ? state.Keys.Next() : entry, query);
+    }
+
+    /// <summary>The first key of the list from a key on. A list has either the reserved keys or the others.</summary>
+    private KeyEntry Listed(KeyEntry entry, Wire.Query.List.Reader query)
+    {
+        var reserved = QueueLimits.ReservedNames;
+        if (entry.Exists && !query.Reserved && entry.Key.StartsWith(reserved))
+        {
+            entry = state.Keys.From([.. reserved[..^1], (byte)(reserved[^1] + 1)]);
+        }
+        else if (entry.Exists && query.Reserved && entry.Key.SequenceCompareTo(reserved) < 0)
+        {
+            entry = state.Keys.From(reserved);
+        }
+
+        return entry.Exists && entry.Key.StartsWith(query.Prefix.Span) && entry.Key.StartsWith(reserved) == query.Reserved ? entry : default;
+    }
+
+    private Capnp.StructListBuilder<Wire.KeyValue.Builder> Begin(int count, bool isLast)
     {
         var keys = answer.InitKeys();
         (keys.Revision, keys.IsLast) = (state.Keys.Revision, isLast);
-        var list = keys.InitList(slots.Count);
-        for (var i = 0; i < slots.Count; i++)
-        {
-            ref readonly var record = ref state.Keys[slots[i]];
-            var wire = list[i];
-            wire.SetKey(state.KeyBytes.Read(record.Key));
-            wire.SetValue(state.Keys.ValueOf(slots[i]));
-            (wire.Revision, wire.Expires) = (record.Revision, record.Expires);
-        }
+        return keys.InitList(count);
+    }
+
+    private void Write(Wire.KeyValue.Builder wire, KeyEntry entry)
+    {
+        wire.SetKey(entry.Key);
+        wire.SetValue(state.Keys.ValueOf(entry));
+        (wire.Revision, wire.Expires) = (entry.Revision, entry.Record.Expires);
     }
 }

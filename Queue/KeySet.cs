@@ -1,138 +1,155 @@
+using System.Numerics;
 using System.Security.Cryptography;
 using Wetware.Core;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
 
 /// <summary>
-/// The keys that a queue has accepted. Each is stored as the first 128 bits of its SHA-256, for which no collision can be constructed, so
-/// only keys that were accepted before are rejected. Keys are never removed. A large set has many hash tables with linear probing, which
-/// grow one at a time by a quarter. So a key takes 20 to 25 bytes, and no command waits for all keys to move.
+/// An exact set of keys on disk, by linear hashing (Litwin, 1980): one bucket after another is split, so their average size stays the same.
+/// At any size, a known key takes about one read, and one of fifty new keys takes one. Each key is stored as the first 128 bits of its
+/// SHA-256, for which no collision can be constructed. Invariant: equal sets have the same keys in each bucket.
 /// </summary>
-internal sealed class KeySet
+/// <param name="store">Stores the keys.</param>
+/// <param name="recentMax">The number of answers that it remembers, a power of two.</param>
+internal sealed class KeySet(IBlocks store, int recentMax)
 {
-    private const int PageLength = PagedArray<UInt128>.PageLength;
-    private const int Tables = 256;
+    /// <summary>A new one for each key would take longer than the hash.</summary>
+    [ThreadStatic]
+    private static IncrementalHash? t_sha;
 
-    /// <summary>Keys from which on there are many tables. So many move in a few milliseconds.</summary>
-    private const int SplitCount = 1 << 16;
+    private readonly PagedArray<KeyBucket> _buckets = new(0);
 
-    private PagedArray<UInt128>[] _tables = [new(PageLength)];
-    private int[] _counts = [0];
-    private PagedArray<UInt128>[]? _frozen;
+    /// <summary>Recent keys and whether they are in the set. Not replicated. Invariant: each answer is right.</summary>
+    private UInt128[] _recent = new UInt128[1];
+    private bool[] _answers = new bool[1];
 
     public int Count { get; private set; }
 
-    /// <summary>The sum of the keys' hashes, which does not depend on their order.</summary>
-    public ulong HashSum { get; private set; }
+    public int BucketCount { get; private set; } = 1;
 
-    /// <summary>The keys, with zeros between them. Equal sets have the same keys in each part.</summary>
-    public IReadOnlyList<PagedArray<UInt128>> Parts => _tables;
+    /// <summary>The sum of the hashes of the keys that were added, which does not depend on their order.</summary>
+    public ulong HashSum { get; private set; }
 
     /// <summary>The fingerprint of a key. It is never zero, because zero marks an empty place.</summary>
     public static UInt128 Fingerprint(ReadOnlySpan<byte> key)
     {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        SHA256.HashData(key, hash);
+        t_sha ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        t_sha.AppendData(key);
+        t_sha.GetHashAndReset(hash);
         var value = System.Buffers.Binary.BinaryPrimitives.ReadUInt128LittleEndian(hash);
         return value == UInt128.Zero ? UInt128.One : value;
     }
 
+    /// <exception cref="IOException">A block cannot be read from the disk.</exception>
     public bool Contains(UInt128 key)
     {
-        var table = _tables[TableOf(key)];
-        return table[Place(table, key)] != UInt128.Zero;
+        if (Count > 0 && _recent[PlaceOf(key)] != key)
+        {
+            Remember(key, _buckets[BucketOf(key)].Contains(key, store));
+        }
+
+        return Count > 0 && _answers[PlaceOf(key)];
     }
 
-    /// <summary>Makes room in an empty set.</summary>
+    /// <summary>Adds a key that is not in the set.</summary>
+    /// <exception cref="IOException">A block cannot be read from the disk.</exception>
+    public void Add(UInt128 key)
+    {
+        Invariant.Check(key != UInt128.Zero && Count < int.MaxValue);
+        Own(BucketOf(key)).Add([key], store);
+        Remember(key, isKnown: true);
+        HashSum += StateHash.Mix((ulong)key, (ulong)(key >> 64));
+        if (++Count / Limits.BucketKeys >= BucketCount)
+        {
+            Split();
+        }
+    }
+
+    /// <summary>The keys of a bucket, in any order.</summary>
+    /// <exception cref="IOException">A block cannot be read from the disk.</exception>
+    public UInt128[] KeysOf(int bucket) => Count == 0 || bucket >= BucketCount ? [] : _buckets[bucket].ReadAll(store);
+
+    /// <summary>Makes the buckets of an empty set, into which exactly so many keys are added or restored next.</summary>
     public void Reserve(int count)
     {
         Invariant.Check(Count == 0);
-        Divide(count);
+        BucketCount = (count / Limits.BucketKeys) + 1;
+        _buckets.Grow(count == 0 ? 0 : ((BucketCount / PagedArray<KeyBucket>.PageLength) + 1) * PagedArray<KeyBucket>.PageLength);
     }
 
-    /// <summary>Adds a key. Returns false if the set contains it already.</summary>
-    public bool Add(UInt128 key)
+    /// <summary>Appends a bucket from a snapshot, whose blocks are stored already.</summary>
+    public void Restore(int number, in KeyBucket bucket)
     {
-        Invariant.Check(key != UInt128.Zero && Count < QueueLimits.KeysMax);
-        if (!Insert(key))
+        Own(number) = bucket;
+        (BucketCount, Count) = (number + 1, Count + bucket.Tags.Count + bucket.Newest.Count);
+    }
+
+    /// <summary>Frees the blocks. The set must not be used afterwards.</summary>
+    public void Free()
+    {
+        for (var i = 0; i < _buckets.Length; i++)
         {
-            return false;
+            _buckets[i].Free(store);
+        }
+    }
+
+    /// <summary>Returns a copy of the buckets that can be read until <see cref="Release"/>. It can lack empty ones.</summary>
+    public PagedArray<KeyBucket> Freeze() => _buckets.Freeze();
+
+    public void Release() => _buckets.Release();
+
+    private ref KeyBucket Own(int bucket)
+    {
+        if (bucket >= _buckets.Length)
+        {
+            _buckets.Extend();
         }
 
-        Count++;
-        HashSum += StateHash.Mix((ulong)key, (ulong)(key >> 64));
-        if (Count == SplitCount && _tables is [var only])
+        return ref _buckets.Own(bucket);
+    }
+
+    private int PlaceOf(UInt128 key) => (int)(key >> 64) & (_recent.Length - 1);
+
+    private void Remember(UInt128 key, bool isKnown)
+    {
+        if (_recent.Length < Math.Min(2L * Count, recentMax))
         {
-            Divide(Count);
-            Move(only);
+            var (keys, answers) = (_recent, _answers);
+            (_recent, _answers) = (new UInt128[2 * keys.Length], new bool[2 * keys.Length]);
+            for (var i = 0; i < keys.Length; i++)
+            {
+                (_recent[PlaceOf(keys[i])], _answers[PlaceOf(keys[i])]) = (keys[i], answers[i]);
+            }
         }
 
-        return true;
+        (_recent[PlaceOf(key)], _answers[PlaceOf(key)]) = (key, isKnown);
     }
 
-    /// <summary>
-    /// Returns a copy of all keys, in any order and with zeros between them. It can be read until <see cref="Release"/>.
-    /// </summary>
-    public PagedArray<UInt128>[] Freeze()
+    private int BucketOf(UInt128 key)
     {
-        _frozen = [.. _tables];
-        return Array.ConvertAll(_frozen, static table => table.Freeze());
+        var bit = 1 << BitOperations.Log2((uint)BucketCount);
+        var number = (int)key & ((2 * bit) - 1);
+        return number < BucketCount ? number : number - bit;
     }
 
-    public void Release()
+    private void Split()
     {
-        // The set may have other tables by now.
-        Array.ForEach(_frozen!, static table => table.Release());
-        _frozen = null;
-    }
-
-    private static PagedArray<UInt128> NewTable(int count) => new((int)((count * 25L / 16 / PageLength) + 1) * PageLength);
-
-    private static int Place(PagedArray<UInt128> table, UInt128 key)
-    {
-        var place = (int)((uint)key % (uint)table.Length);
-        while (table[place] != UInt128.Zero && table[place] != key)
+        var bit = 1 << BitOperations.Log2((uint)BucketCount);
+        ref var old = ref Own(BucketCount - bit);
+        var (keys, staying) = (old.ReadAll(store), 0);
+        old.Free(store);
+        old = default;
+        for (var i = 0; i < keys.Length; i++)
         {
-            place = place + 1 == table.Length ? 0 : place + 1;
+            if (((int)keys[i] & bit) == 0)
+            {
+                (keys[staying], keys[i]) = (keys[i], keys[staying]);
+                staying++;
+            }
         }
 
-        return place;
-    }
-
-    private int TableOf(UInt128 key) => (int)(key >> 120) & (_tables.Length - 1);
-
-    private void Divide(int count)
-    {
-        _counts = new int[count < SplitCount ? 1 : Tables];
-        _tables = Array.ConvertAll(_counts, _ => NewTable(count / _counts.Length));
-    }
-
-    private bool Insert(UInt128 key)
-    {
-        var number = TableOf(key);
-        var table = _tables[number];
-        var place = Place(table, key);
-        if (table[place] != UInt128.Zero)
-        {
-            return false;
-        }
-
-        table.Own(place) = key;
-        if (++_counts[number] > table.Length / 5 * 4)
-        {
-            (_tables[number], _counts[number]) = (NewTable(_counts[number]), 0);
-            Move(table);
-        }
-
-        return true;
-    }
-
-    private void Move(PagedArray<UInt128> old)
-    {
-        for (var i = 0; i < old.Length; i++)
-        {
-            Invariant.Check(old[i] == UInt128.Zero || Insert(old[i]));
-        }
+        old.Add(keys.AsSpan(0, staying), store);
+        Own(BucketCount++).Add(keys.AsSpan(staying), store);
     }
 }

@@ -1,103 +1,76 @@
-using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
 
 /// <summary>
-/// The keys with their values, in the order of their bytes. A command that changes keys gets the next revision. A key that expires gets one
-/// of its own. The slot of a key is not replicated state.
-/// Invariant: <see cref="HashSum"/> is the sum of the hashes of all keys.
+/// The keys with their values. A command that changes keys gets the next revision. A key that expires gets one of its own. Methods with
+/// keys can throw an <see cref="IOException"/> if the disk fails. Invariant: <see cref="HashSum"/> is the sum of the hashes of all keys.
 /// </summary>
-/// <param name="bytes">Stores the keys and the small values.</param>
+/// <param name="leaves">Stores the keys and the small values.</param>
 /// <param name="large">Stores the other values.</param>
 /// <param name="changes">Records their changes.</param>
-internal sealed class KeyTable(Arena bytes, LargeValues large, ChangeLog changes)
+internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog changes)
 {
-    /// <summary>Bytes of memory for the record of a key and its place in the order.</summary>
-    private const long OverheadBytes = 120;
-
     /// <summary>Bytes of memory that a large value takes while it is on disk.</summary>
     private const long LargeOverheadBytes = 40;
 
-    private readonly PagedArray<KeyRecord> _slots = new(PagedArray<KeyRecord>.PageLength);
-    private readonly byte[] _probe = new byte[QueueLimits.KeyNameBytesMax + 1];
-    private int _probeLength;
-    private readonly Dictionary<uint, int> _byAccount = [];
-    private readonly Dictionary<uint, long> _bytesByAccount = [];
-    private SortedSet<int>? _byKey;
-    private SortedSet<int>? _byTime;
-    private int _used = 1;
-    private int _free;
+    private readonly KeyTree _tree = new(leaves, large);
+    private readonly Dictionary<uint, (int Count, long Bytes)> _byAccount = [];
     private bool _isChanging;
 
     /// <summary>The recent changes of this replica.</summary>
     public ChangeLog Changes { get; } = changes;
 
+    public LeafCache Leaves => leaves;
+
     public LargeValues Large => large;
 
     public int Count { get; private set; }
+
+    /// <summary>Bytes of the keys and their small values.</summary>
+    public long Bytes { get; private set; }
 
     /// <summary>The revision of the last change.</summary>
     public ulong Revision { get; private set; }
 
     public ulong HashSum { get; private set; }
 
-    public long BytesHeld => ((long)_slots.Length * Unsafe.SizeOf<KeyRecord>()) + Changes.BytesHeld;
+    public long BytesHeld => BytesNeeded + leaves.BytesHeld + Changes.BytesHeld;
 
-    /// <summary>About how many bytes of memory the keys need.</summary>
-    public long BytesNeeded => bytes.BytesUsed + (Count * OverheadBytes) + (large.Count * LargeOverheadBytes);
+    /// <summary>About how many bytes of memory the keys need, beside the cache.</summary>
+    public long BytesNeeded => leaves.BytesNeeded + (large.Count * LargeOverheadBytes);
 
-    /// <summary>When the next key expires; 0 for never.</summary>
-    public ulong NextDue => _byTime is { Count: > 0 } ? _slots[_byTime.Min].Expires : 0;
-
-    private SortedSet<int> ByKey => _byKey ??= new(Comparer<int>.Create(CompareKeys));
-
-    private SortedSet<int> ByTime => _byTime ??= new(Comparer<int>.Create(CompareTimes));
-
-    public ref readonly KeyRecord this[int slot] => ref _slots[slot];
+    /// <inheritdoc cref="KeyTree.NextDue"/>
+    public ulong NextDue => _tree.NextDue;
 
     /// <summary>The number of keys that an account has created.</summary>
-    public int CountOf(uint account) => _byAccount.GetValueOrDefault(account);
+    public int CountOf(uint account) => _byAccount.GetValueOrDefault(account).Count;
 
-    /// <summary>The bytes of these keys and their values in memory.</summary>
-    public long BytesOf(uint account) => _bytesByAccount.GetValueOrDefault(account);
+    /// <summary>The bytes of these keys and their small values.</summary>
+    public long BytesOf(uint account) => _byAccount.GetValueOrDefault(account).Bytes;
 
-    /// <summary>The slot of a key; 0 if it does not exist.</summary>
-    public int Find(ReadOnlySpan<byte> key)
-    {
-        Probe(key);
-        return ByKey.TryGetValue(0, out var slot) ? slot : 0;
-    }
+    public KeyEntry Find(scoped ReadOnlySpan<byte> key) => key.Length > QueueLimits.KeyNameBytesMax ? default : _tree.Find(key);
 
-    /// <summary>The value of a key. Valid until the next change, and until the next value or payload is read.</summary>
-    /// <exception cref="IOException">It cannot be read from the disk.</exception>
-    public ReadOnlySpan<byte> ValueOf(int slot) =>
-        _slots[slot].Large.Length > 0 ? large.Read(_slots[slot]) : bytes.Read(_slots[slot].Value);
+    /// <inheritdoc cref="KeyTree.From"/>
+    public KeyEntry From(scoped ReadOnlySpan<byte> key) => _tree.From(key);
+
+    /// <inheritdoc cref="KeyTree.Next"/>
+    public KeyEntry Next() => _tree.Next();
+
+    /// <inheritdoc cref="KeyTree.OwnerOf"/>
+    public KeyEntry OwnerOf(int chunk, int start) => _tree.OwnerOf(chunk, start);
+
+    /// <summary>The value of a key. Valid as long as its entry, and until the next value or payload is read.</summary>
+    public ReadOnlySpan<byte> ValueOf(KeyEntry entry) => entry.Record.Large.Length > 0 ? large.Read(entry.Record) : entry.Small;
 
     /// <summary>Stores a copy of a large value, and frees its old place.</summary>
-    public void Move(int slot, ReadOnlySpan<byte> value)
+    public void Move(KeyEntry entry, ReadOnlySpan<byte> value)
     {
-        ref var record = ref _slots.Own(slot);
+        var (record, key) = (entry.Record, entry.Key.ToArray());
         var place = large.Add(record.Revision, value);
         large.Free(record);
-        record.Large = place;
-        Invariant.Check(large.Claim(slot, record));
-    }
-
-    /// <summary>The slots from a key on, in order. Valid until the next change or search.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="isAfter">Whether the key itself is left out.</param>
-    public IEnumerable<int> From(ReadOnlySpan<byte> key, bool isAfter)
-    {
-        Probe(key);
-        if (isAfter)
-        {
-            // The next possible key.
-            _probe[_probeLength++] = 0;
-        }
-
-        return Count == 0 ? [] : ByKey.GetViewBetween(0, int.MaxValue);
+        Invariant.Check(_tree.Put(key, record with { Large = place }, []));
     }
 
     /// <summary>Sets the value of a key.</summary>
@@ -108,21 +81,13 @@ internal sealed class KeyTable(Arena bytes, LargeValues large, ChangeLog changes
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong expires, uint account)
     {
         BeginChange();
-        var slot = Find(key);
-        if (slot == 0)
+        if (Find(key) is { Exists: true } old)
         {
-            slot = Add(key, account);
-        }
-        else
-        {
-            Forget(slot);
+            account = old.Record.Account;
+            Forget(old);
         }
 
-        ref var record = ref _slots.Own(slot);
-        Invariant.Check(record is { Hash: 0, ValueLength: 0 } && record.Revision <= Revision);
-        (record.Revision, record.Expires) = (Revision, expires);
-        Store(ref record, key, value);
-        Invariant.Check(Seal(slot, ref record));
+        Store(key, value, Revision, expires, account);
         Changes.Add(Revision, key, value, expires, isDeleted: false);
     }
 
@@ -130,69 +95,45 @@ internal sealed class KeyTable(Arena bytes, LargeValues large, ChangeLog changes
     /// <returns>False if it does not exist.</returns>
     public bool Delete(ReadOnlySpan<byte> key)
     {
-        var slot = Find(key);
-        if (slot == 0)
+        if (Find(key) is not { Exists: true } entry)
         {
             return false;
         }
 
         BeginChange();
-        Remove(slot);
+        Remove(entry);
         return true;
     }
 
     /// <summary>Removes the keys whose time is over.</summary>
     public void Expire(ulong clock)
     {
-        while (_byTime is { Count: > 0 } && _slots[_byTime.Min].Expires <= clock)
+        while (NextDue is > 0 and var due && due <= clock)
         {
             Revision++;
-            Remove(_byTime.Min);
+            Remove(_tree.FirstDue());
         }
     }
 
     /// <summary>Must be called at the end of each command.</summary>
-    public void EndChange()
-    {
-        Invariant.Check(Count == (_byKey?.Count ?? 0) && (_byTime?.Count ?? 0) <= Count);
-        _isChanging = false;
-    }
-
-    /// <summary>Returns a copy of all slots that can be read until <see cref="Release"/>. Some of them are free.</summary>
-    public PagedArray<KeyRecord> Freeze() => _slots.Freeze();
-
-    public void Release() => _slots.Release();
+    public void EndChange() => _isChanging = false;
 
     /// <summary>Adds a key from a snapshot.</summary>
     /// <returns>False if the table contains the key already.</returns>
     public bool Restore(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong revision, ulong expires, uint account)
     {
-        if (Find(key) != 0)
+        if (Find(key).Exists)
         {
             return false;
         }
 
-        var slot = Add(key, account);
-        ref var record = ref _slots.Own(slot);
-        (record.Revision, record.Expires) = (revision, expires);
-        Store(ref record, key, value);
-        return Seal(slot, ref record);
+        Store(key, value, revision, expires, account);
+        return true;
     }
 
     /// <summary>Adds a key from a snapshot, whose large value stays there.</summary>
     /// <returns>False if the table contains the key or its value already.</returns>
-    public bool Restore(ReadOnlySpan<byte> key, in KeyRecord saved)
-    {
-        if (Find(key) != 0)
-        {
-            return false;
-        }
-
-        var slot = Add(key, saved.Account);
-        ref var record = ref _slots.Own(slot);
-        record = saved with { Key = record.Key };
-        return Seal(slot, ref record);
-    }
+    public bool Restore(ReadOnlySpan<byte> key, in KeyRecord saved) => !Find(key).Exists && Add(key, saved, []);
 
     /// <summary>Sets the revision from a snapshot. Earlier changes are unknown.</summary>
     public void RestoreRevision(ulong revision)
@@ -201,6 +142,9 @@ internal sealed class KeyTable(Arena bytes, LargeValues large, ChangeLog changes
         Revision = revision;
         Changes.Forget(revision);
     }
+
+    private static ulong HashOf(ReadOnlySpan<byte> key, in KeyRecord record) =>
+        StateHash.Mix(StateHash.Mix(StateHash.Of(key), record.ValueHash) ^ record.Revision, record.Expires ^ ((ulong)record.Account << 32));
 
     private void BeginChange()
     {
@@ -211,123 +155,58 @@ internal sealed class KeyTable(Arena bytes, LargeValues large, ChangeLog changes
         }
     }
 
-    private int Add(ReadOnlySpan<byte> key, uint account)
+    private void Store(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong revision, ulong expires, uint account)
     {
-        Invariant.Check(Count < QueueLimits.KeyValuesMax);
-        var slot = _free;
-        if (slot != 0)
+        var isLarge = LargeValues.Takes(key, value.Length);
+        var record = new KeyRecord
         {
-            _free = _slots[slot].Next;
-        }
-        else
-        {
-            slot = _used++;
-            if (slot == _slots.Length)
-            {
-                _slots.Extend();
-            }
-        }
-
-        _slots.Own(slot) = new KeyRecord { Key = bytes.Store(key), Account = account };
-        _byAccount[account] = CountOf(account) + 1;
-        Invariant.Check(ByKey.Add(slot));
-        Count++;
-        return slot;
-    }
-
-    private void Remove(int slot)
-    {
-        Changes.Add(Revision, bytes.Read(_slots[slot].Key), [], expires: 0, isDeleted: true);
-        Forget(slot);
-        Invariant.Check(ByKey.Remove(slot));
-        ref var record = ref _slots.Own(slot);
-        bytes.Free(record.Key);
-        var left = CountOf(record.Account) - 1;
-        Invariant.Check(left >= 0);
-        _ = left == 0 ? _byAccount.Remove(record.Account) : (_byAccount[record.Account] = left) > 0;
-        record = new KeyRecord { Next = _free };
-        _free = slot;
-        Count--;
-    }
-
-    /// <summary>Removes the value of a key and its part of the digest.</summary>
-    private void Forget(int slot)
-    {
-        ref var record = ref _slots.Own(slot);
-        if (record.Expires > 0)
-        {
-            Invariant.Check(ByTime.Remove(slot));
-        }
-
-        HashSum -= record.Hash;
-        Charge(record.Account, -record.Key.Length - record.Value.Length);
-        bytes.Free(record.Value);
-        if (record.Large.Length > 0)
-        {
-            large.Free(record);
-        }
-
-        (record.Value, record.Large, record.Hash) = (Block.Empty, default, 0);
-    }
-
-    private void Store(ref KeyRecord record, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
-    {
-        record.ValueHash = StateHash.Of(value);
-        if (LargeValues.Takes(key, value.Length))
-        {
-            record.Large = large.Add(record.Revision, value);
-        }
-        else
-        {
-            record.Value = bytes.Store(value);
-        }
+            Large = isLarge ? large.Add(revision, value) : default,
+            ValueHash = StateHash.Of(value),
+            Revision = revision,
+            Expires = expires,
+            Account = account,
+        };
+        Invariant.Check(Add(key, record, isLarge ? [] : value));
     }
 
     /// <summary>Undoes <see cref="Forget"/> for a new value.</summary>
     /// <returns>False if that belongs to another key.</returns>
-    private bool Seal(int slot, ref KeyRecord record)
+    private bool Add(ReadOnlySpan<byte> key, in KeyRecord record, ReadOnlySpan<byte> small)
     {
-        var hash = StateHash.Mix(StateHash.Of(bytes.Read(record.Key)), record.ValueHash);
-        record.Hash = StateHash.Mix(hash ^ record.Revision, record.Expires ^ ((ulong)record.Account << 32));
-        HashSum += record.Hash;
-        Charge(record.Account, record.Key.Length + record.Value.Length);
-        if (record.Expires > 0)
+        Invariant.Check(Count < QueueLimits.KeyValuesMax && record.Revision > 0);
+        HashSum += HashOf(key, record);
+        Charge(record.Account, 1, key.Length + small.Length);
+        return _tree.Put(key, record, small);
+    }
+
+    private void Remove(KeyEntry entry)
+    {
+        Span<byte> key = stackalloc byte[entry.Key.Length];
+        entry.Key.CopyTo(key);
+        Changes.Add(Revision, key, [], expires: 0, isDeleted: true);
+        Forget(entry);
+        _tree.Remove(key);
+    }
+
+    /// <summary>Frees the value of a key, and takes the key out of the digest and the counts.</summary>
+    private void Forget(KeyEntry entry)
+    {
+        HashSum -= HashOf(entry.Key, entry.Record);
+        Charge(entry.Record.Account, -1, -entry.Key.Length - entry.Small.Length);
+        if (entry.Record.Large.Length > 0)
         {
-            ByTime.Add(slot);
+            large.Free(entry.Record);
         }
-
-        return record.Large.Length == 0 || large.Claim(slot, record);
     }
 
-    private void Charge(uint account, int change)
+    private void Charge(uint account, int count, int bytes)
     {
-        _bytesByAccount.Remove(account, out var before);
-        Invariant.Check(before + change >= 0);
-        if (before + change > 0)
+        _byAccount.Remove(account, out var used);
+        (Count, Bytes, used) = (Count + count, Bytes + bytes, (used.Count + count, used.Bytes + bytes));
+        Invariant.Check(used is (0, 0) or ( > 0, > 0));
+        if (used.Count > 0)
         {
-            _bytesByAccount.Add(account, before + change);
+            _byAccount.Add(account, used);
         }
     }
-
-    private void Probe(ReadOnlySpan<byte> key)
-    {
-        Invariant.Check(key.Length <= QueueLimits.KeyNameBytesMax);
-        key.CopyTo(_probe);
-        _probeLength = key.Length;
-    }
-
-    /// <summary>Compares the keys of two slots. Slot 0 stands for the probe, and the largest number for the end.</summary>
-    private int CompareKeys(int left, int right) =>
-        left == right ? 0
-        : left == int.MaxValue ? 1
-        : right == int.MaxValue ? -1
-        : KeyOf(left).SequenceCompareTo(KeyOf(right));
-
-    private int CompareTimes(int left, int right)
-    {
-        var order = _slots[left].Expires.CompareTo(_slots[right].Expires);
-        return order != 0 ? order : CompareKeys(left, right);
-    }
-
-    private ReadOnlySpan<byte> KeyOf(int slot) => slot == 0 ? _probe.AsSpan(0, _probeLength) : bytes.Read(_slots[slot].Key);
 }

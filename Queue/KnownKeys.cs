@@ -7,13 +7,14 @@ namespace Wetware.Queue;
 /// older set is forgotten, and the newer one takes its place. So each key is known for at least this time, and at most for twice as long.
 /// </summary>
 /// <param name="milliseconds">How long a key is remembered; 0 for no limit.</param>
-internal sealed class KnownKeys(ulong milliseconds)
+/// <param name="store">Stores the keys.</param>
+internal sealed class KnownKeys(ulong milliseconds, IBlocks store)
 {
     /// <summary>The keys since <see cref="Since"/>.</summary>
-    public KeySet New { get; private set; } = new();
+    public KeySet New { get; private set; } = new(store, Limits.RecentDedupeKeysMax);
 
     /// <summary>The keys before them that are not forgotten yet.</summary>
-    public KeySet Old { get; private set; } = new();
+    public KeySet Old { get; private set; } = new(store, Limits.RecentDedupeKeysMax);
 
     /// <summary>When the newer set began, on the replicated clock. Zero if there is no limit.</summary>
     public ulong Since { get; private set; }
@@ -26,7 +27,7 @@ internal sealed class KnownKeys(ulong milliseconds)
     public bool Contains(UInt128 key) => New.Contains(key) || Old.Contains(key);
 
     /// <summary>Adds a key that is not known.</summary>
-    public void Add(UInt128 key) => Invariant.Check(New.Add(key));
+    public void Add(UInt128 key) => New.Add(key);
 
     /// <summary>Forgets the keys whose time has passed.</summary>
     /// <returns>Whether there was anything to do.</returns>
@@ -37,9 +38,22 @@ internal sealed class KnownKeys(ulong milliseconds)
             return false;
         }
 
-        (Old, New) = (clock - Since < 2 * milliseconds ? New : new KeySet(), new KeySet());
+        Invariant.Check(clock > Since);
+        for (var turns = clock - Since < 2 * milliseconds ? 1 : 2; turns > 0; turns--)
+        {
+            Old.Free();
+            (Old, New) = (New, new(store, Limits.RecentDedupeKeysMax));
+        }
+
         Since = clock;
         return true;
+    }
+
+    /// <summary>Frees the keys of a queue that is deleted.</summary>
+    public void Free()
+    {
+        New.Free();
+        Old.Free();
     }
 
     /// <summary>Sets the beginning of the newer set while a snapshot is loaded.</summary>

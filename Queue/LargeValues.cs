@@ -12,38 +12,47 @@ internal sealed class LargeValues(PayloadStore payloads)
     /// <summary>The queue in their records. No real one has this number.</summary>
     public const int Queue = 0;
 
-    /// <summary>The slots of keys by the places of their values. A record cannot name its slot, because a start assigns new ones.</summary>
+    /// <summary>The leaves of keys by the places of their values. A record cannot name its leaf, because a start assigns new ones.</summary>
     private readonly Dictionary<long, int> _owners = [];
 
     private readonly Dictionary<uint, long> _bytesByAccount = [];
 
     public int Count => _owners.Count;
 
-    /// <summary>Whether a value belongs here. The cluster's own stay in memory, so that no damaged file can take them.</summary>
+    /// <summary>Whether a value belongs here. Each snapshot has a copy of the cluster's own, so no damaged file can take them.</summary>
     public static bool Takes(ReadOnlySpan<byte> key, int length) =>
         length > QueueLimits.SmallValueBytesMax && !key.StartsWith(QueueLimits.ReservedNames);
 
     /// <summary>The bytes of the values whose keys an account has created.</summary>
     public long BytesOf(uint account) => _bytesByAccount.GetValueOrDefault(account);
 
-    /// <summary>The slot of the key whose value is in a record; 0 if it was freed.</summary>
+    /// <summary>The leaf of the key whose value is in a record; 0 if it was freed.</summary>
     public int OwnerOf(int chunk, int start) => _owners.GetValueOrDefault(Address(chunk, start));
 
     /// <summary>Stores a copy of a value, for <see cref="Claim"/>.</summary>
     public PayloadPlace Add(ulong revision, ReadOnlySpan<byte> value) => payloads.Add(Queue, revision, value, hasHeaders: false);
 
-    /// <summary>Makes a key the owner of its stored value.</summary>
+    /// <summary>Makes the leaf of a key the owner of its stored value.</summary>
     /// <returns>False if that has another owner.</returns>
-    public bool Claim(int slot, in KeyRecord record)
+    public bool Claim(int leaf, in KeyRecord record)
     {
-        Invariant.Check(slot > 0 && record is { Large.Length: > 0, Value.Length: 0 });
+        Invariant.Check(leaf > 0 && record is { Large.Length: > 0, SmallLength: 0 });
         _bytesByAccount[record.Account] = BytesOf(record.Account) + record.Large.Length;
-        return _owners.TryAdd(Address(record.Large.Chunk, record.Large.Start), slot);
+        return _owners.TryAdd(Address(record.Large.Chunk, record.Large.Start), leaf);
+    }
+
+    /// <summary>Notes that a key has moved to another leaf. Its value may be small or freed.</summary>
+    public void Pass(in KeyRecord record, int leaf)
+    {
+        if (record.Large.Length > 0 && OwnerOf(record.Large.Chunk, record.Large.Start) > 0)
+        {
+            _owners[Address(record.Large.Chunk, record.Large.Start)] = leaf;
+        }
     }
 
     /// <summary>A value. Valid until the next payload is read, added or freed.</summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
-    public ReadOnlySpan<byte> Read(in KeyRecord record) => payloads.ReadAlone(record.AsMessage, Queue, record.Revision);
+    public ReadOnlySpan<byte> Read(scoped in KeyRecord record) => payloads.ReadAlone(record.AsMessage, Queue, record.Revision);
 
     /// <summary>Whether <see cref="Read"/> would use the disk.</summary>
     public bool IsOnDisk(in KeyRecord record) => record.Large.Length > 0 && payloads.Chunks[record.Large.Chunk].Bytes is null;

@@ -41,8 +41,29 @@ internal static class Limits
     /// <summary>Pages whose gaps one command closes, so that it copies less than a quarter of a megabyte.</summary>
     internal const int SweptPagesMax = 16;
 
-    /// <summary>Bytes of memory that a dedupe key takes at most, because the tables of a large set are at least 64 % full.</summary>
-    internal const int DedupeKeyBytes = 25;
+    /// <summary>Bytes of memory that a dedupe key takes in a large set: its tag, and a share of the newest keys and the blocks.</summary>
+    internal const int DedupeKeyBytes = 5;
+
+    /// <summary>Dedupe keys for which a queue of clients caches its answers, because a command asks twice for each.</summary>
+    internal const int RecentDedupeKeysMax = 1 << 10;
+
+    /// <summary>Bytes of a leaf of keys: few enough to search it in order and to write it for each change.</summary>
+    internal const int LeafBytes = 8 << 10;
+
+    /// <summary>Bytes of memory that a leaf takes while it is on disk, with its places in the trees but without its first key.</summary>
+    internal const int LeafOverheadBytes = 192;
+
+    /// <summary>Bytes of memory that a page of messages takes while it is on disk, with the references to it.</summary>
+    internal const int ColdPageBytes = 56;
+
+    /// <summary>Chunks of the cold index that stay in memory. Older ones are left to the system's cache.</summary>
+    internal const int ColdChunksMax = 2;
+
+    /// <summary>Pages that one command moves to the disk, so that it takes about a millisecond. It fills at most 32.</summary>
+    internal const int LeavingPagesMax = 128;
+
+    /// <summary>The part of the memory for payloads that pages of messages and leaves of keys can each take beside it.</summary>
+    internal const int IndexCachePart = 16;
 
     /// <summary>Bytes at which the tail of a short packed list becomes a block. Each lane can have so much in memory.</summary>
     internal const int BlockBytesMin = 1 << 10;
@@ -73,6 +94,9 @@ internal static class Limits
 
     /// <summary>Messages in a step of a split, so that their fields fit in a command beside the largest payload.</summary>
     internal const int TransferCountMax = 15_000;
+
+    /// <summary>Dedupe keys of each set after which a step of a split ends, so that it takes a few milliseconds.</summary>
+    internal const int TransferKeysMax = 16 << 10;
 
     /// <summary>Milliseconds that a lease lasts at least after a split, because its holder could not extend it meanwhile.</summary>
     internal const ulong TransferGraceMilliseconds = 5_000;

@@ -7,7 +7,7 @@ namespace Wetware.Queue;
 /// Invariant: <see cref="Ready"/>, <see cref="Delayed"/>, <see cref="Leased"/>, <see cref="Waiting"/> and <see cref="Dead"/> count the live
 /// messages by state.
 /// </summary>
-internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, uint account, MessageStore messages)
+internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, uint account, MessageStore messages, ColdStore cold)
 {
     public readonly int Number = number;
     public readonly byte[] Name = name;
@@ -22,7 +22,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public GroupLines Groups = new(messages);
 
-    public readonly KnownKeys? Keys = options is { Dedupe: true, IsPacked: false } ? new KnownKeys(options.DedupeMilliseconds) : null;
+    public readonly KnownKeys? Keys = options is { Dedupe: true, IsPacked: false } ? new(options.DedupeMilliseconds, cold) : null;
 
     /// <summary>When the messages were published.</summary>
     public Timeline Timeline = new();

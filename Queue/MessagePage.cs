@@ -9,7 +9,7 @@ namespace Wetware.Queue;
 /// page needs them (decision 0538). A page that has few left takes less memory.
 /// Invariant: the places of removed messages are cleared.
 /// </summary>
-internal sealed class MessagePage
+internal sealed partial class MessagePage
 {
     public const int Length = 1 << LengthLog;
     public const int LengthLog = 8;
@@ -18,7 +18,7 @@ internal sealed class MessagePage
     private const int ThinPart = 8;
 
     /// <summary>Bytes of this object, of the heads of its arrays, and of the references to it.</summary>
-    private const int OverheadBytes = 224;
+    private const int OverheadBytes = 280;
 
     private Message[] _messages = new Message[Length];
     private ulong[]? _expiries;

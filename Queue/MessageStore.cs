@@ -8,7 +8,8 @@ namespace Wetware.Queue;
 /// 0 is never used, so that 0 means no message. Slots are not replicated state.
 /// Invariant: <see cref="HashSum"/> is the sum of the hashes of all messages, except while one is changed.
 /// </summary>
-internal sealed class MessageStore
+/// <param name="cache">Moves pages to the disk. Any method can read one from there, and throw an <see cref="IOException"/>.</param>
+internal sealed class MessageStore(PageCache cache)
 {
     private const int IndexMask = MessagePage.Length - 1;
     private const int SpareMax = 1024;
@@ -30,8 +31,10 @@ internal sealed class MessageStore
 
     public ulong HashSum { get; private set; }
 
-    /// <summary>Bytes of the pages that contain messages.</summary>
+    /// <summary>Bytes of the pages in memory that contain messages.</summary>
     public long Bytes { get; private set; }
+
+    public PageCache Cache => cache;
 
     /// <summary>A message, for reading and writing. The reference is valid until the next freeze or removal.</summary>
     public ref Message this[int slot] => ref Own(slot >> MessagePage.LengthLog)[slot & IndexMask];
@@ -57,7 +60,7 @@ internal sealed class MessageStore
             }
         }
 
-        var page = _spare.TryPop(out var spare) ? spare : new MessagePage();
+        var page = TakeEmpty();
         page.Begin(queue, first, _owner.Epoch);
         Set(number, page);
         Bytes += page.Bytes;
@@ -65,7 +68,14 @@ internal sealed class MessageStore
     }
 
     /// <summary>Called when the later messages of the queue have another page.</summary>
-    public void ClosePage(int number) => (Own(number).IsClosed, _unswept) = (true, _lastPage);
+    public void ClosePage(int number)
+    {
+        (Own(number).IsClosed, _unswept) = (true, _lastPage);
+        cache.Offer(number, Own(number));
+    }
+
+    /// <summary>Bytes of memory that a page takes.</summary>
+    public int BytesOf(int page) => _pages[page]?.Bytes ?? Limits.ColdPageBytes;
 
     /// <summary>Adds a message, whose fields are cleared. It has no part in the digest until <see cref="Seal"/>.</summary>
     /// <returns>Its slot.</returns>
@@ -85,28 +95,27 @@ internal sealed class MessageStore
     {
         Unseal(slot);
         var (number, page) = (slot >> MessagePage.LengthLog, Own(slot >> MessagePage.LengthLog));
-        Bytes -= page.Bytes;
+        var before = page.Bytes;
         page.Remove(slot & IndexMask);
-        (Count, _unswept) = (Count - 1, _lastPage);
+        (Count, _unswept, Bytes) = (Count - 1, _lastPage, Bytes + page.Bytes - before);
         if (page.Count > 0)
         {
-            Bytes += page.Bytes;
+            if (page.Bytes != before || (!page.IsWhole && page.Node.List is null))
+            {
+                cache.Offer(number, page);
+            }
+
             return false;
         }
 
-        if (page.IsWhole && _spare.Count < SpareMax)
-        {
-            _spare.Push(page);
-        }
-
-        Set(number, null);
+        Drop(number, page);
         _free.Push(number);
         return true;
     }
 
     /// <summary>The slot of the first message of a page at or after an index; 0 if there is none.</summary>
     public int FindFrom(int page, int index) =>
-        _pages[page]!.FindFrom(index) is >= 0 and var found ? (page << MessagePage.LengthLog) | found : 0;
+        Page(page).FindFrom(index) is >= 0 and var found ? (page << MessagePage.LengthLog) | found : 0;
 
     /// <summary>The number of a message's group; 0 for none.</summary>
     public ulong GroupOf(int slot) => ReadLink(slot).Group;
@@ -148,13 +157,27 @@ internal sealed class MessageStore
         Bytes += page.Bytes;
     }
 
-    /// <summary>Closes the gaps of some pages, if the messages take more memory than they should. References become invalid.</summary>
+    /// <summary>
+    /// Moves some pages to the disk, and closes the gaps of some if the messages take more memory than they should. References become
+    /// invalid.
+    /// </summary>
     /// <returns>Whether another call can free more.</returns>
     public bool Compact()
     {
+        for (var left = Limits.LeavingPagesMax; left > 0 && cache.Excess is not 0 and var number; left--)
+        {
+            var page = Page(number);
+            cache.Withdraw(page);
+            if (page.IsCold)
+            {
+                cache.Store(number, page);
+                Drop(number, page);
+            }
+        }
+
         if (Bytes <= ((long)Count * Limits.PageBytesPerMessage) + Limits.LoosePageBytes)
         {
-            return false;
+            return cache.Excess != 0;
         }
 
         for (var left = Math.Min(_unswept, Limits.SweptPagesMax); left > 0; left--, _unswept--)
@@ -166,11 +189,12 @@ internal sealed class MessageStore
                 Bytes -= page.Bytes;
                 page.Thin();
                 Bytes += page.Bytes;
+                cache.Offer(_swept, page);
             }
         }
 
         Invariant.Check(Bytes > 0);
-        return _unswept > 0;
+        return _unswept > 0 || cache.Excess != 0;
     }
 
     /// <summary>Releases the empty pages that wait for the next messages.</summary>
@@ -195,7 +219,37 @@ internal sealed class MessageStore
         _freezable.Release();
     }
 
-    private MessagePage PageOf(int slot) => _pages[slot >> MessagePage.LengthLog]!;
+    private MessagePage PageOf(int slot) => Page(slot >> MessagePage.LengthLog);
+
+    private MessagePage Page(int number) => _pages[number] ?? Load(number);
+
+    private MessagePage TakeEmpty() => _spare.TryPop(out var spare) ? spare : new MessagePage();
+
+    private MessagePage Load(int number)
+    {
+        var page = TakeEmpty();
+        cache.Load(number, page, _owner.Epoch);
+        Set(number, page);
+        Bytes += page.Bytes;
+        return page;
+    }
+
+    /// <summary>Takes a page out of memory.</summary>
+    private void Drop(int number, MessagePage page)
+    {
+        cache.Withdraw(page);
+        Bytes -= page.Bytes;
+        Set(number, null);
+        if (page.IsWhole && _spare.Count < SpareMax && !_owner.IsShared(page.Epoch))
+        {
+            if (page.Count > 0)
+            {
+                page.Clear();
+            }
+
+            _spare.Push(page);
+        }
+    }
 
     private void Set(int number, MessagePage? page)
     {
@@ -209,8 +263,8 @@ internal sealed class MessageStore
 
     private MessagePage Own(int number)
     {
-        var page = _pages[number];
-        if (_owner.IsShared(page!.Epoch))
+        var page = Page(number);
+        if (_owner.IsShared(page.Epoch))
         {
             page = page.Copy(_owner.Epoch);
             Set(number, page);

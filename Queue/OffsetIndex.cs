@@ -71,6 +71,18 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
     /// <summary>The slot of the message after another one, or 0.</summary>
     public int After(int slot) => FindFrom(messages.OffsetOf(slot) + 1);
 
+    /// <summary>Estimates the bytes of memory that the pages take, from at most so many of them.</summary>
+    public long Measure(ulong samplesMax)
+    {
+        var (step, bytes) = (1 + ((ulong)_pages / samplesMax), 0L);
+        for (var i = step / 2; i < (ulong)_pages; i += step)
+        {
+            bytes += PageAt(_firstPage + i) is not 0 and var page ? messages.BytesOf(page) * (long)step : 0;
+        }
+
+        return bytes;
+    }
+
     /// <summary>Removes a message.</summary>
     public void Remove(int slot)
     {

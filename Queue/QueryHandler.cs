@@ -74,6 +74,7 @@ internal sealed class QueryHandler : IDisposable
         wire.Id = (uint)queue.Number;
         wire.SetName(queue.Name);
         wire.IsUsedWithKeys = queue.IsUsedWithKeys;
+        wire.DedupeKeys = (uint)(queue.Keys?.Count ?? 0);
         wire.Dedupe = queue.Options.Dedupe;
         wire.AttemptsMax = queue.Options.AttemptsMax;
         wire.AcceptedMax = queue.Options.AcceptedMax;
@@ -161,7 +162,8 @@ internal sealed class QueryHandler : IDisposable
     private void Queues(QueueState state, uint account)
     {
         var answer = Begin(state);
-        answer.ValueBytes = (ulong)state.Keys.Large.BytesOf(account);
+        answer.ValueBytes = (ulong)(state.Keys.Large.BytesOf(account) + state.Keys.BytesOf(account));
+        answer.ValueBytes += (ulong)state.Keys.CountOf(account) * QueueLimits.KeyOverheadBytes;
         var list = answer.InitQueues(state.Queues.All.Count);
         for (var i = 0; i < state.Queues.All.Count; i++)
         {

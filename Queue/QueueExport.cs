@@ -85,23 +85,34 @@ internal static class QueueExport
         return next == 0 ? 0 : messages.OffsetOf(next);
     }
 
-    private static ulong WriteFingerprints(ref SnapshotWriter writer, KnownKeys? keys, ulong part)
+    /// <summary>
+    /// The position is a bucket and a count of its sorted keys. Clients can search for keys of one bucket, so it need not fit a step.
+    /// </summary>
+    private static ulong WriteFingerprints(ref SnapshotWriter writer, KnownKeys? keys, ulong from)
     {
         KeySet[] sets = keys is null ? [] : [keys.New, keys.Old];
-        foreach (var set in sets)
+        var found = Array.ConvertAll(sets, static _ => new List<UInt128>());
+        var (bucket, skipped) = ((int)(from >> 32) & int.MaxValue, (int)from & int.MaxValue);
+        while (HasBucket() && found.All(static list => list.Count < Limits.TransferKeysMax))
         {
-            var table = part < (ulong)set.Parts.Count ? set.Parts[(int)part] : null;
-            for (var i = 0; i < table?.Length; i++)
+            var all = Array.ConvertAll(sets, set => set.KeysOf(bucket));
+            for (var i = 0; i < sets.Length; i++)
             {
-                if (table[i] != UInt128.Zero)
-                {
-                    writer.UInt128(table[i]);
-                }
+                Array.Sort(all[i]);
+                found[i].AddRange(all[i].Skip(skipped).Take(Limits.TransferKeysMax));
             }
 
-            writer.UInt128(UInt128.Zero);
+            var isWhole = all.All(one => one.Length - skipped <= Limits.TransferKeysMax);
+            (bucket, skipped) = isWhole ? (bucket + 1, 0) : (bucket, skipped + Limits.TransferKeysMax);
         }
 
-        return sets.Any(set => part + 1 < (ulong)set.Parts.Count) ? part + 1 : 0;
+        foreach (var key in found.SelectMany(static list => list.Append(UInt128.Zero)))
+        {
+            writer.UInt128(key);
+        }
+
+        return HasBucket() ? ((ulong)bucket << 32) | (uint)skipped : 0;
+
+        bool HasBucket() => sets.Any(set => bucket < set.BucketCount);
     }
 }

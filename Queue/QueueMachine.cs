@@ -58,7 +58,7 @@ public sealed class QueueMachine : IDisposable
     /// </summary>
     public long BytesHeld =>
         _state.Payloads.BytesHeld
-        + _state.KeyBytes.BytesHeld
+        + _state.Cold.BytesHeld
         + _state.IndexBytes
         + _state.Keys.BytesHeld
         + _sessions.BytesHeld
@@ -67,7 +67,7 @@ public sealed class QueueMachine : IDisposable
     /// <summary>Bytes of the replies that command sessions keep.</summary>
     public long ReplyBytes => _sessions.Bytes;
 
-    /// <summary>About how many bytes of memory keys, dedupe keys and the index of messages need. They cannot be on disk.</summary>
+    /// <summary>About how many bytes of memory keys, dedupe keys and the index of messages need, beside what is on disk.</summary>
     public long BytesNeeded => _state.Keys.BytesNeeded + _state.IndexBytes;
 
     /// <summary>The queues that the last command changed. Valid until the next command.</summary>
@@ -88,7 +88,7 @@ public sealed class QueueMachine : IDisposable
     /// <summary>Returns the machine's pooled memory, and deletes its files unless a capture needs them.</summary>
     public void Dispose()
     {
-        _state.Payloads.Dispose();
+        _state.Dispose();
         _reply.Dispose();
         _queries.Dispose();
         _incoming.Dispose();
@@ -119,8 +119,7 @@ public sealed class QueueMachine : IDisposable
 
         Close();
         _state.Seal();
-        _state.Messages.Compact();
-        Compaction.Run(_state);
+        _state.Compact();
         Invariant.Check(_reply.Bytes.Length <= QueueLimits.ReplyBytesMax);
         reply.Write(_reply.Bytes);
     }
@@ -155,8 +154,7 @@ public sealed class QueueMachine : IDisposable
     public ReadOnlySpan<byte> NameOf(QueueId queue) => _state.Queues.Find(queue)?.Name;
 
     /// <summary>The revision of the last change of a key; 0 if it does not exist.</summary>
-    public ulong RevisionOf(ReadOnlySpan<byte> key) =>
-        key.Length <= QueueLimits.KeyNameBytesMax && _state.Keys.Find(key) is not 0 and var slot ? _state.Keys[slot].Revision : 0;
+    public ulong RevisionOf(ReadOnlySpan<byte> key) => _state.Keys.Find(key).Revision;
 
     /// <summary>Whether a query for the changes of keys would return some, or say that they are forgotten.</summary>
     /// <param name="prefix">The start of the keys.</param>
@@ -244,7 +242,7 @@ public sealed class QueueMachine : IDisposable
         }
         finally
         {
-            replaced.Payloads.Dispose();
+            replaced.Dispose();
         }
 
         _sessions = sessions;
@@ -260,8 +258,8 @@ public sealed class QueueMachine : IDisposable
     public bool Compact()
     {
         _state.Payloads.EndWrites();
-        var hasGaps = _state.Messages.Compact();
-        return Compaction.Run(_state) || hasGaps;
+        _state.Cold.EndWrites();
+        return _state.Compact();
     }
 
     /// <summary>Releases the memory that a busy machine keeps for its next commands.</summary>
@@ -269,7 +267,7 @@ public sealed class QueueMachine : IDisposable
     {
         _state.Payloads.Trim();
         _state.Messages.Trim();
-        _state.KeyBytes.Trim();
+        _state.Cold.Trim();
         _state.Keys.Changes.Trim();
         _sessions.Trim();
     }

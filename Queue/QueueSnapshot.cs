@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -63,7 +64,7 @@ internal static class QueueSnapshot
     {
         var bytes =
             state.Payloads.BytesStored
-            + state.KeyBytes.BytesUsed
+            + state.Keys.Bytes
             + ((long)state.Messages.Count * SavedMessageFormat.BytesUsual)
             + ((long)state.Keys.Count * (KeyBytesMin + sizeof(uint)))
             + ((long)state.Keys.Large.Count * LargeValueBytes);
@@ -80,7 +81,7 @@ internal static class QueueSnapshot
     private static long SaveRecords(SnapshotWriter writer, FrozenState state, int[] chunks)
     {
         var written = 0L;
-        foreach (var page in state.Queues.SelectMany(queue => state.Pages[queue.Number].Concat(state.Pages[-queue.Number])))
+        foreach (var page in state.Queues.SelectMany(queue => state.PagesOf(queue.Number).Concat(state.PagesOf(-queue.Number))))
         {
             for (var i = page.FindFrom(0); i >= 0; i = page.FindFrom(i + 1))
             {
@@ -93,14 +94,16 @@ internal static class QueueSnapshot
             }
         }
 
-        for (var slot = 1; slot < state.Keys.Length; slot++)
+        foreach (var leaf in state.LeafNumbers)
         {
-            ref readonly var key = ref state.Keys[slot];
-            if (Locate(key.Large, chunks) is { Chunk: 0, Length: > 0 })
+            for (var entry = state.Read(leaf); entry.Exists; entry = entry.Next)
             {
-                var record = state.Payloads.Read(key.AsMessage, LargeValues.Queue, key.Revision);
-                writer.Unchecked(record);
-                written += record.Length;
+                if (Locate(entry.Record.Large, chunks) is { Chunk: 0, Length: > 0 })
+                {
+                    var record = state.Payloads.Read(entry.Record.AsMessage, LargeValues.Queue, entry.Revision);
+                    writer.Unchecked(record);
+                    written += record.Length;
+                }
             }
         }
 
@@ -118,7 +121,7 @@ internal static class QueueSnapshot
         queue.Head.SaveCounters(ref writer);
         for (var set = 0; set < KeySets; set++)
         {
-            SaveKeys(ref writer, set < queue.Keys.Length ? queue.Keys[set] : null);
+            SaveKeys(ref writer, set < queue.Keys.Length ? queue.Keys[set] : null, state.Cold);
         }
 
         LaneSnapshot.Save(ref writer, queue.Lanes);
@@ -134,7 +137,7 @@ internal static class QueueSnapshot
     {
         var format = default(SavedMessageFormat);
         writer.UInt32(count);
-        foreach (var page in state.Pages[queue])
+        foreach (var page in state.PagesOf(queue))
         {
             for (var i = page.FindFrom(0); i >= 0; i = page.FindFrom(i + 1))
             {
@@ -145,18 +148,17 @@ internal static class QueueSnapshot
         }
     }
 
-    private static void SaveKeys(ref SnapshotWriter writer, FrozenKeys? keys)
+    private static void SaveKeys(ref SnapshotWriter writer, FrozenKeys? keys, ColdStore.Frozen cold)
     {
         writer.UInt32(keys?.Count ?? 0);
-        foreach (var table in keys?.All ?? [])
+        foreach (var bucket in keys?.Buckets ?? [])
         {
-            for (var i = 0; i < table.Length; i++)
+            foreach (var block in bucket.Blocks.Items)
             {
-                if (table[i] != UInt128.Zero)
-                {
-                    writer.UInt128(table[i]);
-                }
+                writer.Put(cold.Read(block));
             }
+
+            writer.Put(MemoryMarshal.AsBytes(bucket.Newest.Items));
         }
     }
 
@@ -164,13 +166,13 @@ internal static class QueueSnapshot
     {
         writer.UInt64(state.Revision);
         writer.UInt32((uint)state.KeyCount);
-        for (var slot = 1; slot < state.Keys.Length; slot++)
+        foreach (var leaf in state.LeafNumbers)
         {
-            ref readonly var record = ref state.Keys[slot];
-            if (record.Revision > 0)
+            for (var entry = state.Read(leaf); entry.Exists; entry = entry.Next)
             {
-                writer.Bytes(state.KeyBytes.Read(record.Key));
-                writer.Bytes(state.KeyBytes.Read(record.Value));
+                ref readonly var record = ref entry.Record;
+                writer.Bytes(entry.Key);
+                writer.Bytes(entry.Small);
                 writer.UInt64(record.Revision);
                 writer.UInt64(record.Expires);
                 writer.UInt32(record.Account);

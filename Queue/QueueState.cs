@@ -7,9 +7,10 @@ namespace Wetware.Queue;
 /// The queues and their messages, and the transitions between the states of a message. It does not depend on commands, sessions or
 /// encodings. The state depends only on the sequence of calls and their arguments.
 /// </summary>
-internal sealed partial class QueueState
+internal sealed partial class QueueState : IDisposable
 {
-    public readonly MessageStore Messages = new();
+    public readonly MessageStore Messages;
+    public readonly ColdStore Cold;
     public readonly PayloadStore Payloads;
     public readonly QueueTable Queues = new();
     private readonly List<LiveQueue> _dirty = [];
@@ -23,17 +24,23 @@ internal sealed partial class QueueState
     /// <param name="payloads">Where the payloads of messages are stored.</param>
     public QueueState(PayloadOptions payloads)
     {
-        (Timers, Payloads) = (new TimerHeap(Messages), new PayloadStore(payloads));
-        Keys = new KeyTable(KeyBytes, new LargeValues(Payloads), new ChangeLog(payloads));
-    }
+        (Payloads, Cold) = (new PayloadStore(payloads), new ColdStore(payloads));
+        Messages = new MessageStore(new PageCache(Cold, () => payloads.CacheBytes / Limits.IndexCachePart));
+        Timers = new TimerHeap(Messages);
 
-    /// <summary>The keys and their small values, which are in memory.</summary>
-    public Arena KeyBytes { get; } = new();
+        // Keys can also take the memory that payloads leave.
+        var leaves = new LeafCache(
+            Cold,
+            Math.Min(Limits.LeafBytes, payloads.ChunkBytes),
+            () => Math.Max(payloads.CacheBytes / Limits.IndexCachePart, payloads.CacheBytes - Payloads.BytesHeld)
+        );
+        Keys = new KeyTable(leaves, new LargeValues(Payloads), new ChangeLog(payloads));
+    }
 
     public TimerHeap Timers { get; }
 
     /// <summary>About how many bytes of memory the messages and the dedupe keys take, without payloads.</summary>
-    public long IndexBytes => Messages.Bytes + ((long)Timers.Count * sizeof(int)) + (_dedupeKeys * Limits.DedupeKeyBytes);
+    public long IndexBytes => Messages.Bytes + ((long)Messages.Cache.Count * Limits.ColdPageBytes) + ((long)Timers.Count * sizeof(int)) + (_dedupeKeys * Limits.DedupeKeyBytes);
 
     /// <summary>The keys with values.</summary>
     public KeyTable Keys { get; }
@@ -69,6 +76,23 @@ internal sealed partial class QueueState
             var queues = _queueHash + (ulong)(Queues.LastNumber - Queues.All.Count);
             return StateHash.Mix(Clock, Messages.HashSum) + queues + StateHash.Mix(Keys.Revision, Keys.HashSum);
         }
+    }
+
+    /// <summary>Releases the files, as soon as no frozen copy needs them.</summary>
+    public void Dispose()
+    {
+        Payloads.Dispose();
+        Cold.Dispose();
+    }
+
+    /// <summary>Frees some memory and disk. It changes no replicated state.</summary>
+    /// <returns>Whether another call can free more.</returns>
+    public bool Compact()
+    {
+        var hasMore = Compaction.Run(this);
+        hasMore |= Messages.Compact();
+        Keys.Leaves.Shrink();
+        return Cold.Compact() || hasMore;
     }
 
     /// <summary>
@@ -135,7 +159,7 @@ internal sealed partial class QueueState
     public LiveQueue AddQueue(int number, ReadOnlySpan<byte> name, in QueueOptions options, uint account)
     {
         Invariant.Check(Queues.Find(name) is null);
-        var queue = new LiveQueue(number, name.ToArray(), options, account, Messages)
+        var queue = new LiveQueue(number, name.ToArray(), options, account, Messages, Cold)
         {
             Backlog = options.IsPacked ? new Backlog(new BlockStore(number, Messages, Payloads, options.IsCompressed ? _codec : null)) : null,
         };
@@ -158,6 +182,7 @@ internal sealed partial class QueueState
         Invariant.Check(queue.Live == 0 && queue.Backlog is null or { Count: 0, Blocks.Count: 0 });
         Invariant.Check(queue.Lanes is null || (_lanes.Remove(queue.Lanes) && _withLanes.Remove(queue)));
         queue.IsRemoved = true;
+        queue.Keys?.Free();
         Touch(queue);
         Queues.Remove(queue);
     }

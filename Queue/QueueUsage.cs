@@ -17,15 +17,13 @@ public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long 
 
     internal static QueueUsage Of(QueueState state, LiveQueue queue)
     {
-        const int MessageBytes = 32;
-        const int FingerprintBytes = 16;
-        var (bytes, live, keys) = ((long)queue.Stats.Bytes, (long)queue.Live, (long)(queue.Keys?.Count ?? 0) * FingerprintBytes);
+        var (bytes, live, keys) = ((long)queue.Stats.Bytes, (long)queue.Live, (long)(queue.Keys?.Count ?? 0));
         var cached = queue.Backlog?.Blocks is { } blocks
             ? CachedShare(state, blocks.Index, blocks.Next)
             : CachedShare(state, queue.Index, queue.NextOffset);
         return new(
-            (live * MessageBytes) + (keys * 3 / 2) + (long)(bytes * cached),
-            bytes + (live * (PayloadRecord.HeaderBytes + SavedMessageFormat.BytesMin)) + keys,
+            queue.Index.Measure(SamplesMax) + (keys * Limits.DedupeKeyBytes) + (long)(bytes * cached),
+            bytes + (live * (PayloadRecord.HeaderBytes + SavedMessageFormat.BytesMin)) + (keys * QueueLimits.DedupeKeyBytes),
             LagOf(state, queue)
         );
     }
@@ -46,14 +44,10 @@ public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long 
     private static long LagOf(QueueState state, LiveQueue queue)
     {
         var (prefix, least) = (Encoding.UTF8.GetBytes(ReaderKeys.Prefix(Encoding.UTF8.GetString(queue.Name))), queue.Accepted);
-        foreach (
-            var slot in state
-                .Keys.From(prefix, isAfter: false)
-                .TakeWhile(slot => state.KeyBytes.Read(state.Keys[slot].Key).StartsWith(prefix))
-                .Take(ReadersMax)
-        )
+        var entry = state.Keys.From(prefix);
+        for (var i = 0; i < ReadersMax && entry.Exists && entry.Key.StartsWith(prefix); i++, entry = state.Keys.Next())
         {
-            least = Math.Min(least, ReaderKeys.Decode(new((uint)queue.Number), state.KeyBytes.Read(state.Keys[slot].Value)) ?? least);
+            least = Math.Min(least, ReaderKeys.Decode(new((uint)queue.Number), entry.Small) ?? least);
         }
 
         return (long)(queue.Accepted - least);

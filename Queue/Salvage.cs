@@ -31,12 +31,12 @@ internal static class Salvage
             }
         }
 
-        foreach (var slot in UnreadableKeys(state))
+        foreach (var key in UnreadableKeys(state))
         {
-            var record = state.Keys[slot];
+            var entry = state.Keys.Find(key);
             try
             {
-                state.Keys.Move(slot, state.Payloads.ReadRecord(record.AsMessage, LargeValues.Queue, record.Revision));
+                state.Keys.Move(entry, state.Payloads.ReadRecord(entry.Record.AsMessage, LargeValues.Queue, entry.Revision));
             }
             catch (IOException)
             {
@@ -48,9 +48,8 @@ internal static class Salvage
     /// <summary>Deletes the keys whose values are lost. Must be followed by <see cref="End"/>.</summary>
     public static void DropKeys(QueueState state, ICollection<string> lost)
     {
-        foreach (var slot in UnreadableKeys(state))
+        foreach (var key in UnreadableKeys(state))
         {
-            var key = state.KeyBytes.Read(state.Keys[slot].Key).ToArray();
             Invariant.Check(state.Keys.Delete(key));
             lost.Add(System.Text.Encoding.UTF8.GetString(key));
         }
@@ -94,12 +93,19 @@ internal static class Salvage
         return counts;
     }
 
-    private static List<int> UnreadableKeys(QueueState state) =>
-        [
-            .. state
-                .Keys.From([], isAfter: false)
-                .Where(slot => state.Keys[slot].Large is { Length: > 0 } place && state.Payloads.Chunks[place.Chunk].IsUnreadable),
-        ];
+    private static List<byte[]> UnreadableKeys(QueueState state)
+    {
+        var keys = new List<byte[]>();
+        for (var entry = state.Keys.From([]); entry.Exists; entry = state.Keys.Next())
+        {
+            if (entry.Record.Large is { Length: > 0 } place && state.Payloads.Chunks[place.Chunk].IsUnreadable)
+            {
+                keys.Add(entry.Key.ToArray());
+            }
+        }
+
+        return keys;
+    }
 
     private static List<int> Unreadable(QueueState state, OffsetIndex? index)
     {

@@ -146,7 +146,8 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         for (var i = 0; i < count; i++)
         {
             var key = _reader.UInt128();
-            SnapshotReader.Require(key != UInt128.Zero && keys!.Add(key), "the snapshot contains a duplicate key");
+            SnapshotReader.Require(key != UInt128.Zero, "the snapshot contains an impossible key");
+            keys!.Add(key);
         }
     }
 

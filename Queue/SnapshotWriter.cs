@@ -59,7 +59,8 @@ internal struct SnapshotWriter(IBufferWriter<byte> output)
     /// <summary>Writes the checksum of all fields. It must be the last one.</summary>
     public void Seal() => UInt32(_crc);
 
-    private void Put(ReadOnlySpan<byte> bytes)
+    /// <summary>Writes bytes without their length.</summary>
+    public void Put(ReadOnlySpan<byte> bytes)
     {
         _crc = Crc32C.Append(_crc, bytes);
         output.Write(bytes);

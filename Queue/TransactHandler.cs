@@ -11,7 +11,7 @@ namespace Wetware.Queue;
 internal sealed class TransactHandler(QueueState state, ReplyWriter reply, MessageReader incoming)
 {
     private readonly Transaction _transaction = new(state);
-    private readonly KeyOperations _keys = new(state);
+    private readonly KeyOperations _keys = new(state, KeyLimits.Account);
 
     /// <summary>Whether the transaction has keys of clients that stay in this group.</summary>
     private bool _hasKeys;

@@ -111,14 +111,14 @@ internal sealed class Transaction(QueueState state)
     }
 
     /// <summary>Checks the limits on messages and bytes after all operations, which includes what they remove.</summary>
-    /// <param name="keyBytes">The bytes that operations on keys add to memory.</param>
+    /// <param name="keyBytes">The bytes that operations on keys add to the leaves.</param>
     /// <param name="largeValueBytes">The bytes that they add to the payloads.</param>
     public QueueStatus CheckRoom(long keyBytes, long largeValueBytes)
     {
         if (
             state.Messages.Count - _removed + _added > QueueLimits.MessagesMax
             || state.Payloads.BytesUsed - _bytesRemoved + _bytesAdded + largeValueBytes > QueueLimits.PayloadBytesTotalMax
-            || state.KeyBytes.BytesUsed + keyBytes > QueueLimits.KeyValueBytesTotalMax
+            || state.Keys.Bytes + keyBytes > QueueLimits.KeyValueBytesTotalMax
         )
         {
             return _added > 0 || keyBytes > 0 ? QueueStatus.Full : QueueStatus.Ok;

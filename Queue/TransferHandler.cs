@@ -58,7 +58,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
             if (!set.Contains(key))
             {
                 Require(set.Count < QueueLimits.KeysMax);
-                Invariant.Check(set.Add(key));
+                set.Add(key);
             }
         }
     }

@@ -466,6 +466,7 @@ struct Answer {
     messagesMax @6 :UInt64;
     retention @7 :Retention;
     isUsedWithKeys @8 :Bool;
+    dedupeKeys @9 :UInt32;
   }
 }
 

@@ -373,6 +373,7 @@ public static class QueueCodec
         )
         {
             IsUsedWithKeys = wire.IsUsedWithKeys,
+            DedupeKeys = wire.DedupeKeys,
         };
 
     private static QueueStats Decode(Generated.Stats.Reader wire) =>

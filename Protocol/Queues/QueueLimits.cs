@@ -45,7 +45,7 @@ public static class QueueLimits
     public const int ValueBytesMax = 256 << 10;
 
     /// <summary>
-    /// Bytes of a value that stays in memory, so that a million of them fit there. A larger one is stored like a payload.
+    /// Bytes of a value that is stored beside its key, so that a leaf has room for a dozen. A larger one is stored like a payload.
     /// </summary>
     internal const int SmallValueBytesMax = 512;
 
@@ -53,7 +53,7 @@ public static class QueueLimits
     public const int KeyBytesMax = 8192;
 
     /// <summary>
-    /// Messages of all queues in any state, which take 32 to 64 bytes of memory each. When this is reached, enqueueing fails until messages
+    /// Messages of all queues in any state, which take up to 64 bytes of memory each. When this is reached, enqueueing fails until messages
     /// are removed.
     /// </summary>
     public const int MessagesMax = 32 << 20;
@@ -65,14 +65,18 @@ public static class QueueLimits
     public const long PayloadBytesTotalMax = 1L << 40;
 
     /// <summary>
-    /// Bytes of all keys and their small values, which are in memory. When this is reached, puts are rejected until keys are deleted.
+    /// Bytes of all keys and their small values, which each start reads. When this is reached, puts are rejected until keys are deleted.
     /// </summary>
-    public const long KeyValueBytesTotalMax = 1L << 30;
+    public const long KeyValueBytesTotalMax = 16L << 30;
 
-    /// <summary>
-    /// Dedupe keys of a queue, which take 20 to 25 bytes of memory each. Then enqueueing fails.
-    /// </summary>
-    public const int KeysMax = 24 << 20;
+    /// <summary>Bytes that a key costs a quota beside its name and value, as in its leaf, so that short ones count too.</summary>
+    internal const int KeyOverheadBytes = 42;
+
+    /// <summary>Bytes that a dedupe key costs a quota, as on disk.</summary>
+    internal const int DedupeKeyBytes = 16;
+
+    /// <summary>Dedupe keys of a queue, which take 16 bytes of disk and 5 of memory each. Then enqueueing fails.</summary>
+    public const int KeysMax = 1 << 30;
 
     /// <summary>The start of the names of queues and keys that only nodes use, in UTF-8.</summary>
     public static ReadOnlySpan<byte> ReservedNames => "ww/"u8;
@@ -83,8 +87,8 @@ public static class QueueLimits
     /// <summary>Bytes of a key that has a value, as in a path. Longer keys are rejected as malformed.</summary>
     public const int KeyNameBytesMax = 1024;
 
-    /// <summary>Keys with values, which take memory. When this is reached, new keys are rejected until others are deleted.</summary>
-    public const int KeyValuesMax = 1 << 20;
+    /// <summary>Keys with values, which each start reads. When this is reached, new keys are rejected until others are deleted.</summary>
+    public const int KeyValuesMax = 64 << 20;
 
     /// <summary>Keys that one account can have created, so that others can create some too. Then it cannot create another one.</summary>
     public const int AccountKeysMax = KeyValuesMax / 4 * 3;

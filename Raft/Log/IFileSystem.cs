@@ -18,6 +18,9 @@ public interface IFileSystem
     /// <summary>Opens an existing file for reading and writing.</summary>
     IFile Open(string name);
 
+    /// <summary>Reads a range of a file if that needs no disk. Returns whether it has filled the destination.</summary>
+    bool TryReadCached(string name, long position, Span<byte> destination) => false;
+
     /// <summary>Creates an empty file and reserves <paramref name="bytes"/> bytes. Replaces an existing file of that name.</summary>
     IFile Create(string name, long bytes);
 

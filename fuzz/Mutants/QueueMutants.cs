@@ -34,8 +34,8 @@ internal static class QueueMutants
             ),
             Model
         ),
-        (new("expiry-without-revision", "Queue/KeyTable.cs", "Revision++; Remove(_byTime.Min);", "Remove(_byTime.Min);"), Model),
-        (new("swap-accepts-later-revision", "Queue/KeyOperations.cs", ".Revision) == revision", ".Revision) >= revision"), Model),
+        (new("expiry-without-revision", "Queue/KeyTable.cs", "Revision++; Remove(_tree", "Remove(_tree"), Model),
+        (new("swap-accepts-later-revision", "Queue/KeyOperations.cs", ".Revision == revision", ".Revision >= revision"), Model),
         (
             new(
                 "payload-freed-while-leased",

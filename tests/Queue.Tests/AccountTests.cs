@@ -1,4 +1,3 @@
-using System.Text;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Tests;
@@ -43,40 +42,27 @@ public sealed class AccountTests : IDisposable
         Assert.Equal(QueueStatus.Ok, _queue.Do(QueueCommand.Tick, others, 1).Status);
     }
 
-    [Fact]
-    public void An_account_leaves_room_for_the_keys_of_others()
+    [Theory]
+    [InlineData(3, 1000)]
+    [InlineData(1000, 35)]
+    public void An_account_leaves_room_for_the_keys_and_values_of_others(int count, long bytes)
     {
-        var keys = Enumerable.Range(0, QueueLimits.AccountKeysMax).Select(static i => Put($"{i}"));
-        foreach (var some in keys.Chunk(QueueLimits.OperationsMax))
+        using var state = new QueueState(PayloadOptions.InMemory);
+        var keys = new KeyOperations(state, new KeyLimits(count, bytes));
+        Assert.All("abc", key => Assert.Equal(QueueStatus.Ok, Put(Greedy, key, 9)));
+        Assert.Equal(QueueStatus.AccountFull, Put(Greedy, 'd', 9));
+        Assert.Equal(QueueStatus.Ok, Put(Greedy, 'a', QueueLimits.ValueBytesMax));
+        Assert.Equal(QueueStatus.Ok, Put(Modest, 'd', 9));
+        state.Keys.Delete("b"u8);
+        Assert.Equal(QueueStatus.Ok, Put(Greedy, 'e', 9));
+
+        QueueStatus Put(uint account, char key, int length)
         {
-            Assert.Equal(QueueStatus.Ok, Do(Greedy, QueueCommand.Transact(some)).Status);
+            keys.Begin(account);
+            var status = keys.CheckPut([(byte)key], length, timeToLive: 0);
+            _ = status == QueueStatus.Ok && keys.Put([(byte)key], new byte[length], timeToLive: 0, out _) == OperationOutcome.Done;
+            return status;
         }
-
-        Assert.Equal(QueueStatus.AccountFull, Do(Greedy, QueueCommand.Transact(Put("one more"))).Status);
-        Assert.Equal(QueueStatus.Ok, Do(Greedy, QueueCommand.Transact(Put("1"))).Status);
-        Assert.Equal(QueueStatus.Ok, Do(Modest, QueueCommand.Transact(Put("modest"))).Status);
-        _queue.Do(QueueCommand.Transact(QueueOperation.Delete("1"u8.ToArray())));
-        Assert.Equal(QueueStatus.Ok, Do(Greedy, QueueCommand.Transact(Put("one more"))).Status);
-    }
-
-    [Fact]
-    public void An_account_leaves_room_for_the_values_of_others()
-    {
-        var (value, count) = (new byte[QueueLimits.ValueBytesMax], 0);
-        while (Store(Greedy, $"{count}") == QueueStatus.Ok)
-        {
-            count++;
-        }
-
-        Assert.Equal(QueueStatus.AccountFull, Store(Greedy, "one more"));
-        Assert.Equal(QueueStatus.Ok, Store(Modest, "modest"));
-        Assert.Equal(QueueStatus.Ok, Do(Greedy, QueueCommand.Transact(QueueOperation.Put("large"u8.ToArray(), value))).Status);
-        _queue.Do(QueueCommand.Transact(QueueOperation.Delete("ww/1"u8.ToArray())));
-        Assert.Equal(QueueStatus.Ok, Store(Greedy, "one more"));
-
-        // Only the values of reserved keys stay in memory at any size, so they reach the limit fastest.
-        QueueStatus Store(uint account, string key) =>
-            Do(account, QueueCommand.Transact(QueueOperation.Put(Encoding.UTF8.GetBytes("ww/" + key), value))).Status;
     }
 
     [Fact]
@@ -106,8 +92,6 @@ public sealed class AccountTests : IDisposable
         Assert.Equal(QueueStatus.QueuesFull, Create(0, "ww/other").Status);
         Assert.Equal(QueueStatus.Ok, Create(0, "ww/policy").Status);
     }
-
-    private static QueueOperation Put(string key) => QueueOperation.Put(Encoding.UTF8.GetBytes(key), default);
 
     private QueueReply Create(uint account, string name) => Do(account, QueueCommand.CreateQueue(name, default));
 

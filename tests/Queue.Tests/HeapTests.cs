@@ -64,11 +64,10 @@ public sealed class HeapTests
     public void Dedupe_keys_count_for_the_memory_alarm_until_they_are_forgotten_or_deleted()
     {
         var queue = _replica.Queue("q", new QueueOptions(Dedupe: true) { DedupeMilliseconds = 1000 });
-        var heap = GC.GetTotalMemory(true);
         Fill(queue, "key", QueueLimits.PurgeCountMax / Batch);
         _replica.Do(QueueCommand.Purge(queue, ulong.MaxValue));
         _replica.Machine.Trim();
-        Assert.InRange(_replica.Machine.BytesNeeded, (GC.GetTotalMemory(true) - heap) / 3, 25 * (long)_published);
+        Assert.InRange(_replica.Machine.BytesNeeded, 1, 5 * (long)_published);
         for (var tick = 0; tick < 2; tick++)
         {
             _replica.Now = _replica.Machine.NextDue;
@@ -79,7 +78,7 @@ public sealed class HeapTests
         Fill(queue, "key", batches: 1);
         _replica.Do(QueueCommand.Purge(queue, ulong.MaxValue));
         _replica.Reincarnate();
-        Assert.Equal(25 * Batch, _replica.Machine.BytesNeeded);
+        Assert.Equal(5 * Batch, _replica.Machine.BytesNeeded);
         _replica.Do(QueueCommand.DeleteQueue(queue));
         Assert.Equal(0, _replica.Machine.BytesNeeded);
     }

@@ -14,9 +14,12 @@ public sealed class LargeValueTests : IDisposable
     private readonly MemoryPayloadFiles _files = new();
     private readonly Replica _replica;
 
+    /// <summary>The first files are for payloads, and the second for the index.</summary>
+    private int _opened;
+
     public LargeValueTests()
     {
-        _replica = new(new QueueMachine(new PayloadOptions(0, () => _files) { ChunkBytes = 8 << 10 }));
+        _replica = new(new QueueMachine(new PayloadOptions(0, () => _opened++ == 0 ? _files : new MemoryPayloadFiles()) { ChunkBytes = 8 << 10 }));
         Put(Enumerable.Range(0, Keys), version: 0);
     }
 

@@ -69,14 +69,31 @@ public sealed class PackedQueueTests
     }
 
     [Fact]
-    public void Keys_with_the_same_bucket_and_tag_are_told_apart()
+    public void A_compressed_block_has_its_bytes_again_and_a_damaged_one_is_refused()
     {
-        using var payloads = new PayloadStore(MemoryPayloadFiles.Tiny);
-        var keys = new StoredKeys(new BlockStore(1, new MessageStore(), payloads, codec: null));
-        var all = Enumerable.Range(1, 2500).Select(static i => (UInt128)i << 32).ToList();
-        all[..2200].ForEach(keys.Add);
-        Assert.Equal(all[..2200], all.Where(keys.Contains));
+        var codec = new BlockCodec();
+        for (var round = 0; round < 300; round++)
+        {
+            var block = new byte[_random.Between(4, 1 << _random.Between(3, 17))];
+            for (var at = 4; at < block.Length; at += _random.Between(1, 600))
+            {
+                _random.Fill(block.AsSpan(at, Math.Min(block.Length - at, _random.Between(0, 1 << _random.Between(0, 9)))));
+            }
+
+            var packed = codec.Compress(block).ToArray();
+            Assert.True(packed.Length <= block.Length && codec.Expand(packed).SequenceEqual(block));
+            packed[_random.Between(0, packed.Length - 1)] = (byte)_random.Next();
+            Assert.True(Record.Exception(() => codec.Expand(packed).Length) is null or IOException);
+        }
     }
+
+    /// <summary>Replicas of different versions must cut the same blocks.</summary>
+    [Fact]
+    public void The_compressed_form_never_changes() =>
+        Assert.Equal(
+            "D0FFFFFF13687474703A2F2F612E6578616D706C652F312011130001320913000133000000",
+            Convert.ToHexString(new BlockCodec().Compress("http://a.example/1 http://a.example/2 http://a3"u8))
+        );
 
     private void Add(int count)
     {

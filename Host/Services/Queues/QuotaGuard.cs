@@ -6,12 +6,15 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>The groups, for a session with a quota. Messages and large values beyond it are refused. Safe for concurrent use.</summary>
+/// <summary>The groups, for a session with a quota. Messages and keys beyond it are refused. Safe for concurrent use.</summary>
 internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long quota) : IGroupQueues
 {
+    /// <summary>Bytes beyond the quota for the keys of readers and consumers, which must go on in order to make room.</summary>
+    private const long ReserveBytes = 1L << 30;
+
     public async Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
     {
-        var (opensSession, bytes) = request.Kind == RequestKind.Command ? Read(request.Bytes) : default;
+        var (opensSession, bytes, reserve) = request.Kind == RequestKind.Command ? Read(request.Bytes) : default;
         if (opensSession)
         {
             // So the first messages need not wait, and keep their order.
@@ -21,7 +24,7 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
         {
             try
             {
-                await usage.BeginAsync(bytes, quota).ConfigureAwait(false);
+                await usage.BeginAsync(bytes, quota, reserve).ConfigureAwait(false);
             }
             catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
             {
@@ -39,11 +42,11 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
         }
     }
 
-    private static (bool OpensSession, long Bytes) Read(ReadOnlyMemory<byte> command)
+    private static (bool OpensSession, long Bytes, long Reserve) Read(ReadOnlyMemory<byte> command)
     {
         using var message = new MessageReader();
         message.Open(command);
-        var (wire, bytes) = (message.GetRoot<Wire.Command.Reader>(), 0L);
+        var (wire, bytes, reserve) = (message.GetRoot<Wire.Command.Reader>(), 0L, ReserveBytes);
         if (wire.Which == Wire.Command.Which.Transact)
         {
             foreach (var operation in wire.Transact)
@@ -51,14 +54,19 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
                 if (operation.Which == Wire.Operation.Which.Enqueue)
                 {
                     bytes += TenantMeter.MessageBytes + operation.Enqueue.Payload.Span.Length + operation.Enqueue.Headers.Span.Length;
+                    reserve = 0;
                 }
-                else if (operation.Which == Wire.Operation.Which.Put && operation.Put.Value.Span.Length > QueueLimits.SmallValueBytesMax)
+                else if (operation.Which == Wire.Operation.Which.Put)
                 {
-                    bytes += operation.Put.Value.Span.Length;
+                    var put = operation.Put;
+                    bytes += QueueLimits.KeyOverheadBytes + put.Key.Span.Length + put.Value.Span.Length;
+                    reserve = IsOfConsumer(put.Key.Span) && put.Value.Span.Length <= QueueLimits.SmallValueBytesMax ? reserve : 0;
                 }
             }
         }
 
-        return (wire.Which == Wire.Command.Which.OpenSession, bytes);
+        return (wire.Which == Wire.Command.Which.OpenSession, bytes, reserve);
     }
+
+    private static bool IsOfConsumer(ReadOnlySpan<byte> key) => key.StartsWith("readers/"u8) || key.StartsWith("consumers/"u8);
 }

@@ -5,7 +5,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>
-/// Measures what a tenant stores: its queues, the outboxes for them, and the large values of an account. The last two can be in any group.
+/// Measures what a tenant stores: its queues, the outboxes for them, and the keys of an account. The last two can be in any group.
 /// Groups in which nothing is expected are asked rarely, and need no quorum for it. One measurement at a time.
 /// </summary>
 /// <param name="queues">The groups.</param>
@@ -81,7 +81,7 @@ internal sealed class TenantMeter(
             var own = answer.Queues.Where(queue => counts(queue.Name)).ToArray();
             return new(
                 group,
-                (long)answer.ValueBytes + own.Sum(static queue => BytesOf(queue.Stats)),
+                (long)answer.ValueBytes + own.Sum(static queue => BytesOf(queue.Stats) + ((long)queue.DedupeKeys * QueueLimits.DedupeKeyBytes)),
                 [.. own.Select(queue => queue.Id with { Group = group })],
                 [.. answer.Queues.SelectMany(queue => Outbox.Among(group, [queue]).Select(outbox => (outbox.Target, BytesOf(queue.Stats))))]
             );

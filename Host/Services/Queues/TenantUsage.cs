@@ -26,16 +26,19 @@ internal sealed class TenantUsage(TenantMeter meter)
 
     /// <summary>Counts the bytes of a command until <see cref="End"/>. It waits only for the first measurement, and at the quota.</summary>
     /// <exception cref="WetwareException">They exceed the quota, or the queues cannot be listed.</exception>
-    public async ValueTask BeginAsync(long bytes, long quota)
+    /// <param name="bytes">What the command adds.</param>
+    /// <param name="quota">The quota of its session.</param>
+    /// <param name="reserve">Bytes beyond the quota that this command can use.</param>
+    public async ValueTask BeginAsync(long bytes, long quota, long reserve)
     {
         // The first measurement may have started before consumers made room.
-        for (var round = 0; !TryBegin(bytes, quota, out var used); round++)
+        for (var round = 0; !TryBegin(bytes, quota, reserve, out var used); round++)
         {
             if (round == 2)
             {
                 throw new WetwareException(
                     FailureReason.Exhausted,
-                    $"the queues to which this client can publish and its large values hold {used} bytes, and {bytes} more exceed its "
+                    $"the queues to which this client can publish and its keys hold {used} bytes, and {bytes} more exceed its "
                         + $"quota ({GrantText.DescribeQuota(quota)}); consume, purge or delete some"
                 )
                 {
@@ -74,7 +77,7 @@ internal sealed class TenantUsage(TenantMeter meter)
         }
     }
 
-    private bool TryBegin(long bytes, long quota, out long? used)
+    private bool TryBegin(long bytes, long quota, long reserve, out long? used)
     {
         lock (_gate)
         {
@@ -84,7 +87,7 @@ internal sealed class TenantUsage(TenantMeter meter)
             }
 
             used = _measured + _ended + _inProgress;
-            var fits = used + bytes <= quota;
+            var fits = used + bytes - reserve <= quota;
             _inProgress += fits ? bytes : 0;
             return fits;
         }

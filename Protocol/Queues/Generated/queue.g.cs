@@ -4299,6 +4299,9 @@ internal static class Answer
             /// <summary>The field isUsedWithKeys.</summary>
             public bool IsUsedWithKeys => _raw.GetBool(33);
 
+            /// <summary>The field dedupeKeys.</summary>
+            public uint DedupeKeys => _raw.GetUInt32(3);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -4409,6 +4412,13 @@ internal static class Answer
             {
                 get => _raw.GetBool(33);
                 set => _raw.SetBool(33, value);
+            }
+
+            /// <summary>The field dedupeKeys.</summary>
+            public uint DedupeKeys
+            {
+                get => _raw.GetUInt32(3);
+                set => _raw.SetUInt32(3, value);
             }
 
             /// <summary>A reader of the current content.</summary>

@@ -56,6 +56,9 @@ public sealed class DiskFileSystem : IFileSystem
         ));
 
     /// <inheritdoc/>
+    public bool TryReadCached(string name, long position, Span<byte> destination) => CachedReads.TryRead(PathOf(name), position, destination);
+
+    /// <inheritdoc/>
     public IFile Create(string name, long bytes)
     {
         try

@@ -289,6 +289,10 @@ public sealed class PartStore
             }
         }
 
+        // A whole part is left to Read, which reports its damage.
+        public bool TryReadCached(long position, Span<byte> destination) =>
+            destination.Length < Length && store._files.TryReadCached(FileNames.Part(reference.Number), position, destination);
+
         public void Dispose()
         {
             if (Interlocked.Exchange(ref _isDisposed, 1) == 0)

@@ -24,7 +24,7 @@ public sealed class LimitNameTests(QueueNode shared) : IClassFixture<QueueNode>
     public void The_limit_of_dedupe_keys_comes_with_advice()
     {
         var failure = QueueFailures.Explain(QueueStatus.QueueKeysFull, "q");
-        Assert.Equal("KeysMax = 25165824", failure.Limit?.ToString());
+        Assert.Equal("KeysMax = 1073741824", failure.Limit?.ToString());
         Assert.Contains("--dedupe-for", failure.Message, StringComparison.Ordinal);
     }
 
