@@ -181,14 +181,10 @@ public sealed record WetwareOptions
     public long SnapshotBytesPerSecond { get; init; } = 64 << 20;
 
     /// <summary>
-    /// Bytes of memory for the payloads of queued messages and the large values of keys. Others are in files of the data folder.
+    /// Bytes of memory for the payloads of queued messages, and for keys with their values. Others are in files of the data folder.
     /// The node uses at most a fifth of its memory for them.
     /// </summary>
-    [Setting(
-        "Memory for queued messages and large values of keys. The others are in files of the data folder.",
-        Min = "1MiB",
-        Max = "1TiB"
-    )]
+    [Setting("Memory for queued messages, keys and values. The others are in files of the data folder.", Min = "1MiB", Max = "1TiB")]
     public long PayloadCacheBytes { get; init; } = 256 << 20;
 
     /// <summary>How long to wait for a proposal before its outcome is reported as unknown.</summary>

@@ -60,7 +60,10 @@ internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, Lane
 
         var lane = number / Backlog.Priorities;
         var fits = lanes is null ? number == 0 && list.Taken == 0 : lane > 0 && lane <= lanes.All.Count;
-        SnapshotReader.Require(fits && position == 0 && list.Position >= 0 && end <= list.Added && list.Count > 0 && backlog.TryRestore(number, list), Damage);
+        SnapshotReader.Require(
+            fits && position == 0 && list.Position >= 0 && end <= list.Added && list.Count > 0 && backlog.TryRestore(number, list),
+            Damage
+        );
         lanes?.All[lane - 1].Open += list.Count;
         lanes?.Pack(lane, list.Count);
     }

@@ -57,9 +57,7 @@ internal sealed class KeyOperations(QueueState state, KeyLimits share)
         BytesAdded += key.Length + valueLength - large;
         LargeBytesAdded += large;
         var owner = old.Exists ? old.Record.Account : _account;
-        return owner != 0 && state.Keys.BytesOf(owner) + BytesAdded > share.Bytes
-            ? QueueStatus.AccountFull
-            : QueueStatus.Ok;
+        return owner != 0 && state.Keys.BytesOf(owner) + BytesAdded > share.Bytes ? QueueStatus.AccountFull : QueueStatus.Ok;
     }
 
     public static QueueStatus CheckDelete(ReadOnlySpan<byte> key) => IsKey(key) ? QueueStatus.Ok : QueueStatus.Malformed;

@@ -115,7 +115,9 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
             entry = state.Keys.From(reserved);
         }
 
-        return entry.Exists && entry.Key.StartsWith(query.Prefix.Span) && entry.Key.StartsWith(reserved) == query.Reserved ? entry : default;
+        return entry.Exists && entry.Key.StartsWith(query.Prefix.Span) && entry.Key.StartsWith(reserved) == query.Reserved
+            ? entry
+            : default;
     }
 
     private Capnp.StructListBuilder<Wire.KeyValue.Builder> Begin(int count, bool isLast)

@@ -81,6 +81,7 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     /// <summary>Appends a bucket from a snapshot, whose blocks are stored already.</summary>
     public void Restore(int number, in KeyBucket bucket)
     {
+        Invariant.Check(number == BucketCount || Count == 0);
         Own(number) = bucket;
         (BucketCount, Count) = (number + 1, Count + bucket.Tags.Count + bucket.Newest.Count);
     }

@@ -203,7 +203,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     {
         _byAccount.Remove(account, out var used);
         (Count, Bytes, used) = (Count + count, Bytes + bytes, (used.Count + count, used.Bytes + bytes));
-        Invariant.Check(used is (0, 0) or ( > 0, > 0));
+        Invariant.Check(used is (0, 0) or (> 0, > 0));
         if (used.Count > 0)
         {
             _byAccount.Add(account, used);

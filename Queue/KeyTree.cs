@@ -54,6 +54,7 @@ internal sealed class KeyTree
     /// <summary>The least of the keys that expire next. There must be one.</summary>
     public KeyEntry FirstDue()
     {
+        Invariant.Check(_byTime.Count > 0);
         var entry = Enter(_byTime.Min);
         for (var due = NextDue; entry.Record.Expires != due; )
         {
@@ -80,6 +81,7 @@ internal sealed class KeyTree
     public bool Put(ReadOnlySpan<byte> key, KeyRecord record, ReadOnlySpan<byte> small)
     {
         (record.KeyLength, record.SmallLength) = ((ushort)key.Length, small.Length);
+        Invariant.Check(!key.IsEmpty && (small.IsEmpty || record.Large.Length == 0));
         var length = KeyEntry.RecordBytes + key.Length + small.Length;
         var old = Find(key);
         while (_leaves[_cursor.Leaf].Used - (old.Exists ? old.Length : 0) is > 0 and var others && others + length > _leaves.LeafBytes)
@@ -93,7 +95,7 @@ internal sealed class KeyTree
         MemoryMarshal.Write(room, record);
         key.CopyTo(room[KeyEntry.RecordBytes..]);
         small.CopyTo(room[^small.Length..]);
-        SetDue(leaf, oldDue > 0 && oldDue == _leaves[leaf].Due ? DueOf(leaf) : QueueState.Earliest(_leaves[leaf].Due, record.Expires));
+        SetDue(leaf, oldDue > 0 && oldDue == _leaves[leaf].Due ? DueOf(leaf) : Times.Earliest(_leaves[leaf].Due, record.Expires));
         return record.Large.Length == 0 || _large.Claim(leaf, record);
     }
 
@@ -101,6 +103,7 @@ internal sealed class KeyTree
     public void Remove(ReadOnlySpan<byte> key)
     {
         var old = Find(key);
+        Invariant.Check(old.Exists);
         var (leaf, oldDue) = (_cursor.Leaf, old.Record.Expires);
         _leaves.Replace(leaf, _cursor.At, old.Length, 0);
         if (oldDue > 0 && oldDue == _leaves[leaf].Due)
@@ -167,6 +170,7 @@ internal sealed class KeyTree
 
         var below = cut == 0 ? key : new KeyEntry(bytes[last..]).Key;
         var above = cut == bytes.Length ? key : new KeyEntry(bytes[cut..]).Key;
+        Invariant.Check(below.SequenceCompareTo(above) < 0);
         var right = _leaves.Add(above[..(above.CommonPrefixLength(below) + 1)].ToArray());
         Link(right, _leaves[left].Next);
         Link(left, right);
@@ -187,6 +191,7 @@ internal sealed class KeyTree
             return false;
         }
 
+        Invariant.Check(_leaves[left].Next == right && _leaves[right].Previous == left);
         Move(right, 0, left);
         Link(left, _leaves[right].Next);
         Invariant.Check(_byKey.Remove(right));
@@ -225,7 +230,7 @@ internal sealed class KeyTree
         var due = 0UL;
         for (var entry = new KeyEntry(_leaves.Read(leaf)); entry.Exists; entry = entry.Next)
         {
-            due = QueueState.Earliest(due, entry.Record.Expires);
+            due = Times.Earliest(due, entry.Record.Expires);
         }
 
         return due;

@@ -12,7 +12,7 @@ internal sealed class LargeValues(PayloadStore payloads)
     /// <summary>The queue in their records. No real one has this number.</summary>
     public const int Queue = 0;
 
-    /// <summary>The leaves of keys by the places of their values. A record cannot name its leaf, because a start assigns new ones.</summary>
+    /// <summary>The leaves of keys by the places of their values. A record cannot name its leaf, because leaves are divided.</summary>
     private readonly Dictionary<long, int> _owners = [];
 
     private readonly Dictionary<uint, long> _bytesByAccount = [];

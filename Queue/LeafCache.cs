@@ -49,6 +49,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     public void Remove(int number)
     {
         ref var leaf = ref Own(number);
+        Invariant.Check(leaf is { Used: 0, Due: 0 });
         Drop(ref leaf);
         FreeBlock(ref leaf);
         BytesNeeded -= Limits.LeafOverheadBytes + leaf.First.Length;
@@ -98,6 +99,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         {
             var number = _listed.Dequeue();
             ref var leaf = ref Own(number);
+            Invariant.Check(leaf.IsListed);
             if (leaf is { IsRecent: true, Bytes: not null })
             {
                 leaf.IsRecent = false;

@@ -39,6 +39,7 @@ internal sealed class PageCache(ColdStore cold, Func<long> bytesMax)
         {
             _line.Remove(page.Node);
             _lineBytes -= page.Node.Value.Bytes;
+            Invariant.Check(_lineBytes >= 0);
         }
     }
 
@@ -61,6 +62,7 @@ internal sealed class PageCache(ColdStore cold, Func<long> bytesMax)
     public void Load(int number, MessagePage into, int epoch)
     {
         var stored = _cold[number];
+        Invariant.Check(stored.Block != 0);
         into.Load(stored, cold.Read(stored.Block), epoch);
         cold.Free(stored.Block);
         (_cold.Own(number), Count) = (default, Count - 1);

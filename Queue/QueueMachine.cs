@@ -119,7 +119,8 @@ public sealed class QueueMachine : IDisposable
 
         Close();
         _state.Seal();
-        _state.Compact();
+        Compaction.Run(_state);
+        _state.CompactIndexes();
         Invariant.Check(_reply.Bytes.Length <= QueueLimits.ReplyBytesMax);
         reply.Write(_reply.Bytes);
     }
@@ -259,7 +260,8 @@ public sealed class QueueMachine : IDisposable
     {
         _state.Payloads.EndWrites();
         _state.Cold.EndWrites();
-        return _state.Compact();
+        var hasMore = Compaction.Run(_state);
+        return _state.CompactIndexes() || hasMore;
     }
 
     /// <summary>Releases the memory that a busy machine keeps for its next commands.</summary>

@@ -29,10 +29,8 @@ internal sealed partial class QueueState : IDisposable
         Timers = new TimerHeap(Messages);
 
         // Keys can also take the memory that payloads leave.
-        var leaves = new LeafCache(
-            Cold,
-            Math.Min(Limits.LeafBytes, payloads.ChunkBytes),
-            () => Math.Max(payloads.CacheBytes / Limits.IndexCachePart, payloads.CacheBytes - Payloads.BytesHeld)
+        var leaves = new LeafCache(Cold, Math.Min(Limits.LeafBytes, payloads.ChunkBytes), () =>
+            Math.Max(payloads.CacheBytes / Limits.IndexCachePart, payloads.CacheBytes - Payloads.BytesHeld)
         );
         Keys = new KeyTable(leaves, new LargeValues(Payloads), new ChangeLog(payloads));
     }
@@ -40,7 +38,11 @@ internal sealed partial class QueueState : IDisposable
     public TimerHeap Timers { get; }
 
     /// <summary>About how many bytes of memory the messages and the dedupe keys take, without payloads.</summary>
-    public long IndexBytes => Messages.Bytes + ((long)Messages.Cache.Count * Limits.ColdPageBytes) + ((long)Timers.Count * sizeof(int)) + (_dedupeKeys * Limits.DedupeKeyBytes);
+    public long IndexBytes =>
+        Messages.Bytes
+        + ((long)Messages.Cache.Count * Limits.ColdPageBytes)
+        + ((long)Timers.Count * sizeof(int))
+        + (_dedupeKeys * Limits.DedupeKeyBytes);
 
     /// <summary>The keys with values.</summary>
     public KeyTable Keys { get; }
@@ -53,10 +55,10 @@ internal sealed partial class QueueState : IDisposable
     {
         get
         {
-            var due = Earliest(Timers.Count == 0 ? 0 : Timers.First.At, Keys.NextDue);
+            var due = Times.Earliest(Timers.Count == 0 ? 0 : Timers.First.At, Keys.NextDue);
             foreach (var lanes in _lanes)
             {
-                due = Earliest(due, lanes.NextDue);
+                due = Times.Earliest(due, lanes.NextDue);
             }
 
             return due;
@@ -85,12 +87,11 @@ internal sealed partial class QueueState : IDisposable
         Cold.Dispose();
     }
 
-    /// <summary>Frees some memory and disk. It changes no replicated state.</summary>
+    /// <summary>Moves some of the indexes out of memory, and frees some of their files. It changes no replicated state.</summary>
     /// <returns>Whether another call can free more.</returns>
-    public bool Compact()
+    public bool CompactIndexes()
     {
-        var hasMore = Compaction.Run(this);
-        hasMore |= Messages.Compact();
+        var hasMore = Messages.Compact();
         Keys.Leaves.Shrink();
         return Cold.Compact() || hasMore;
     }
@@ -161,7 +162,9 @@ internal sealed partial class QueueState : IDisposable
         Invariant.Check(Queues.Find(name) is null);
         var queue = new LiveQueue(number, name.ToArray(), options, account, Messages, Cold)
         {
-            Backlog = options.IsPacked ? new Backlog(new BlockStore(number, Messages, Payloads, options.IsCompressed ? _codec : null)) : null,
+            Backlog = options.IsPacked
+                ? new Backlog(new BlockStore(number, Messages, Payloads, options.IsCompressed ? _codec : null))
+                : null,
         };
         if (options.Lanes is { } lanes)
         {
@@ -344,8 +347,6 @@ internal sealed partial class QueueState : IDisposable
             _dirty.Add(queue);
         }
     }
-
-    public static ulong Earliest(ulong one, ulong other) => one == 0 || (other > 0 && other < one) ? other : one;
 
     private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, in NewMessage added)
     {

@@ -43,13 +43,13 @@ internal static class Retention
             if (queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 })
             {
                 // What the last command had no room for is due at once.
-                due = QueueState.Earliest(due, Math.Max(queue.Timeline.FirstEnd + queue.Options.RetentionMilliseconds, state.Clock));
+                due = Times.Earliest(due, Math.Max(queue.Timeline.FirstEnd + queue.Options.RetentionMilliseconds, state.Clock));
             }
 
             // During a memory alarm, no command of a publisher would make the queue forget.
             if (queue is { IsServing: true, Options.DedupeMilliseconds: > 0, Keys.Count: > 0 })
             {
-                due = QueueState.Earliest(due, queue.Keys.Since + queue.Options.DedupeMilliseconds);
+                due = Times.Earliest(due, queue.Keys.Since + queue.Options.DedupeMilliseconds);
             }
         }
 

@@ -5,7 +5,6 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Members;
-using Wetware.Queue;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
 
@@ -63,6 +62,15 @@ public sealed class Verifier
         }
 
         return verifier;
+    }
+
+    /// <summary>Loads a state. What does not fit in memory goes to the folder for temporary files.</summary>
+    private static ulong DigestOf(IStoredBytes state)
+    {
+        using var scratch = new ScratchFolder();
+        using var machine = new QueueStateMachine(scratch.Payloads);
+        machine.Load(state)();
+        return machine.Digest;
     }
 
     private void VerifyKey(string file, NodeId owner)
@@ -130,9 +138,7 @@ public sealed class Verifier
             return;
         }
 
-        using var machine = new QueueStateMachine(new PayloadOptions(WetwareOptions.Default.PayloadCacheBytes, Open: null));
-        machine.Load(state)();
-        Say($"{what, -9} at {reader.Metadata.Index}: {total} bytes, digest {machine.Digest:x16}");
+        Say($"{what, -9} at {reader.Metadata.Index}: {total} bytes, digest {DigestOf(state):x16}");
     }
 
     private void Say(FormattableString line) => _found.Add(line.ToString(CultureInfo.InvariantCulture));

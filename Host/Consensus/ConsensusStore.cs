@@ -147,6 +147,7 @@ internal static class ConsensusStore
             ReadsConfirmLeader = true,
             ForwardProposals = false,
             ApplyingBytesMax = Limits.ApplyingBytesMax,
+            InflightBytesMax = Limits.InflightBytesMax,
             AsksAfterRestart = true,
             SkipsTerms = true,
             LostUpTo = stored.HasUnknown ? stored.StoredLast : LogIndex.Zero,

@@ -105,6 +105,12 @@ internal static class Limits
     /// </summary>
     public const long PeerBytesMax = 16L << 20;
 
+    /// <summary>
+    /// Bytes of entries that a follower has not acknowledged. They fit the queue of a peer beside the largest command, because dropped
+    /// ones would be sent again and again. Heartbeats wait behind them.
+    /// </summary>
+    public const long InflightBytesMax = 4L << 20;
+
     /// <summary>Raft messages in one request: the heartbeats of this many groups.</summary>
     public const int RequestMessagesMax = 1_024;
 

@@ -5,7 +5,6 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Members;
-using Wetware.Queue;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
@@ -160,7 +159,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         try
         {
             using var state = new StoredState(log.Snapshots.Open(group.Id, fetched), logger);
-            using var machine = new QueueStateMachine(new PayloadOptions(CacheBytes: 0, Open: null));
+            using var machine = new QueueStateMachine(PayloadFiles.Beside(log, cacheBytes: 0, logger));
             var directory = new MemberDirectory();
             directory.Load(MemberDirectory.Cut(state, out var rest));
             RequireSameHistory(fetched.Metadata.Index, directory.Terms);

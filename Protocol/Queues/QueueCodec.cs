@@ -364,17 +364,15 @@ public static class QueueCodec
         return queues;
     }
 
-    private static QueueInfo Decode(Generated.Answer.QueueInfo.Reader wire) =>
-        new(
-            new QueueId(wire.Id),
-            wire.Name.ToString(),
-            RetentionCodec.Read(wire.Retention, new QueueOptions(wire.Dedupe, wire.AcceptedMax, wire.AttemptsMax, wire.MessagesMax)),
-            Decode(wire.Stats)
-        )
+    private static QueueInfo Decode(Generated.Answer.QueueInfo.Reader wire)
+    {
+        var options = new QueueOptions(wire.Dedupe, wire.AcceptedMax, wire.AttemptsMax, wire.MessagesMax);
+        return new(new QueueId(wire.Id), wire.Name.ToString(), RetentionCodec.Read(wire.Retention, options), Decode(wire.Stats))
         {
             IsUsedWithKeys = wire.IsUsedWithKeys,
             DedupeKeys = wire.DedupeKeys,
         };
+    }
 
     private static QueueStats Decode(Generated.Stats.Reader wire) =>
         new()

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
+using Wetware.Bench.Queue;
 using Wetware.Bench.Start;
 using Wetware.Host.Loops;
 using Wetware.Tooling;
@@ -26,7 +27,7 @@ internal static class FrontierBench
                 using var folder = new TemporaryFolder();
                 using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
                 var (watch, clock) = (Heap.WatchAsync(end.Token), Stopwatch.StartNew());
-                using var replica = new FrontierReplica(parsed.GetValue(kept) ?? folder.Take());
+                using var replica = new DiskReplica(parsed.GetValue(kept) ?? folder.Take());
                 var crawl = new GeneratedCrawl(replica, parsed.GetValue(hosts), parsed.GetValue(links));
                 Say($"loaded {crawl.Found:N0} URLs in {clock.Elapsed.TotalSeconds:0.0} s");
                 for (var left = Reports; left > 0 && crawl.Found < parsed.GetValue(urls); left--)
@@ -48,7 +49,7 @@ internal static class FrontierBench
         return command;
     }
 
-    private static void Grow(GeneratedCrawl crawl, FrontierReplica replica, long until, CancellationToken stop)
+    private static void Grow(GeneratedCrawl crawl, DiskReplica replica, long until, CancellationToken stop)
     {
         var (before, clock, processor) = (crawl.Found, Stopwatch.StartNew(), Environment.CpuUsage.TotalTime);
         while (crawl.Found < until)

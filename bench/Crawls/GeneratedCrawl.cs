@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Wetware.Bench.Queue;
 using Wetware.Core;
 using Wetware.Crawler;
 using Wetware.Protocol.Crawls;
@@ -19,7 +20,7 @@ internal sealed class GeneratedCrawl
     /// <summary>Consecutive URLs with the same host.</summary>
     private const int Run = 5;
 
-    private readonly FrontierReplica _replica;
+    private readonly DiskReplica _replica;
     private readonly QueueId _urls;
     private readonly QueueId _results;
     private readonly int _pages;
@@ -37,7 +38,7 @@ internal sealed class GeneratedCrawl
     private readonly List<QueueOperation> _operations = [];
     private Prng _random = new(1);
 
-    public GeneratedCrawl(FrontierReplica replica, int hosts, int links)
+    public GeneratedCrawl(DiskReplica replica, int hosts, int links)
     {
         (_replica, _pages) = (replica, Math.Clamp(CrawlLimits.CommandLinksMax / links, 1, QueueLimits.LeaseCountMax));
         _urls = replica.Do(QueueCommand.CreateQueue("urls", Frontier.Options(new([]) { PagesMax = 0 }))).Queue;

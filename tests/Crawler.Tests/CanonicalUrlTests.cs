@@ -119,6 +119,14 @@ public class CanonicalUrlTests
     [InlineData("http://a.\u202e.example.org/")]
     public void Other_schemes_are_not_URLs_to_crawl(string text) => Assert.False(CanonicalUrl.TryParse(text, out _));
 
+    [Fact]
+    public void An_international_host_that_is_accepted_is_accepted_again_in_its_ASCII_form() =>
+        Assert.All(Enumerable.Range(240, 30), static length =>
+            Assert.True(
+                !CanonicalUrl.TryParse($"http://{new string('a', length)}é/", out var url) || CanonicalUrl.TryParse(url.Text, out _)
+            )
+        );
+
     [Theory]
     [InlineData("/a?b=1&a=2", "/a?a=2&b=1", UrlNormalization.Query)]
     [InlineData("/a?", "/a", UrlNormalization.Query)]

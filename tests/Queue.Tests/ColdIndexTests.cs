@@ -22,55 +22,51 @@ public sealed class ColdIndexTests
     {
         var queue = Create(new QueueOptions(AttemptsMax: 2));
         var held = new List<LeaseToken>();
-        WithCaptures(
-            steps: 150,
-            step =>
-            {
-                var kind = step / 5 % 4;
-                Transact(step < 60 ? 300 : 0, _ => QueueOperation.Enqueue(queue, Bytes(8)) with
+        WithCaptures(steps: 150, step =>
+        {
+            var kind = step / 5 % 4;
+            Transact(step < 60 ? 300 : 0, _ =>
+                QueueOperation.Enqueue(queue, Bytes(8)) with
                 {
                     Priority = (byte)_random.Below(2),
                     Group = kind == 1 ? _random.Below(500) : 0,
                     TimeToLiveMilliseconds = kind == 2 ? _random.Below(100_000) : 0,
-                });
-                held.AddRange(Do(QueueCommand.Lease(queue, 200, 9000)).Messages.Select(static message => message.Token));
-                foreach (var token in held.Where(_ => _random.Chance(0.9)))
-                {
-                    Do(QueueCommand.Transact(_random.Chance(0.9) ? QueueOperation.Ack(queue, token) : QueueOperation.Nack(queue, token, 5000)));
                 }
-
-                held.Clear();
-                var scan = QueueQuery.Scan(queue, _random.Below(18_000), 20);
-                Assert.Equal(_hot.Ask(scan).Entries.Select(static one => one.Offset), _cold.Ask(scan).Entries.Select(static one => one.Offset));
+            );
+            held.AddRange(Do(QueueCommand.Lease(queue, 200, 9000)).Messages.Select(static message => message.Token));
+            foreach (var token in held.Where(_ => _random.Chance(0.9)))
+            {
+                Do(QueueCommand.Transact(_random.Chance(0.9) ? QueueOperation.Ack(queue, token) : QueueOperation.Nack(queue, token, 5000)));
             }
-        );
+
+            held.Clear();
+            var scan = QueueQuery.Scan(queue, _random.Below(18_000), 20);
+            Assert.Equal(_hot.Ask(scan).Entries.Select(static one => one.Offset), _cold.Ask(scan).Entries.Select(static one => one.Offset));
+        });
     }
 
     [Fact]
     public void Keys_are_those_of_a_sorted_dictionary_while_captures_come_and_go()
     {
         var model = new SortedDictionary<string, (string Value, ulong Expires)>(StringComparer.Ordinal);
-        WithCaptures(
-            steps: 120,
-            step =>
+        WithCaptures(steps: 120, step =>
+        {
+            model.Where(one => one.Value.Expires <= _hot.Now).ToList().ForEach(one => model.Remove(one.Key));
+            for (var i = 0; i < 100; i++)
             {
-                model.Where(one => one.Value.Expires <= _hot.Now).ToList().ForEach(one => model.Remove(one.Key));
-                for (var i = 0; i < 100; i++)
-                {
-                    var key = $"{(_random.Chance(0.05) ? "ww/" : "")}{new string('w', _random.Chance(0.02) ? 900 : 1)}{_random.Below(2000):x}";
-                    var (value, life) = (Bytes(_random.Chance(0.05) ? 3000 : 60), _random.Chance(0.3) ? 1000 * _random.Below(9) : 0);
-                    var isPut = _random.Chance(step / 30 % 2 == 0 ? 0.9 : 0.1);
-                    var name = Encoding.UTF8.GetBytes(key);
-                    Do(QueueCommand.Transact(isPut ? QueueOperation.Put(name, value, life) : QueueOperation.Delete(name)));
-                    model[key] = (Convert.ToHexString(value), life == 0 ? ulong.MaxValue : _hot.Now + life);
-                    _ = isPut || model.Remove(key);
-                }
-
-                Assert.Equal(model.Count, _cold.Machine.KeyCount);
-                var open = model.Where(static one => !one.Key.StartsWith("ww/", StringComparison.Ordinal));
-                Assert.True(open.Select(static one => (one.Key, one.Value.Value)).SequenceEqual(List()));
+                var key = $"{(_random.Chance(0.05) ? "ww/" : "")}{new string('w', _random.Chance(0.02) ? 900 : 1)}{_random.Below(2000):x}";
+                var (value, life) = (Bytes(_random.Chance(0.05) ? 3000 : 60), _random.Chance(0.3) ? 1000 * _random.Below(9) : 0);
+                var isPut = _random.Chance(step / 30 % 2 == 0 ? 0.9 : 0.1);
+                var name = Encoding.UTF8.GetBytes(key);
+                Do(QueueCommand.Transact(isPut ? QueueOperation.Put(name, value, life) : QueueOperation.Delete(name)));
+                model[key] = (Convert.ToHexString(value), life == 0 ? ulong.MaxValue : _hot.Now + life);
+                _ = isPut || model.Remove(key);
             }
-        );
+
+            Assert.Equal(model.Count, _cold.Machine.KeyCount);
+            var open = model.Where(static one => !one.Key.StartsWith("ww/", StringComparison.Ordinal));
+            Assert.True(open.Select(static one => (one.Key, one.Value.Value)).SequenceEqual(List()));
+        });
     }
 
     [Theory]
@@ -86,7 +82,9 @@ public sealed class ColdIndexTests
             before = round == rounds / 2 ? _cold.Machine.BytesNeeded : before;
             Transact(1024, _ => QueueOperation.Enqueue(queue, default));
             var leased = keptEvery == 1 ? [] : Do(QueueCommand.Lease(queue, 1024, 1000)).Messages;
-            Transact(leased.Count, i => i % keptEvery == 0 ? QueueOperation.Nack(queue, leased[i].Token, 1000) : QueueOperation.Ack(queue, leased[i].Token));
+            Transact(leased.Count, i =>
+                i % keptEvery == 0 ? QueueOperation.Nack(queue, leased[i].Token, 1000) : QueueOperation.Ack(queue, leased[i].Token)
+            );
         }
 
         Assert.InRange(_cold.Machine.BytesNeeded - before, 0, bytesMax * (rounds / 2 * 1024 / keptEvery));
@@ -111,7 +109,9 @@ public sealed class ColdIndexTests
             Do(QueueCommand.Purge(queue, ulong.MaxValue));
         }
 
-        Assert.All(Transact(1000, i => QueueOperation.Enqueue(queue, Name(20 * i), Array.Empty<byte>())).Outcomes, static one => Assert.Equal(OperationOutcome.Duplicate, one.Outcome));
+        Assert.All(Transact(1000, i => QueueOperation.Enqueue(queue, Name(20 * i), Array.Empty<byte>())).Outcomes, static one =>
+            Assert.Equal(OperationOutcome.Duplicate, one.Outcome)
+        );
         Assert.InRange(FileBytes(), Count * 60, Count * 70 * 5 / 2);
         Assert.InRange(_cold.Machine.BytesNeeded, 0, Count * 16);
         _hot.Now = _cold.Now += 2000;

@@ -19,7 +19,9 @@ public sealed class LargeValueTests : IDisposable
 
     public LargeValueTests()
     {
-        _replica = new(new QueueMachine(new PayloadOptions(0, () => _opened++ == 0 ? _files : new MemoryPayloadFiles()) { ChunkBytes = 8 << 10 }));
+        _replica = new(
+            new QueueMachine(new PayloadOptions(0, () => _opened++ == 0 ? _files : new MemoryPayloadFiles()) { ChunkBytes = 8 << 10 })
+        );
         Put(Enumerable.Range(0, Keys), version: 0);
     }
 

@@ -20,7 +20,15 @@ public sealed class PackedQueueTests
     {
         foreach (var replica in All)
         {
-            replica.Queue("urls", new(Dedupe: true) { Lanes = new(0, 0), IsPacked = replica != _model, IsCompressed = replica != _model });
+            replica.Queue(
+                "urls",
+                new(Dedupe: true)
+                {
+                    Lanes = new(0, 0),
+                    IsPacked = replica != _model,
+                    IsCompressed = replica != _model,
+                }
+            );
             replica.Queue("results", new() { IsPacked = replica != _model, IsCompressed = replica != _model });
         }
     }

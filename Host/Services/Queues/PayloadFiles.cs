@@ -38,8 +38,11 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     private bool _isHung;
 
     /// <summary>Options with which machines store their payloads beside a log.</summary>
-    public static PayloadOptions Beside(WriteAheadLog log, long cacheBytes, ILogger logger) =>
-        new(Loops.Heap.Limit(cacheBytes, share: 5), () => new PayloadFiles(log.Snapshots.Parts, TimeSpan.FromSeconds(1), logger))
+    public static PayloadOptions Beside(WriteAheadLog log, long cacheBytes, ILogger logger) => In(log.Snapshots.Parts, cacheBytes, logger);
+
+    /// <summary>Options with which machines store their payloads as parts.</summary>
+    public static PayloadOptions In(PartStore parts, long cacheBytes, ILogger logger) =>
+        new(Loops.Heap.Limit(cacheBytes, share: 5), () => new PayloadFiles(parts, TimeSpan.FromSeconds(1), logger))
         {
             HistoryBytes = Loops.Heap.Limit(4 * Protocol.Queues.QueueLimits.ChangeBytesMax, share: 16),
         };

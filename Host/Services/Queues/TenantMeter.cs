@@ -81,7 +81,8 @@ internal sealed class TenantMeter(
             var own = answer.Queues.Where(queue => counts(queue.Name)).ToArray();
             return new(
                 group,
-                (long)answer.ValueBytes + own.Sum(static queue => BytesOf(queue.Stats) + ((long)queue.DedupeKeys * QueueLimits.DedupeKeyBytes)),
+                (long)answer.ValueBytes
+                    + own.Sum(static queue => BytesOf(queue.Stats) + ((long)queue.DedupeKeys * QueueLimits.DedupeKeyBytes)),
                 [.. own.Select(queue => queue.Id with { Group = group })],
                 [.. answer.Queues.SelectMany(queue => Outbox.Among(group, [queue]).Select(outbox => (outbox.Target, BytesOf(queue.Stats))))]
             );

@@ -56,7 +56,8 @@ public sealed class DiskFileSystem : IFileSystem
         ));
 
     /// <inheritdoc/>
-    public bool TryReadCached(string name, long position, Span<byte> destination) => CachedReads.TryRead(PathOf(name), position, destination);
+    public bool TryReadCached(string name, long position, Span<byte> destination) =>
+        CachedReads.TryRead(PathOf(name), position, destination);
 
     /// <inheritdoc/>
     public IFile Create(string name, long bytes)

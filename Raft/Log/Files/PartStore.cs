@@ -22,7 +22,8 @@ public sealed class PartStore
     private bool _isDeleting;
     private bool _isClosed;
 
-    internal PartStore(IFileSystem files) => _files = files;
+    /// <summary>Makes a store in an empty folder. A log has its own.</summary>
+    public PartStore(IFileSystem files) => _files = files;
 
     /// <summary>
     /// Called on any thread with the reason, when a part or a snapshot turns out to be damaged. If it is set, damage also sets
@@ -215,7 +216,7 @@ public sealed class PartStore
     }
 
     /// <summary>From now on, no file is created or deleted.</summary>
-    internal void Close()
+    public void Close()
     {
         lock (_names)
         {

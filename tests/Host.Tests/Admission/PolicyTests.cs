@@ -22,7 +22,7 @@ public sealed class PolicyTests : IDisposable
         registry = { provide = "shop", find = "*" }
 
         [role.shop]
-        queues = { publish = "shop/*", consume = "shop/*", write = "shop/*", bytes-max = "10KiB" }
+        queues = { publish = "shop/*", consume = "shop/*", write = ["shop/*", "consumers/*"], bytes-max = "10KiB" }
         """;
 
     private readonly ClosedCluster _cluster = new();
@@ -93,6 +93,25 @@ public sealed class PolicyTests : IDisposable
             var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => keys.PutAsync("shop/b", new byte[3_000], default, Limit));
             Assert.Equal(FailureReason.Exhausted, refusal.Reason);
         }
+    }
+
+    [Fact]
+    public async Task Dedupe_keys_and_small_keys_count_towards_a_quota_that_leaves_room_for_consumers()
+    {
+        await using var node = await _cluster.StartAsync("one", PolicyFile());
+        await node.WhenReadyAsync(Limit);
+        var queue = await node.Session.Queues.OpenAsync("shop/q", new(Dedupe: true), Limit);
+        await Task.WhenAll(
+            Enumerable.Range(0, 600).Select(i => queue.PublishAsync(default, new() { Key = BitConverter.GetBytes(i) }, Limit).AsTask())
+        );
+        await queue.PurgeAsync(cancellationToken: Limit);
+        await using var client = await ClosedCluster.ConnectAsync(node, _cluster.Identity("first", "shop").File);
+        await client.Session.Keys.PutAsync("shop/a", new byte[400], default, Limit);
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() =>
+            client.Session.Keys.PutAsync("shop/b", new byte[400], default, Limit)
+        );
+        Assert.Equal(FailureReason.Exhausted, refusal.Reason);
+        await client.Session.Keys.PutAsync("consumers/shop/q/1", new byte[400], default, Limit);
     }
 
     [Fact]

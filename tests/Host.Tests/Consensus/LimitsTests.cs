@@ -38,6 +38,10 @@ public class LimitsTests
     }
 
     [Fact]
+    public void What_a_member_gets_while_it_catches_up_fits_in_its_queue() =>
+        Assert.True(ConsensusLimits.InflightBytesMax + ConsensusLimits.CommandBytesMax + (1 << 20) < ConsensusLimits.PeerBytesMax);
+
+    [Fact]
     public void A_turn_is_short()
     {
         Assert.True(ConsensusLimits.TurnEffortBytes <= ConsensusLimits.CommandBytesMax, "one command may be more, and is a turn by itself");

@@ -203,7 +203,7 @@ public sealed class GroupTests
         Assert.Equal(3, sums.Single(static sum => sum.Queue == "jobs").Usage.ReaderLag);
         Assert.True(
             sums.Single(static sum => sum.Queue == "parts#1of4").Usage
-                is { MemoryBytes: > 1_000 and < 1_100, DiskBytes: > 1_000 and < 1_100 }
+                is { MemoryBytes: > 9_000 and < 12_000, DiskBytes: > 1_000 and < 1_100 }
         );
 
         await queues.Transaction().Delete("k").Publish(dead, new byte[QueueLimits.PayloadBytesMax]).CommitAsync(Limit);

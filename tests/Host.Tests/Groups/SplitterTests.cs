@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core.Identity;
 using Wetware.Fuzz.Raft;
@@ -50,6 +51,18 @@ public sealed class SplitterTests
                     .Select(static n => QueueOperation.Enqueue(World.Queue, BitConverter.GetBytes(n), new byte[1])),
             ])
         );
+        world.Compare();
+    }
+
+    [Fact]
+    public void Dedupe_keys_that_were_chosen_for_one_bucket_move_in_parts()
+    {
+        using var world = new World();
+        var keys = Enumerable.Range(0, int.MaxValue).Select(BitConverter.GetBytes).Where(static key => SHA256.HashData(key)[0] % 32 == 0);
+        var commands = keys.Take(17_000).Select(static key => QueueOperation.Enqueue(World.Queue, key, new byte[1])).Chunk(8_000).ToList();
+        commands.ForEach(operations => world.Both(QueueCommand.Transact(operations)));
+        world.Finish();
+        commands.ForEach(operations => world.Both(QueueCommand.Transact(operations)));
         world.Compare();
     }
 

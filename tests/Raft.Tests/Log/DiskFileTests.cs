@@ -26,6 +26,16 @@ public sealed class DiskFileTests : IDisposable
     }
 
     [Fact]
+    public void ACachedReadHasTheWholeRangeOrIsRefused()
+    {
+        var (files, read) = (new DiskFileSystem(_folder), new byte[2]);
+        File.WriteAllBytes(Path.Combine(_folder, "file"), [1, 2, 3, 4]);
+        Assert.False(files.TryReadCached("file", 3, read) || files.TryReadCached("other", 0, read));
+        Assert.SkipUnless(files.TryReadCached("file", 1, read), "this system cannot read without waiting");
+        Assert.Equal([2, 3], read);
+    }
+
+    [Fact]
     public void WhatWasWrittenDurablyIsReadBackHoweverItLies()
     {
         (int InMemory, int Bytes, int InFile)[] layouts =

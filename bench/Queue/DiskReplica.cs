@@ -10,17 +10,17 @@ using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
 
-namespace Wetware.Bench.Crawls;
+namespace Wetware.Bench.Queue;
 
 /// <summary>A queue machine with the files and snapshots of a node.</summary>
-internal sealed class FrontierReplica : IDisposable
+internal sealed class DiskReplica : IDisposable
 {
     private static readonly GroupId s_group = new(1);
     private readonly ArrayBufferWriter<byte> _command = new();
     private readonly ArrayBufferWriter<byte> _reply = new();
     private readonly WriteAheadLog _log;
 
-    public FrontierReplica(string folder)
+    public DiskReplica(string folder)
     {
         Directory.CreateDirectory(folder);
         _log = WriteAheadLog.Open(new DiskFileSystem(folder), new LogOptions { Identity = new(1, new(1), 1) });

@@ -1,0 +1,7 @@
+namespace Wetware.Queue;
+
+/// <summary>Times in Unix milliseconds, of which 0 means never.</summary>
+internal static class Times
+{
+    public static ulong Earliest(ulong one, ulong other) => one == 0 || (other > 0 && other < one) ? other : one;
+}
