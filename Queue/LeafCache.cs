@@ -110,6 +110,9 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
             leaf.Block = leaf is { Block: 0, Used: > 0 } ? cold.Add(leaf.Bytes.AsSpan(0, leaf.Used)) : leaf.Block;
             leaf.IsListed = false;
             Drop(ref leaf);
+
+            // One command can expire millions of keys, and must not fill the disk with old leaves.
+            cold.Compact();
         }
     }
 
