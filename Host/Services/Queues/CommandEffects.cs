@@ -1,5 +1,6 @@
 using Wetware.Capnp;
 using Wetware.Host.Consensus;
+using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
 
@@ -21,7 +22,7 @@ internal static class CommandEffects
                 Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession => SpaceEffect.Clears,
                 // A consumer opens its queue with the command that would create it.
                 Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
-                Wire.Command.Which.Transact when !Adds(wire) => SpaceEffect.Drains,
+                Wire.Command.Which.Transact => OfTransaction(wire),
                 Wire.Command.Which.Transfer when (TransferStep)wire.Transfer.Step is TransferStep.Release or TransferStep.Discard =>
                     SpaceEffect.Clears,
                 _ => SpaceEffect.Fills,
@@ -33,16 +34,30 @@ internal static class CommandEffects
         }
     }
 
-    private static bool Adds(Wire.Command.Reader transaction)
+    /// <summary>
+    /// A crawl has one small status, so a change of it adds nothing. Its end and the removal of its keys must pass when acks no longer do.
+    /// </summary>
+    private static SpaceEffect OfTransaction(Wire.Command.Reader transaction)
     {
+        var endsCrawl = transaction.Transact.Count > 0;
         foreach (var operation in transaction.Transact)
         {
-            if (operation.Which is Wire.Operation.Which.Enqueue or Wire.Operation.Which.Put)
+            switch (operation.Which)
             {
-                return true;
+                case Wire.Operation.Which.Put when operation.Put.Key.Span.StartsWith("ww/crawls/status/"u8):
+                    endsCrawl &= CrawlStatusCodec.Decode(operation.Put.Value.ToArray()).HasEnded;
+                    break;
+                case Wire.Operation.Which.Enqueue or Wire.Operation.Which.Put:
+                    return SpaceEffect.Fills;
+                case Wire.Operation.Which.Expect:
+                    endsCrawl &= operation.Expect.Key.Span.StartsWith("ww/crawl"u8);
+                    break;
+                default:
+                    endsCrawl &= operation.Which == Wire.Operation.Which.Delete && operation.Delete.Span.StartsWith("ww/crawl"u8);
+                    break;
             }
         }
 
-        return false;
+        return endsCrawl ? SpaceEffect.Clears : SpaceEffect.Drains;
     }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Tests.Disks;
@@ -26,8 +27,12 @@ public sealed class FullDiskTests : IDisposable
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
         var commands = client.Session.Queues.Commands;
         var queue = (await commands.ExecuteAsync(QueueCommand.CreateQueue("t", QueueOptions.Default), Limit)).Queue;
+        var request = new CrawlRequest(["http://127.0.0.1:1/a", "http://127.0.0.1:1/b"]) { Delay = TimeSpan.FromHours(1) };
+        var crawl = await client.Session.Crawls.StartAsync(request, Limit);
         var (acknowledged, refusal) = await PublishUntilRefusedAsync(commands, queue);
         Assert.Contains("no space", refusal, StringComparison.Ordinal);
+        await client.Session.Crawls.CancelAsync(crawl, Limit);
+        Assert.True(await client.Session.Crawls.StatusAsync(crawl, Limit) is { State: CrawlState.Cancelled, Waiting: 0 });
         await RefusesAsync(node, "refuses commands: no space is left on its disk");
         Assert.Contains(
             "this node stores no commands: no space is left on its disk",

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
+using Wetware.Host.Consensus;
 using Wetware.Host.Services.Crawling;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
@@ -63,12 +64,37 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
         Assert.Equal((QueueId.None, 1), (machine.Find(CrawlNames.Urls(1)), machine.KeyCount));
     }
 
+    [Fact]
+    public async Task A_pause_needs_no_room_and_a_cancel_not_even_that_of_an_ack()
+    {
+        using var machine = new Queue.QueueMachine();
+        var commands = new Direct(machine);
+        var book = new CrawlBook(new(commands, new(commands, NullLogger.Instance)));
+        var starter = new CrawlStarter(book);
+        var id = await starter.StartAsync(new(["http://127.0.0.1:1/"]), [], isLoading: false, Limit);
+        commands.EffectMin = SpaceEffect.Drains;
+        Assert.Equal(FailureReason.Storage, await ReasonAsync(starter.StartAsync(new(["http://127.0.0.1:1/"]), [], false, Limit)));
+        await book.SetAsync(id, CrawlState.Paused, "", Limit);
+        commands.EffectMin = SpaceEffect.Clears;
+        await book.EndAsync(id, CrawlState.Cancelled, "", Limit);
+        Assert.True(await book.StatusAsync(id, 0, isLinear: true) is { State: CrawlState.Cancelled, Found: 1, Waiting: 0 });
+        Assert.Equal((QueueId.None, 2), (machine.Find(CrawlNames.Urls(id)), machine.KeyCount));
+    }
+
     private static async Task<FailureReason> ReasonAsync(Task call) => (await Assert.ThrowsAnyAsync<WetwareException>(() => call)).Reason;
 
     private sealed class Direct(Queue.QueueMachine machine) : IGroupQueues
     {
+        /// <summary>Commands that do less for a full disk are refused.</summary>
+        public SpaceEffect EffectMin { get; set; }
+
         public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
         {
+            if (request.Kind == RequestKind.Command && CommandEffects.Of(request.Bytes) < EffectMin)
+            {
+                return Task.FromResult(Outcome.Refused("no space"));
+            }
+
             var reply = new ArrayBufferWriter<byte>();
             lock (machine)
             {
