@@ -23,5 +23,6 @@ internal sealed class Lane(int number, MessageStore messages)
     /// <summary>The set in which it waits for a lease; null if it has no message or no room for a lease.</summary>
     public SortedSet<Lane>? Place;
 
-    public bool HasMessage => Packed > 0 || Line.First != 0;
+    /// <summary>Whether it has a message for this round.</summary>
+    public bool HasMessage => Packed > Record.Counts[LaneRecord.Held] || Line.First != 0;
 }

@@ -6,6 +6,9 @@ namespace Wetware.Queue;
 /// <summary>The replicated state of a lane. All else follows from its messages.</summary>
 internal struct LaneRecord
 {
+    /// <summary>The counter of the messages at the end of the backlog that wait for the next round.</summary>
+    public const int Held = QueueLimits.LaneCounters - 1;
+
     /// <summary>The group that names the lane.</summary>
     public ulong Group;
 

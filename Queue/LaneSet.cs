@@ -79,12 +79,14 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
 
     /// <summary>Counts a new message. Beyond the limit of lanes, messages without keys share one more lane.</summary>
     /// <returns>The number of its lane.</returns>
-    public ulong Enter(ulong group, bool hasKey, ReadOnlySpan<byte> key)
+    public ulong Enter(ulong group, bool hasKey, ReadOnlySpan<byte> key, bool isHeld)
     {
         Invariant.Check(!hasKey || Accepts(group));
         group = All.Count < QueueLimits.LanesMax || _byGroup.ContainsKey(group) ? group : 0;
         var lane = _byGroup.GetValueOrDefault(group) ?? Begin(group);
         lane.Open++;
+        lane.Record.Counts[LaneRecord.Held] += isHeld ? 1u : 0;
+        Counts[LaneRecord.Held] += isHeld ? 1u : 0;
         if (hasKey && lane.Record.Accepted++ == 0)
         {
             lane.Record.Label = key[..Math.Min(key.Length, QueueLimits.LaneLabelBytesMax)].ToArray();
@@ -92,6 +94,26 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
 
         Seal(lane);
         return (ulong)lane.Number;
+    }
+
+    /// <summary>Begins the next round if all messages are held (decision 0514). Called at the end of each command.</summary>
+    /// <param name="open">The number of messages of the queue.</param>
+    public void EndRound(ulong open)
+    {
+        if (Counts[LaneRecord.Held] == 0 || Counts[LaneRecord.Held] < open)
+        {
+            return;
+        }
+
+        Counts[LaneRecord.Held] = 0;
+        foreach (var lane in All)
+        {
+            if (lane.Record.Counts[LaneRecord.Held] > 0)
+            {
+                lane.Record.Counts[LaneRecord.Held] = 0;
+                Settle(Lift(lane));
+            }
+        }
     }
 
     /// <summary>Appends a message that has become ready.</summary>
@@ -202,7 +224,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         }
 
         var counts = pace.Counts;
-        for (var i = 0; i < counts.Count; i++)
+        for (var i = 0; i < Math.Min(counts.Count, LaneRecord.Held); i++)
         {
             record.Counts[i] += counts[i];
             Counts[i] += counts[i];

@@ -37,6 +37,7 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
             Group = wire.Group,
             Delay = wire.IsScheduled ? delay - Math.Min(delay, clock) : delay,
             TimeToLive = wire.TimeToLive,
+            IsHeld = wire.IsHeld,
         };
     }
 

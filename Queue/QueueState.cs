@@ -139,7 +139,8 @@ internal sealed partial class QueueState : IDisposable
         Changed.Clear();
         foreach (var queue in _withLanes)
         {
-            if (queue.Lanes!.IsDirty)
+            queue.Lanes!.EndRound(queue.Live + (queue.Backlog?.Count ?? 0));
+            if (queue.Lanes.IsDirty)
             {
                 Touch(queue);
             }

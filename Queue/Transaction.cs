@@ -160,8 +160,9 @@ internal sealed class Transaction(QueueState state)
             queue.Backlog?.AddKey(key);
         }
 
+        var isHeld = message.IsHeld && queue.Backlog is not null;
         offset = queue.Lanes is { } lanes
-            ? state.Enqueue(queue, message with { Group = lanes.Enter(message.Group, hasKey, label) })
+            ? state.Enqueue(queue, message with { Group = lanes.Enter(message.Group, hasKey, label, isHeld) })
             : state.Enqueue(queue, message);
         return OperationOutcome.Done;
     }

@@ -144,7 +144,7 @@ struct Pace {
   # Milliseconds from now on without a new lease.
 
   counts @4 :List(UInt64);
-  # Added to the lane's counters.
+  # Added to the lane's counters. The last one is ignored: there the lane counts its held messages.
 }
 
 struct Lanes {
@@ -203,6 +203,9 @@ struct Operation {
 
       isScheduled @28 :Bool;
       # The delay counts from the start of 1970, so it names a time of the replicated clock. After this time, the message is ready at once.
+
+      isHeld @29 :Bool;
+      # In a packed queue with lanes: its lane keeps one more message back until all messages of the queue are held. Other queues ignore it.
     }
 
     ack :group {

@@ -274,7 +274,7 @@ public static class QueueCodec
         wire.Delay = (uint)operation.Milliseconds;
         wire.DelayHigh = (uint)(operation.Milliseconds >> 32);
         wire.TimeToLive = operation.TimeToLiveMilliseconds;
-        wire.IsScheduled = operation.IsScheduled;
+        (wire.IsScheduled, wire.IsHeld) = (operation.IsScheduled, operation.IsHeld);
         wire.Priority = operation.Priority;
         wire.Group = operation.Group;
         wire.SetPayload(operation.Payload.Span);

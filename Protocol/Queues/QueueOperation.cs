@@ -46,6 +46,9 @@ public readonly record struct QueueOperation
     /// <summary>The payload of a message, or the value of a key.</summary>
     public ReadOnlyMemory<byte> Payload { get; private init; }
 
+    /// <summary>Whether a new message of a packed queue with lanes waits until all messages that are not held have left.</summary>
+    internal bool IsHeld { get; init; }
+
     /// <summary>The new pace of a lane.</summary>
     internal LanePace? NewPace { get; private init; }
 

@@ -51,6 +51,21 @@ public sealed class LaneTests
     }
 
     [Fact]
+    public void Held_messages_wait_until_all_others_have_left_in_an_earlier_command()
+    {
+        var queue = _replica.Queue("q", Options(0));
+        Do(Add(queue, 1, 10), Add(queue, 2, 20), Held(2, 21), Held(2, 21), Held(3, 30));
+        var slow = Assert.Single(_replica.Lease(queue));
+        Assert.Equal((20, -1), (Take(queue), Take(queue)));
+        _replica.Reincarnate();
+        Do(QueueOperation.Ack(queue, slow.Token), Held(3, 31));
+        Do(Held(1, 11));
+        Assert.Equal([30, 21, 31, 11, -1], Enumerable.Range(0, 5).Select(_ => Take(queue)));
+
+        QueueOperation Held(ulong lane, byte key) => Add(queue, lane, key) with { IsHeld = true };
+    }
+
+    [Fact]
     public void Limits_count_keys()
     {
         var queue = _replica.Queue("q", new QueueOptions(Dedupe: true, AcceptedMax: 3) { Lanes = new(0, AcceptedMax: 2) });
@@ -129,7 +144,15 @@ public sealed class LaneTests
             switch (kind)
             {
                 case 0 or 1:
-                    Do(QueueCommand.Transact(Add(queue, (ulong)value % 3, (byte)value) with { Priority = (byte)(value >> 5) }));
+                    Do(
+                        QueueCommand.Transact(
+                            Add(queue, (ulong)value % 3, (byte)value) with
+                            {
+                                Priority = (byte)(value >> 5),
+                                IsHeld = kind == 1 && value % 5 < 2,
+                            }
+                        )
+                    );
                     break;
                 case 2 or 3:
                     Lease(queue, 1 + (value >> 6));

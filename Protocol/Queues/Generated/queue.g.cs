@@ -1080,7 +1080,7 @@ internal static class Pace
         /// <summary>Whether counts is set.</summary>
         public bool HasCounts => _raw.HasPointer(0);
 
-        /// <summary>Added to the lane's counters.</summary>
+        /// <summary>Added to the lane's counters. The last one is ignored: there the lane counts its held messages.</summary>
         public global::Wetware.Capnp.ScalarListReader<ulong> Counts => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -1133,7 +1133,7 @@ internal static class Pace
         /// <summary>Whether counts is set.</summary>
         public bool HasCounts => _raw.HasPointer(0);
 
-        /// <summary>Added to the lane's counters.</summary>
+        /// <summary>Added to the lane's counters. The last one is ignored: there the lane counts its held messages.</summary>
         public global::Wetware.Capnp.ScalarListBuilder<ulong> Counts => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListBuilder<ulong>>();
 
         /// <summary>Copies a list in.</summary>
@@ -1587,6 +1587,7 @@ internal static class Operation
             _raw.ClearPointer(1);
             _raw.ClearPointer(2);
             _raw.SetBool(88, false);
+            _raw.SetBool(89, false);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt32(3, 0);
             _raw.SetUInt64(2, 0);
@@ -1808,6 +1809,9 @@ internal static class Operation
             /// <summary>The delay counts from the start of 1970, so it names a time of the replicated clock. After this time, the message is ready at once.</summary>
             public bool IsScheduled => _raw.GetBool(88);
 
+            /// <summary>In a packed queue with lanes: its lane keeps one more message back until all messages of the queue are held. Other queues ignore it.</summary>
+            public bool IsHeld => _raw.GetBool(89);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1921,6 +1925,13 @@ internal static class Operation
             {
                 get => _raw.GetBool(88);
                 set => _raw.SetBool(88, value);
+            }
+
+            /// <summary>In a packed queue with lanes: its lane keeps one more message back until all messages of the queue are held. Other queues ignore it.</summary>
+            public bool IsHeld
+            {
+                get => _raw.GetBool(89);
+                set => _raw.SetBool(89, value);
             }
 
             /// <summary>A reader of the current content.</summary>
