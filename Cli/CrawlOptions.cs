@@ -91,7 +91,7 @@ internal sealed class CrawlOptions
 
     private readonly Option<uint?> _workers = new("--workers")
     {
-        Description = "Pages that each node fetches at a time. [default: 32]",
+        Description = "Pages that each node works on at a time. More can wait for their hosts. [default: 32]",
         HelpName = "count",
     };
 

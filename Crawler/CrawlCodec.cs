@@ -18,6 +18,7 @@ public static class CrawlCodec
         var wire = message.InitRoot<Wire.UrlTask.Builder>();
         wire.SetUrl(task.Url.Text);
         wire.Depth = task.Depth;
+        wire.IsProbe = task.IsProbe;
         wire.SetReferrer(task.Referrer);
         if (task.Validators.Length > 0 || task.Hops.Count + task.RobotsHops.Count > 0)
         {
@@ -49,6 +50,7 @@ public static class CrawlCodec
                 Validators = wire.Validators.ToString(),
                 Hops = [.. TextList.Read(wire.Hops).Select(Hop)],
                 RobotsHops = [.. TextList.Read(wire.RobotsHops).Select(Hop)],
+                IsProbe = wire.IsProbe,
             };
             return true;
         }

@@ -12,6 +12,9 @@ internal static class CrawlLimits
     /// <summary>Milliseconds of a delay that follows from a response time, so that a timeout does not stop a host for long.</summary>
     public const uint AdaptiveMillisecondsMax = 60_000;
 
+    /// <summary>Milliseconds of a delay for which other crawls wait, so that the owner of one cannot stop them. Then they go on.</summary>
+    public const uint SharedDelayMillisecondsMax = 30_000;
+
     /// <summary>Leases of a URL that end without a result. Then it has failed, because it may be what kills the nodes.</summary>
     public const uint LeasesMax = 20;
 
@@ -33,11 +36,20 @@ internal static class CrawlLimits
     /// <summary>Regular expressions of a crawl, each of which has an automaton on every node. Crawls with more are refused.</summary>
     public const int ExpressionsMax = 16;
 
-    /// <summary>Milliseconds after which a visit is slow. Then a host without a request under way can have its worker.</summary>
-    public const int SlowVisitMilliseconds = 100;
+    /// <summary>Visits for each worker that hold a whole body. Further bodies wait for them.</summary>
+    public const int WorkerBodiesMax = 4;
 
-    /// <summary>Visits for each worker, slow ones included, because each can hold a body. Then all hosts wait.</summary>
-    public const int WorkerVisitsMax = 4;
+    /// <summary>Visits for each worker, with those that wait for a server, because each has a socket. Then some are broken off.</summary>
+    public const int WorkerVisitsMax = 32;
+
+    /// <summary>Visits of all crawls in a process. Beyond them, a worker has only as many visits as bodies.</summary>
+    public const int ProcessVisitsMax = 2048;
+
+    /// <summary>Milliseconds that a first attempt is sure to have, enough for most servers. Then it can be broken off.</summary>
+    public const int FirstAttemptMillisecondsMin = 1000;
+
+    /// <summary>Milliseconds by which a URL is put off if repeated attempts have half of the visits. Each time costs a lease.</summary>
+    public const uint PutOffMilliseconds = 5000;
 
     /// <summary>Bytes of robots.txt files whose rules a node keeps for a crawl. Then it reads them from the cluster again.</summary>
     public const int RobotsCacheBytesMax = 8 << 20;

@@ -195,13 +195,17 @@ internal sealed class CrawlStep(CrawlPlan plan)
 
             var lane = url.Origin == task.Target.Origin ? turn.Lane : plan.LaneOf(url);
             var add = Frontier.Add(plan.UrlsOf(lane), key, new UrlTask(url, depth, task.Url.Text), lane, score ?? plan.Scope.ScoreOf(url));
-            batches[^1].Add(add);
+            batches[^1].Add(plan.HasRounds ? InRound(add, task, depth) : add);
             bytes += key.Length + add.Payload.Length;
         }
 
         Invariant.Check(bytes < QueueLimits.CommandBytesMax / 2);
         return (batches, links);
     }
+
+    /// <summary>A sitemap belongs to this round, and passes the held URLs. The last depth adds no links, so it need not wait.</summary>
+    private QueueOperation InRound(QueueOperation add, UrlTask task, uint depth) =>
+        depth == task.Depth ? add with { Priority = QueueLimits.PriorityMax } : add with { IsHeld = depth < plan.Request.DepthMax };
 
     private QueueOperation Archive(byte[] part) => QueueOperation.Enqueue(plan.Archive, part);
 

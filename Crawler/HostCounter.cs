@@ -1,6 +1,6 @@
 namespace Wetware.Crawler;
 
-/// <summary>What the counters of a host's lane mean. They are stored, so the numbers must not change.</summary>
+/// <summary>What the counters of a host's lane mean. They are stored, so the numbers must not change. 7 is taken.</summary>
 internal enum HostCounter
 {
     Pages = 0,

@@ -51,6 +51,9 @@ public static class Limits
     /// </summary>
     internal const int AuthorityCharactersMax = 255 + 6;
 
+    /// <summary>Documents in srcdoc attributes within each other. Each level is another pass, so deeper ones are ignored.</summary>
+    internal const int FramesMax = 3;
+
     /// <summary>Links of a page that a crawl can ask for: four full sitemaps. A crawl that asks for more is refused.</summary>
     internal const int LinksMax = 200_000;
 
@@ -68,7 +71,7 @@ public static class Limits
     /// <summary>Bytes of a response's headers, more than common proxies pass on. A response with more is refused.</summary>
     internal const int HeaderBytesMax = 64 << 10;
 
-    /// <summary>Header lines of a response, far more than sites send. A response with more is refused.</summary>
+    /// <summary>Header lines of a response, far more than sites send. With more, only a 429 or a 503 is not refused.</summary>
     internal const int HeadersMax = 256;
 
     /// <summary>Content codings of a body. Each costs one pass over it. A body with more counts as broken.</summary>
@@ -98,8 +101,14 @@ public static class Limits
     /// <summary>Bytes of a body that all workers can decode at once. Those with larger ones take turns.</summary>
     internal const int SmallBodyBytesMax = 1 << 20;
 
-    /// <summary>Bytes of all downloads of a process, besides the first 64 KiB of each. Then all but one wait.</summary>
+    /// <summary>Bytes of all downloads of a process, besides the first 64 KiB of each. Further ones go to files.</summary>
     internal const int DownloadBytesMax = 48 << 20;
+
+    /// <summary>Bytes of all downloads of a process in temporary files, which some systems keep in memory. Then all but one wait.</summary>
+    internal const int SpilledBytesMax = 256 << 20;
+
+    /// <summary>Lookups of names that a process makes at a time, each on a thread. Further ones wait.</summary>
+    internal const int LookupsMax = 256;
 
     /// <summary>Characters that the wildcards of a robots.txt search for one URL: some milliseconds. Then the URL is forbidden.</summary>
     internal const int RobotsSearchCharactersMax = 4 << 20;

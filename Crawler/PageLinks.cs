@@ -25,6 +25,9 @@ public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, 
     /// <summary>The encoding in which the page was read, or empty.</summary>
     public string Charset { get; init; } = "";
 
+    /// <summary>The URL that a browser loads within seconds, because the page has a refresh; null for none.</summary>
+    internal CanonicalUrl? Refresh { get; init; }
+
     /// <summary>Whether the links are sitemaps: those of a robots.txt or of an index.</summary>
     internal bool ListsSitemaps { get; init; }
 }

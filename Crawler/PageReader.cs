@@ -52,7 +52,8 @@ public static class PageReader
     private static void ReadHeaders(ResponseHeaders headers, PageDraft page)
     {
         Invariant.Check(page.Encoding is null);
-        page.Add(LinkKinds.Pages, MetaRefresh.Target(headers["Refresh"]) is { Length: > 0 } next ? Percent.EncodeOctets(next) : null);
+        var refresh = headers["Refresh"];
+        page.AddRefresh(refresh, MetaRefresh.Target(refresh) is { } next ? Percent.EncodeOctets(next) : null);
         var links = headers.Joined("Link").AsSpan();
         while (links.IndexOf('<') is >= 0 and var start && links[start..].IndexOf('>') is > 0 and var length)
         {

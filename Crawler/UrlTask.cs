@@ -15,6 +15,9 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// <summary>The redirects of the robots.txt for <see cref="Target"/>, while the last one waits for the turn of another host.</summary>
     internal IReadOnlyList<CanonicalUrl> RobotsHops { get; init; } = [];
 
+    /// <summary>Whether <see cref="Target"/> has a result of its own, and is requested only to see where it leads.</summary>
+    internal bool IsProbe { get; init; }
+
     /// <summary>The URL whose host gets the next request.</summary>
     internal CanonicalUrl Next => RobotsHops.Count == 0 ? Target : RobotsHops[^1];
 

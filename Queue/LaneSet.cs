@@ -96,7 +96,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         return (ulong)lane.Number;
     }
 
-    /// <summary>Begins the next round if all messages are held (decision 0514). Called at the end of each command.</summary>
+    /// <summary>Begins the next round if all messages are held (decision 0515). Called at the end of each command.</summary>
     /// <param name="open">The number of messages of the queue.</param>
     public void EndRound(ulong open)
     {

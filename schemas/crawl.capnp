@@ -22,6 +22,9 @@ struct UrlTask {
 
   robotsHops @6 :List(Text);
   # The redirects of the robots.txt, while the last one waits for the turn of another host.
+
+  isProbe @7 :Bool;
+  # The last target has a result of its own. It is requested only to see where it leads.
 }
 
 struct PageItem {

@@ -28,20 +28,36 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
         ArraySegment<byte> buffer = GC.AllocateUninitializedArray<byte>(
             (int)Math.Min(expected ?? (16 << 10), Math.Min(bytesMax, 64 << 10)) + 1
         );
-        var count = 0;
+        var (count, isWhole) = (0, false);
         while (
-            count <= bytesMax && await stream.ReadAsync(buffer.AsMemory(count), cancellationToken).ConfigureAwait(false) is > 0 and var read
+            !isWhole
+            && count <= bytesMax
+            && await stream.ReadAsync(buffer.AsMemory(count), cancellationToken).ConfigureAwait(false) is > 0 and var read
         )
         {
             count += read;
-            if (count == buffer.Count && count <= bytesMax)
+            if (count < buffer.Count || count > bytesMax)
             {
-                var wanted = expected >= count ? expected.Value : 4L << int.Log2(count);
-                var length = (int)Math.Min(wanted, bytesMax) + 1;
-                buffer = permit is null
-                    ? Resize(buffer.Array!, length)
-                    : await permit.ResizeAsync(buffer, length, cancellationToken).ConfigureAwait(false);
+                continue;
             }
+
+            var wanted = expected >= count ? expected.Value : 4L << int.Log2(count);
+            var length = (int)Math.Min(wanted, bytesMax) + 1;
+            if (permit?.TryGrow(length - count) != false)
+            {
+                buffer = permit?.Resize(buffer, length) ?? Resize(buffer.Array!, length);
+                continue;
+            }
+
+            // Slow downloads may hold the memory for long. This one does not wait for them, unless there is no room for a file either.
+            using var rest = new SpilledBytes();
+            isWhole = await rest.FillAsync(stream, bytesMax + 1 - count, cancellationToken).ConfigureAwait(false);
+            length = Math.Max(isWhole ? 0 : length, count + rest.Count + 1);
+            var room = isWhole ? permit.HoldAsync(length > Limits.SmallBodyBytesMax) : permit.GrowAsync(length - count, cancellationToken);
+            await room.ConfigureAwait(false);
+            buffer = permit.Resize(buffer, Math.Min(length, bytesMax + 1));
+            rest.CopyTo(buffer.AsSpan(count));
+            count += rest.Count;
         }
 
         Invariant.Check(count <= bytesMax + 1);

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// What one visit holds of the memory that all crawls of this process share for bodies. Downloads have a budget, and one at a time may
-/// exceed it, so that they cannot all wait for each other. One visit at a time decodes, reads and archives a large body, which takes
-/// several times its size. That begins after the download, so a slow server cannot delay it.
+/// What one visit holds of the memory that all crawls of this process share for bodies. Downloads have a budget. Beyond it and the
+/// room in files, one at a time may go on, so that they cannot all wait for each other. One visit at a time decodes, reads and archives a
+/// large body, which takes several times its size. That begins after the download, so a slow server cannot delay it.
 /// </summary>
 /// <param name="stop">Ends the wait for decoding. The time for a request does not, because the server is not at fault.</param>
 internal sealed class BodyPermit(CancellationToken stop) : IDisposable
@@ -22,11 +22,17 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
     /// <summary>The time of the current request.</summary>
     public FetchDeadline? Deadline { get; set; }
 
+    /// <summary>The visit, if a worker runs it.</summary>
+    public RunningVisit? Visit { get; init; }
+
+    /// <summary>Whether a buffer may grow now.</summary>
+    public bool TryGrow(int bytes) => _isDecoding || _hasOverdraft || TryCharge(bytes);
+
     /// <summary>Waits until the buffer of a download may grow. The wait ends, because each download before it has a deadline.</summary>
     public async Task GrowAsync(int bytes, CancellationToken cancellationToken)
     {
         Invariant.Check(!_isDecoding && bytes >= 0);
-        if (_hasOverdraft || TryCharge(bytes))
+        if (TryGrow(bytes))
         {
             return;
         }
@@ -48,9 +54,8 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
     }
 
     /// <summary>Moves bytes to a larger buffer, which is valid as long as the permit. Later visits use it again.</summary>
-    public async Task<ArraySegment<byte>> ResizeAsync(ArraySegment<byte> full, int length, CancellationToken cancellationToken)
+    public ArraySegment<byte> Resize(ArraySegment<byte> full, int length)
     {
-        await (_isDecoding ? Task.CompletedTask : GrowAsync(length - full.Count, cancellationToken)).ConfigureAwait(false);
         _buffers.Add(PageBuffers.Rent(length));
         full.CopyTo(_buffers[^1]);
         if (_buffers.Remove(full.Array!))
@@ -61,12 +66,15 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
         return new(_buffers[^1], 0, length);
     }
 
-    /// <summary>Waits until a large body may be decoded.</summary>
-    public async Task DecodeAsync()
+    /// <summary>Waits until a body that has arrived may be held and decoded. The visit must make no further request.</summary>
+    public async Task HoldAsync(bool isLarge)
     {
-        Invariant.Check(!_isDecoding);
-        await s_decoder.WaitAsync(stop).ConfigureAwait(false);
-        _isDecoding = true;
+        await (Visit?.TakeSeatAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
+        if (isLarge && !_isDecoding)
+        {
+            await s_decoder.WaitAsync(stop).ConfigureAwait(false);
+            _isDecoding = true;
+        }
     }
 
     public void Dispose()

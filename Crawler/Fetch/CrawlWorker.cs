@@ -13,7 +13,6 @@ namespace Wetware.Crawler.Fetch;
 internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor visitor, CrawlWorkerOptions options, ICrawlObserver observer)
 {
     private static readonly TimeSpan s_unavailable = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan s_slow = TimeSpan.FromMilliseconds(CrawlLimits.SlowVisitMilliseconds);
     private readonly TimeProvider _time = TimeProvider.System;
 
     /// <summary>Why the cluster has refused the outcome of a visit; null if it takes data.</summary>
@@ -30,22 +29,17 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     public async Task RunAsync(CancellationToken drain, CancellationToken abort)
     {
         Invariant.Check(options.Parallelism is > 0 and <= QueueLimits.LeaseCountMax);
-        var visits = new List<Running>();
+        using var room = new VisitRoom(options, _time);
         try
         {
             do
             {
-                if (visits.Count >= options.Parallelism)
-                {
-                    await Task.WhenAny(visits.Select(static visit => visit.Task).Append(Task.Delay(s_slow / 2, _time, drain)))
-                        .ConfigureAwait(false);
-                }
-
+                await (room.IsBusy ? room.WhenChangedAsync(drain) : Task.CompletedTask).ConfigureAwait(false);
                 await store.WhenReadyAsync(Urls, drain).ConfigureAwait(false);
                 await WaitForRoomAsync(drain).ConfigureAwait(false);
-                visits.RemoveAll(static visit => visit.Task.IsCompletedSuccessfully);
+                room.Sweep();
                 drain.ThrowIfCancellationRequested();
-            } while (!visits.Exists(static visit => visit.Task.IsFaulted) && await LeaseAsync(visits, abort).ConfigureAwait(false));
+            } while (!room.HasFailed && await LeaseAsync(room, abort).ConfigureAwait(false));
         }
         catch (OperationCanceledException) when (drain.IsCancellationRequested || abort.IsCancellationRequested)
         {
@@ -53,7 +47,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
         finally
         {
-            await Task.WhenAll(visits.Select(static visit => visit.Task)).ConfigureAwait(false);
+            await room.WhenEmptyAsync().ConfigureAwait(false);
         }
     }
 
@@ -96,34 +90,28 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>Starts as many visits as there is room for. Returns false if the frontier is removed.</summary>
-    private async ValueTask<bool> LeaseAsync(List<Running> visits, CancellationToken abort)
+    private async ValueTask<bool> LeaseAsync(VisitRoom room, CancellationToken abort)
     {
-        var isBusy = visits.Count >= options.Parallelism;
-        var counted = isBusy ? visits.Count(visit => visit.IsStoring || _time.GetElapsedTime(visit.Started) < s_slow) : visits.Count;
-        var room = Math.Min(options.Parallelism - counted, (CrawlLimits.WorkerVisitsMax * options.Parallelism) - visits.Count);
-        Invariant.Check(room > 0 || isBusy);
         try
         {
-            if (
-                room <= 0
-                || (
-                    isBusy
-                    && await store.AskAsync(QueueQuery.Lanes(Urls, 0), isLinear: false).ConfigureAwait(false) is { Lanes.HasIdle: false }
-                )
-            )
+            if (room.IsBusy && !await CanLendAsync(room).ConfigureAwait(false))
             {
                 return true;
             }
 
-            var asked = _time.GetTimestamp();
-            var lease = QueueCommand.Lease(Urls, room, options.VisibilityMilliseconds) with { IsIdleOnly = isBusy };
+            var (asked, count) = (_time.GetTimestamp(), Math.Min(room.Workers, room.Free));
+            if (count <= 0)
+            {
+                room.BreakOff(room.Workers);
+                return true;
+            }
+
+            var lease = QueueCommand.Lease(Urls, count, options.VisibilityMilliseconds) with { IsIdleOnly = room.IsBusy };
             var reply = await store.ExecuteAsync(lease, abort).ConfigureAwait(false);
             var cookies = reply.Messages.Count > 0 ? visitor.Cookies.CatchUpAsync() : Task.CompletedTask;
             foreach (var message in reply.Messages)
             {
-                var visit = new Running(message, _time.GetTimestamp());
-                visit.Task = Task.Run(() => HandleAsync(visit, reply.Clock, asked, cookies, abort), CancellationToken.None);
-                visits.Add(visit);
+                room.Start(message, visit => HandleAsync(visit, reply.Clock, asked, cookies, abort));
             }
 
             return reply.Status != QueueStatus.QueueUnknown;
@@ -136,7 +124,21 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         }
     }
 
-    private async Task HandleAsync(Running visit, ulong now, long asked, Task cookies, CancellationToken abort)
+    /// <summary>Whether a worker is free, and a host without a request is due.</summary>
+    private async ValueTask<bool> CanLendAsync(VisitRoom room)
+    {
+        if (room.Workers <= 0)
+        {
+            return false;
+        }
+
+        var isWanted =
+            await store.AskAsync(QueueQuery.Lanes(Urls, 0), isLinear: false).ConfigureAwait(false) is not { Lanes.HasIdle: false };
+        room.Want(isWanted);
+        return isWanted;
+    }
+
+    private async Task HandleAsync(RunningVisit visit, ulong now, long asked, Task cookies, CancellationToken abort)
     {
         using var span = WetwareTelemetry.Activities.StartActivity("crawl.visit", ActivityKind.Consumer);
         try
@@ -182,7 +184,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>Does all but the last command, and extends the lease meanwhile. Returns null if a command failed.</summary>
-    private async ValueTask<CrawlDecision?> DecideAsync(Running visit, ulong now, Activity? span, CancellationToken abort)
+    private async ValueTask<CrawlDecision?> DecideAsync(RunningVisit visit, ulong now, Activity? span, CancellationToken abort)
     {
         var message = visit.Message;
         if (!CrawlCodec.TryDecodeTask(message.Payload, out var task))
@@ -195,15 +197,19 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             return visitor.Step.Discard(Urls, message, task, $"no node finished it in {CrawlLimits.LeasesMax} attempts");
         }
 
+        var turn = plan.TurnOf(message, task) with { Partition = Partition };
+        if (visit.IsPutOff)
+        {
+            return visitor.PutOff(turn);
+        }
+
         span?.SetTag("url.full", task.Url.Text);
         span?.SetTag("wetware.crawl.depth", (long)task.Depth);
         var keeper = new LeaseKeeper(store, Urls, message.Token, options.VisibilityMilliseconds, _time);
         await using var kept = keeper.ConfigureAwait(false);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(abort, keeper.Lost);
-        using var permit = new BodyPermit(stop.Token);
-        var turn = plan.TurnOf(message, task) with { Partition = Partition };
+        using var permit = new BodyPermit(stop.Token) { Visit = visit };
         var decision = plan.Separate(turn, await visitor.VisitAsync(turn, now, permit, stop.Token).ConfigureAwait(false));
-        visit.IsStoring = true;
         foreach (var command in decision.Before)
         {
             if (await CommitAsync(command, stop.Token).ConfigureAwait(false) is null)
@@ -280,22 +286,6 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         else if (decision.IsRetry)
         {
             observer.Retried();
-        }
-    }
-
-    private sealed class Running(LeasedMessage message, long started)
-    {
-        public LeasedMessage Message => message;
-
-        public long Started => started;
-
-        public Task Task { get; set; } = Task.CompletedTask;
-
-        /// <summary>Whether it waits for the cluster. Then it keeps its worker, because more visits would slow it down.</summary>
-        public bool IsStoring
-        {
-            get => Volatile.Read(ref field);
-            set => Volatile.Write(ref field, value);
         }
     }
 }

@@ -19,6 +19,9 @@ internal sealed class FetchDeadline : IDisposable
 
     public CancellationToken Token => _end.Token;
 
+    /// <summary>Ends the time now. The request is broken off on another thread.</summary>
+    public void Expire() => _ = _end.CancelAsync();
+
     public void Pause()
     {
         Invariant.Check(_since is not null);

@@ -19,6 +19,9 @@ public sealed record FetchRequest(CanonicalUrl Url)
     /// <summary>Whether the host has a delay. Then the request is not sent again if its connection turns out to be closed.</summary>
     internal bool IsPaced { get; init; }
 
+    /// <summary>Whether telemetry counts the request.</summary>
+    internal bool IsWatched { get; init; } = true;
+
     /// <summary>Pays for the memory of the body; null for no limit.</summary>
     internal BodyPermit? Permit { get; init; }
 }

@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// Telemetry for one fetch: an HTTP client span and a duration. The metric does not contain the server's name, because the number of
-/// servers is unlimited.
+/// servers is unlimited. The default value records nothing.
 /// </summary>
 internal readonly struct FetchWatch : IDisposable
 {
@@ -47,6 +47,11 @@ internal readonly struct FetchWatch : IDisposable
     /// <returns>The same.</returns>
     public FetchResponse End(FetchResponse response)
     {
+        if (_started == 0)
+        {
+            return response;
+        }
+
         var error =
             response.Problem != FetchProblem.None ? SpanErrors.Word(response.Problem)
             : response.Status >= 400 ? response.Status.ToString(CultureInfo.InvariantCulture)

@@ -53,7 +53,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
     public async ValueTask<FetchResponse> FetchAsync(FetchRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        using var watch = FetchWatch.Begin(request.Url);
+        using var watch = request.IsWatched ? FetchWatch.Begin(request.Url) : default;
         using var deadline = new FetchDeadline(_settings.Timeout, _time, cancellationToken);
         request.Permit?.Deadline = deadline;
         var client = _kept.TryKeep(request.Url.Origin, _time.GetElapsedTime(0)) ? _client : _closingClient;
@@ -62,6 +62,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
             Invariant.Check(tries <= Limits.SendsMax);
             try
             {
+                request.Permit?.Visit?.BeginRequest(deadline);
                 using var asked = Message(request);
                 using var message = await client.SendAsync(asked, deadline.Token).ConfigureAwait(false);
                 var response = await _reader.ReadAsync(request, message, deadline.Token).ConfigureAwait(false);
@@ -77,6 +78,10 @@ public sealed class HttpFetcher : IFetcher, IDisposable
                 cancellationToken.ThrowIfCancellationRequested();
                 var isLate = failure is OperationCanceledException || deadline.Token.IsCancellationRequested;
                 return watch.End(new FetchResponse { Problem = isLate ? FetchProblem.Timeout : FetchProblems.Classify(failure, HasProxy) });
+            }
+            finally
+            {
+                request.Permit?.Visit?.EndRequest();
             }
         }
     }

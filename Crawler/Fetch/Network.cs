@@ -9,7 +9,30 @@ internal sealed record Network(
     Func<IPEndPoint, CancellationToken, Task<Stream>> ConnectAsync
 )
 {
-    public static Network Real { get; } = new(Dns.GetHostAddressesAsync, OpenAsync);
+    private static readonly SemaphoreSlim s_lookups = new(Limits.LookupsMax);
+
+    public static Network Real { get; } = new(static (host, stop) => LookUpAsync(() => Dns.GetHostAddresses(host), stop), OpenAsync);
+
+    /// <summary>The system's resolver blocks. On threads of the pool, silent name servers would stop the whole node.</summary>
+    internal static async Task<IPAddress[]> LookUpAsync(Func<IPAddress[]> resolve, CancellationToken cancellationToken)
+    {
+        await s_lookups.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await Task
+                .Factory.StartNew(
+                    resolve,
+                    CancellationToken.None,
+                    TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+                    TaskScheduler.Default
+                )
+                .ConfigureAwait(false);
+        }
+        finally
+        {
+            s_lookups.Release();
+        }
+    }
 
     private static async Task<Stream> OpenAsync(IPEndPoint server, CancellationToken cancellationToken)
     {

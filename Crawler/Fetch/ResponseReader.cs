@@ -12,6 +12,7 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
     public async ValueTask<FetchResponse> ReadAsync(FetchRequest request, HttpResponseMessage message, CancellationToken cancellationToken)
     {
         var head = ReadHead(message);
+        request.Permit?.Visit?.HasAnswer = true;
         var (isSuccess, archives) = (message.IsSuccessStatusCode, settings.Archive && !request.IsRobots);
         if (head.Problem != FetchProblem.None || head.Status < 200 || (!isSuccess && !archives))
         {
@@ -24,9 +25,9 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
             return head with { Problem = FetchProblem.ContentTypeUnwanted };
         }
 
-        var most = isSuccess ? BytesMaxOf(request) : Limits.ErrorBodyBytesMax;
+        var (most, permit) = isSuccess ? (BytesMaxOf(request), request.Permit) : (Limits.ErrorBodyBytesMax, null);
         var stream = await message.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        var sent = await Body.ReadAsync(stream, message.Content.Headers.ContentLength, most, request.Permit, cancellationToken)
+        var sent = await Body.ReadAsync(stream, message.Content.Headers.ContentLength, most, permit, cancellationToken)
             .ConfigureAwait(false);
         sent = sent with { IsCut = sent.IsCut || (head.Status == 206 && message.Content.Headers.ContentRange?.Length != sent.Bytes.Count) };
         head = archives ? head with { Exchange = ExchangeOf(request.Url, message, head, sent) } : head;
@@ -57,10 +58,11 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
     private async ValueTask<FetchResponse> DecodeAsync(FetchRequest request, FetchResponse head, string type, Body sent)
     {
         var (most, isSitemap) = (BytesMaxOf(request), !request.IsRobots && MayBeSitemapFile(request, type));
+        await (request.Permit?.HoldAsync(isLarge: false) ?? Task.CompletedTask).ConfigureAwait(false);
         var decoded = await UnpackAsync(head, sent, isSitemap, Math.Min(most, Limits.SmallBodyBytesMax)).ConfigureAwait(false);
         if (most > Limits.SmallBodyBytesMax && (decoded?.IsCut == true || sent.Bytes.Count > Limits.SmallBodyBytesMax))
         {
-            await (request.Permit?.DecodeAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+            await (request.Permit?.HoldAsync(isLarge: true) ?? Task.CompletedTask).ConfigureAwait(false);
             decoded = await UnpackAsync(head, sent, isSitemap, most, request.Permit).ConfigureAwait(false);
         }
 
@@ -115,8 +117,9 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
             }
         }
 
+        // A server that asks for a rest is heard, however odd its response is.
         var headers = new ResponseHeaders(lines);
-        return lines.Count > Limits.HeadersMax
+        return lines.Count > Limits.HeadersMax && (int)message.StatusCode is not (429 or 503)
             ? new FetchResponse { Status = (int)message.StatusCode, Problem = FetchProblem.TooLarge }
             : new FetchResponse
             {

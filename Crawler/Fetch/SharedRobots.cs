@@ -25,12 +25,29 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     private readonly ConcurrentDictionary<string, SiteRules> _sites = new(StringComparer.Ordinal);
     private int _bytes;
 
+    /// <summary>The rules of a site that this node has read, however old; null if it has none.</summary>
+    public RobotsRules? Peek(CanonicalUrl url) => _sites.GetValueOrDefault(url.Origin)?.Rules;
+
+    /// <summary>How a turn ends if its host has asked any crawl for a rest; null if it has not.</summary>
+    public async Task<CrawlDecision?> FindRestAsync(Turn turn, ulong now, CancellationToken cancellationToken) =>
+        // The key can be in a group with another clock.
+        await store.GetAsync(Frontier.RestKeyOf(turn.Task.Next), cancellationToken).ConfigureAwait(false) is { } rest
+        && rest.Expires > now
+            ? step.Yield(turn, new LanePace(turn.Lane, 0, 0, (uint)Math.Min(rest.Expires - now, CrawlLimits.WaitMillisecondsMax)))
+            : null;
+
     /// <summary>Returns the rules for a URL, or else how its turn ends.</summary>
     /// <param name="turn">The URL.</param>
     /// <param name="now">The replicated clock at the start of the lease.</param>
+    /// <param name="permit">Pays for the memory of the file.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
-    public async ValueTask<(SiteRules? Site, CrawlDecision? Instead)> FindAsync(Turn turn, ulong now, CancellationToken cancellationToken)
+    public async ValueTask<(SiteRules? Site, CrawlDecision? Instead)> FindAsync(
+        Turn turn,
+        ulong now,
+        BodyPermit permit,
+        CancellationToken cancellationToken
+    )
     {
         var (page, isAway) = (turn.Task.Target, turn.Task.RobotsHops.Count > 0);
         if (!isAway && _sites.GetValueOrDefault(page.Origin) is { } site && site.FreshUntil > now)
@@ -44,16 +61,9 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             return isAway ? (null, Move(turn, [], [])) : (Remember(page.Origin, old), null);
         }
 
-        if (
-            await store.GetAsync(Frontier.RestKeyOf(turn.Task.Next), cancellationToken).ConfigureAwait(false) is { } rest
-            && rest.Expires > now
-        )
+        if (await FindRestAsync(turn, now, cancellationToken).ConfigureAwait(false) is { } rest)
         {
-            // The key can be in a group with another clock.
-            return (
-                null,
-                step.Yield(turn, new LanePace(turn.Lane, 0, 0, (uint)Math.Min(rest.Expires - now, CrawlLimits.WaitMillisecondsMax)))
-            );
+            return (null, rest);
         }
 
         if (plan.Request.IgnoreRobots)
@@ -72,7 +82,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             return (null, step.Yield(turn, new LanePace(turn.Lane, 0, 0, ClaimedMilliseconds)));
         }
 
-        var (visit, hops) = await FetchAsync(turn, cancellationToken).ConfigureAwait(false);
+        var (visit, hops) = await FetchAsync(turn, permit, cancellationToken).ConfigureAwait(false);
         var release = QueueOperation.Delete(KeyOf(page, Claim));
         return (
             null,
@@ -178,7 +188,11 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
 
     /// <summary>After too many redirects, or an invalid one, the site has no file (RFC 9309, section 2.3.1.2).</summary>
     /// <returns>The last response, or null if the last hop needs a turn of its own.</returns>
-    private async Task<(Visit? Visit, List<CanonicalUrl> Hops)> FetchAsync(Turn turn, CancellationToken cancellationToken)
+    private async Task<(Visit? Visit, List<CanonicalUrl> Hops)> FetchAsync(
+        Turn turn,
+        BodyPermit permit,
+        CancellationToken cancellationToken
+    )
     {
         if (!CanonicalUrl.TryResolve(turn.Task.Target, "/robots.txt", out var own))
         {
@@ -191,7 +205,15 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         {
             var url = hops.LastOrDefault(own);
             var response = await fetcher
-                .FetchAsync(new(url) { IsRobots = true, IsPaced = isPaced }, cancellationToken)
+                .FetchAsync(
+                    new(url)
+                    {
+                        IsRobots = true,
+                        IsPaced = isPaced,
+                        Permit = permit,
+                    },
+                    cancellationToken
+                )
                 .ConfigureAwait(false);
             if (
                 !response.IsRedirect

@@ -16,6 +16,7 @@ internal sealed class Visitor
     private readonly IItemProcessor? _processor;
     private readonly TimeProvider _time = TimeProvider.System;
     private readonly SharedRobots _robots;
+    private readonly HostTurns _turns;
     private readonly SessionPages _sessions = new();
 
     /// <summary>Pages that this node has reached by redirects. The frontier does not know them.</summary>
@@ -27,20 +28,36 @@ internal sealed class Visitor
         Step = new CrawlStep(plan);
         Cookies = new SharedCookies(plan, store, fetcher, _time);
         _robots = new SharedRobots(plan, Step, store, Cookies, _time);
+        _turns = new HostTurns(plan, Step, store);
     }
 
     public CrawlStep Step { get; }
 
     public SharedCookies Cookies { get; }
 
+    /// <summary>Whether a running crawl has other lanes for the same hosts, so that the frontier does not let the two take turns.</summary>
+    public Func<bool> MeetsOtherLanes { get; init; } = static () => false;
+
     /// <summary>Called when a result is stored.</summary>
     public void Learn(PageItem item)
     {
-        if (item is { Outcome: PageOutcome.Page, Redirects: > 0 })
+        var isReached = item.Outcome == PageOutcome.Page || item.Error == PageReport.Explain(FetchProblem.RedirectKnown);
+        // At the last depth, the links of the target were ignored.
+        if (item.Redirects > 0 && isReached && item.Status is < 300 or >= 400 && !(_plan.HasRounds && !NeedsLinks(item.Depth)))
         {
             _targets.Add(item.FinalUrl);
         }
     }
+
+    /// <summary>Gives a URL back for some seconds. If its robots.txt is still missing, the other URLs of its host wait too.</summary>
+    public CrawlDecision PutOff(Turn turn) =>
+        _robots.Peek(turn.Task.Target) is null
+            ? Step.Yield(turn, new LanePace(turn.Lane, 0, 0, CrawlLimits.PutOffMilliseconds))
+            : new(
+                QueueCommand.Transact(
+                    QueueOperation.Nack(_plan.UrlsOf(turn), turn.Lease.Token, CrawlLimits.PutOffMilliseconds, givesBack: true)
+                )
+            );
 
     /// <summary>Visits a URL, and says how its lease ends.</summary>
     /// <param name="turn">The URL.</param>
@@ -48,9 +65,27 @@ internal sealed class Visitor
     /// <param name="permit">Pays for the memory of the body.</param>
     /// <param name="cancellationToken">Cancels the visit.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
-    public async ValueTask<CrawlDecision> VisitAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken)
+    public ValueTask<CrawlDecision> VisitAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken) =>
+        MeetsOtherLanes() ? ShareAsync(turn, now, permit, cancellationToken) : UseAsync(turn, now, permit, cancellationToken);
+
+    private async ValueTask<CrawlDecision> ShareAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken)
     {
-        var (site, instead) = await _robots.FindAsync(turn, now, cancellationToken).ConfigureAwait(false);
+        var rules = _robots.Peek(turn.Task.Next);
+        var delay = _plan.DelayAfter(rules ?? RobotsRules.AllowAll, 0);
+        if (await _robots.FindRestAsync(turn, now, cancellationToken).ConfigureAwait(false) is { } rest)
+        {
+            return rest;
+        }
+
+        return rules is not null && delay == 0
+            ? await UseAsync(turn, now, permit, cancellationToken).ConfigureAwait(false)
+            : await _turns.TakeAsync(turn, delay, now, cancellationToken).ConfigureAwait(false)
+                ?? HostTurns.End(turn, await UseAsync(turn, now, permit, cancellationToken).ConfigureAwait(false));
+    }
+
+    private async ValueTask<CrawlDecision> UseAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken)
+    {
+        var (site, instead) = await _robots.FindAsync(turn, now, permit, cancellationToken).ConfigureAwait(false);
         if (site is null)
         {
             return instead!;
@@ -116,7 +151,7 @@ internal sealed class Visitor
             var visit = Visit.Of(url, response, task.Hops.Count) with { Exchanges = exchanges };
             if (!response.IsRedirect)
             {
-                return (visit, null);
+                return Arrive(task, visit, response);
             }
 
             var problem =
@@ -125,11 +160,13 @@ internal sealed class Visitor
                 : RequestsFor(task, next) > (Cookies.AreUsed ? 1 : 0) && !response.ChangedCookies ? FetchProblem.RedirectLoop
                 : task.Hops.Count >= _redirectsMax ? FetchProblem.RedirectsTooMany
                 : !_plan.Scope.Contains(next, task.Depth) ? FetchProblem.OutOfScope
-                : !response.HasNewCookie
-                && RequestsFor(task, next) == 0
-                && await IsKnownAsync(task, next, cancellationToken).ConfigureAwait(false)
-                    ? FetchProblem.RedirectKnown
                 : FetchProblem.None;
+            var isKnown =
+                problem == FetchProblem.None
+                && !response.HasNewCookie
+                && RequestsFor(task, next!) == 0
+                && await IsKnownAsync(task, next!, cancellationToken).ConfigureAwait(false);
+            problem = isKnown && !IsWorthProbe(task, response, next!) ? FetchProblem.RedirectKnown : problem;
             if (problem != FetchProblem.None)
             {
                 var isNamed = problem is FetchProblem.OutOfScope or FetchProblem.RedirectKnown;
@@ -137,13 +174,61 @@ internal sealed class Visitor
             }
 
             Invariant.Check(next is not null);
-            task = task with { Hops = [.. task.Hops, next] };
+            task = task with { Hops = [.. task.Hops, next], IsProbe = isKnown };
             if (next.Origin != url.Origin || isPaced || !rules.Allows(next.PathAndQuery))
             {
                 return (visit, task);
             }
         }
     }
+
+    /// <summary>A known target can be a wall that leads back, or have a greater depth than this redirect gives it.</summary>
+    private bool IsWorthProbe(UrlTask task, FetchResponse response, CanonicalUrl target) =>
+        ((_plan.Request.Fetch.Cookies && response.Status is 302 or 303 or 307) || NeedsLinks(task.Depth))
+        && !_targets.Contains(target.Text);
+
+    private bool NeedsLinks(uint depth) => _plan.HasRounds && depth < _plan.Request.DepthMax;
+
+    /// <summary>Ends a turn at a response that is no redirect. It may be a wall that refreshes, or belong to another result.</summary>
+    private (Visit Visit, UrlTask? Next) Arrive(UrlTask task, Visit visit, FetchResponse response)
+    {
+        var mayBeWall = task.Hops.Count < _redirectsMax && (response.HasNewCookie || (Cookies.AreUsed && task.Hops.Count > 0));
+        var page = visit.IsPage && (mayBeWall || task.IsProbe) ? PageReader.Read(visit, _plan.Request.Fetch) : PageLinks.None;
+        var isWall = mayBeWall && IsWall(task, page, response.HasNewCookie);
+        if (!isWall && (!task.IsProbe || RetryPolicy.MayPass(visit)))
+        {
+            return (visit, null);
+        }
+
+        var isArchived = response.Exchange is null || (isWall && !page.NoArchive);
+        visit = isArchived ? visit : visit with { Exchanges = [.. visit.Exchanges.SkipLast(1)] };
+        if (isWall)
+        {
+            return (visit, task with { Hops = [.. task.Hops, page.Refresh!], IsProbe = false });
+        }
+
+        var links = NeedsLinks(task.Depth) && _plan.Scope.Wants(page.Language) ? page.Links : [];
+        var extract = ItemExtract.None with { Links = [.. links.Select(static url => new ScoredLink(url, null))] };
+        return (
+            visit with
+            {
+                Problem = FetchProblem.RedirectKnown,
+                Headers = ResponseHeaders.None,
+                Body = default,
+                Extract = extract,
+            },
+            null
+        );
+    }
+
+    /// <summary>A refresh counts as a redirect if it leads back after a cookie, or if its page has only a cookie to give.</summary>
+    private bool IsWall(UrlTask task, PageLinks page, bool hasNewCookie) =>
+        page.Refresh is { } next
+        && (
+            hasNewCookie
+                ? RequestsFor(task, next) > 0 || (page.Links is [var only] && only.Equals(next) && _plan.Scope.Contains(next, task.Depth))
+                : RequestsFor(task, next) == 1 && !next.Equals(task.Target)
+        );
 
     private static int RequestsFor(UrlTask task, CanonicalUrl url) => task.Hops.Prepend(task.Url).Count(url.Equals);
 

@@ -42,6 +42,20 @@ internal static class HtmlLinks
         }
     }
 
+    /// <summary>The document in a srcdoc attribute is HTML in UTF-8, and starts with the base of its page.</summary>
+    private static void ReadFrame(string? html, PageDraft page)
+    {
+        if (html is null || page.Frames == Limits.FramesMax)
+        {
+            return;
+        }
+
+        var outer = (page.Base, page.Encoding, page.Frames);
+        (page.Encoding, page.Frames) = (null, page.Frames + 1);
+        Read(html, Markup.Html, page);
+        (page.Base, page.Encoding, page.Frames) = outer;
+    }
+
     private static void ReadElement(ReadOnlySpan<char> name, in HtmlScanner scanner, PageDraft page)
     {
         var tag = scanner.Tag;
@@ -52,6 +66,7 @@ internal static class HtmlLinks
                 break;
             case "frame" or "iframe":
                 page.Add(LinkKinds.Pages, tag["src"]);
+                ReadFrame(name is "iframe" && !scanner.IsForeign ? tag["srcdoc"] : null, page);
                 break;
             case "link":
                 page.AddRelated(tag["rel"], tag["href"]);
@@ -59,16 +74,16 @@ internal static class HtmlLinks
             case "meta" when page.IsOurName(tag["name"].AsSpan().Trim()):
                 page.Obey(tag["content"]);
                 break;
-            case "meta" when tag.Has("http-equiv", "refresh") && MetaRefresh.Target(tag["content"]) is { Length: > 0 } target:
-                page.Add(LinkKinds.Pages, target);
+            case "meta" when tag.Has("http-equiv", "refresh") && tag["content"] is { } content:
+                page.AddRefresh(content, MetaRefresh.Target(content));
                 break;
-            case "meta" when tag.Has("http-equiv", "content-language"):
+            case "meta" when page.Frames == 0 && tag.Has("http-equiv", "content-language"):
                 page.Language ??= tag["content"];
                 break;
-            case "title" when !scanner.IsForeign:
+            case "title" when page.Frames == 0 && !scanner.IsForeign:
                 page.Title ??= scanner.Text();
                 break;
-            case "html":
+            case "html" when page.Frames == 0:
                 page.Language ??= tag["lang"] ?? tag["xml:lang"];
                 break;
         }

@@ -1,8 +1,17 @@
+using System.Globalization;
+
 namespace Wetware.Crawler.Pages;
 
 /// <summary>Reads a meta refresh or a Refresh header: "5; url=next.html" (WHATWG HTML, shared declarative refresh steps).</summary>
 internal static class MetaRefresh
 {
+    /// <summary>A page that stays longer is meant to be read.</summary>
+    private const int SoonSecondsMax = 10;
+
+    public static bool IsSoon(ReadOnlySpan<char> content) =>
+        HtmlText.Before(content.TrimStart(HtmlText.White), HtmlText.White + ".;,") is var whole
+        && (whole.IsEmpty || (int.TryParse(whole, CultureInfo.InvariantCulture, out var seconds) && seconds <= SoonSecondsMax));
+
     /// <summary>The reference to the next page; empty if the page reloads itself; null if the text is invalid.</summary>
     public static string? Target(ReadOnlySpan<char> content)
     {

@@ -16,6 +16,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     private int _room = Limits.LinkCharactersPerPageMax;
     private int _cut;
     private string? _canonical;
+    private CanonicalUrl? _refresh;
     private bool _noIndex;
     private bool _noFollow;
     private bool _noArchive;
@@ -32,6 +33,9 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     public string? Language { get; set; }
 
     public bool ListsSitemaps { get; set; }
+
+    /// <summary>The number of srcdoc attributes around the next elements. They add links, but do not describe the page.</summary>
+    public int Frames { get; set; }
 
     public bool Follows(LinkKinds kind) => (settings.Follow & kind) != 0;
 
@@ -64,12 +68,25 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         }
     }
 
+    /// <summary>Takes a meta refresh or a Refresh header.</summary>
+    /// <param name="content">Its text.</param>
+    /// <param name="target">The reference in it; empty for the page itself; null if it is invalid.</param>
+    public void AddRefresh(string? content, string? target)
+    {
+        if (target is not null && Frames == 0 && _refresh is null && MetaRefresh.IsSoon(content))
+        {
+            _refresh = target.Length == 0 ? url : CanonicalUrl.Of(Resolve(target));
+        }
+
+        Add(LinkKinds.Pages, target is "" ? null : target);
+    }
+
     /// <summary>Takes a link element or an entry of a Link header.</summary>
     public void AddRelated(string? relations, string? reference)
     {
         var words = HtmlText.Relations(relations);
         var kinds = words.Aggregate(LinkKinds.None, (all, word) => all | KindOf(word));
-        if (words.Contains("canonical"))
+        if (Frames == 0 && words.Contains("canonical"))
         {
             _canonical ??= CanonicalUrl.Of(Resolve(reference))?.Text;
         }
@@ -108,6 +125,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         return new PageLinks(_noFollow ? [] : _links, title, _noIndex, _noFollow)
         {
             ListsSitemaps = ListsSitemaps,
+            Refresh = _refresh,
             NoArchive = _noArchive,
             LinksCut = _noFollow ? 0 : _cut,
             Canonical = _canonical ?? "",

@@ -13,7 +13,7 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>The largest number of distinct URLs to fetch; 0 for no limit. Later URLs are ignored.</summary>
     public ulong PagesMax { get; init; }
 
-    /// <summary>The number of pages that each node fetches concurrently; at least 1.</summary>
+    /// <summary>The number of pages that each node works on concurrently; at least 1. More requests can wait for their hosts.</summary>
     public uint WorkersPerNode { get; init; } = 32;
 
     /// <summary>Whether to ignore robots.txt. Use it for your own sites only.</summary>

@@ -20,28 +20,46 @@ internal static class FirstPageBench
         var delayed = new CountOption("--delayed", 20, "Hosts with 20 start URLs and a Crawl-delay of 3 s.");
         var silent = new CountOption("--silent", 20, "Hosts with 20 start URLs that take connections and never answer.");
         var runs = new CountOption("--runs", 5, "Crawls, after one that warms the node up.", 1);
-        var command = new Command("first-page", "How long a fast host waits behind slow ones.") { delayed, silent, runs };
+        var ww = new Option<string>("--ww") { Description = "The program of the node.", DefaultValueFactory = _ => WwProgram.Built };
+        var command = new Command("first-page", "How long a fast host waits behind slow ones.") { delayed, silent, runs, ww };
         command.SetAction(
             async (parsed, stop) =>
             {
-                using var folder = new TemporaryFolder();
-                await using var node = new WwNode(new WwProgram(WwProgram.Built), folder.Take(), join: null, expected: 1);
-                await node.ReadyAsync(stop);
-                await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, stop);
-                var times = new List<double>();
-                while (times.Count <= parsed.GetValue(runs))
-                {
-                    times.Add(await TimeAsync(client.Session.Crawls, parsed.GetValue(delayed), parsed.GetValue(silent), stop));
-                }
-
-                Report.Row("first page of a fast host, cold node", FormattableString.Invariant($"{times[0]:0} ms"), "300 ms");
-                Report.Row("first page of a fast host, median / worst", times.Skip(1), "300 ms");
+                // The first node only warms this process up, so that the second one alone is cold.
+                var program = new WwProgram(parsed.GetValue(ww)!);
+                await RunAsync(program, parsed.GetValue(delayed), parsed.GetValue(silent), crawls: 1, stop);
+                var times = await RunAsync(program, parsed.GetValue(delayed), parsed.GetValue(silent), 1 + parsed.GetValue(runs), stop);
+                Report.Row("first page of a fast host, cold node", FormattableString.Invariant($"{times[0].Page:0} ms"), "300 ms");
+                Report.Row("first page of a fast host, median / worst", times.Skip(1).Select(static time => time.Page), "300 ms");
+                Report.Row("of that, storing the start URLs", times.Skip(1).Select(static time => time.Stored), "");
             }
         );
         return command;
     }
 
-    private static async Task<double> TimeAsync(CrawlClient crawls, int delayed, int silent, CancellationToken stop)
+    private static async Task<List<(double Stored, double Page)>> RunAsync(
+        WwProgram program,
+        int delayed,
+        int silent,
+        int crawls,
+        CancellationToken stop
+    )
+    {
+        using var folder = new TemporaryFolder();
+        await using var node = new WwNode(program, folder.Take(), join: null, expected: 1);
+        await node.ReadyAsync(stop);
+        await node.FullAsync(stop);
+        await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, stop);
+        var times = new List<(double, double)>();
+        while (times.Count < crawls)
+        {
+            times.Add(await TimeAsync(client.Session.Crawls, delayed, silent, stop));
+        }
+
+        return times;
+    }
+
+    private static async Task<(double Stored, double Page)> TimeAsync(CrawlClient crawls, int delayed, int silent, CancellationToken stop)
     {
         using var fast = new GeneratedHost(1, TimeSpan.Zero);
         var slow = Enumerable.Range(0, delayed).Select(static _ => new GeneratedHost(WaitingUrls, s_delay)).ToList();
@@ -54,6 +72,7 @@ internal static class FirstPageBench
         var request = new CrawlRequest([.. waiting, fast.Root + "0"]) { Fetch = new() { AllowedNetworks = ["loopback"] } };
         var clock = Stopwatch.StartNew();
         var id = await crawls.StartAsync(request, stop);
+        var stored = clock.Elapsed.TotalMilliseconds;
         while (fast.Requests == 0)
         {
             await Task.Delay(1, stop);
@@ -63,6 +82,6 @@ internal static class FirstPageBench
         await crawls.DeleteAsync(id, stop);
         slow.ForEach(static host => host.Dispose());
         mute.ForEach(static listener => listener.Dispose());
-        return clock.Elapsed.TotalMilliseconds;
+        return (stored, clock.Elapsed.TotalMilliseconds);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class Crawl : IAsyncDisposable
     public Crawl(
         CanonicalUrl seed,
         FetcherOptions? options = null,
-        uint depthMax = 100,
+        uint depthMax = uint.MaxValue,
         ulong pagesMax = 0,
         RetryPolicy? retry = null,
         CrawlRequest? rules = null

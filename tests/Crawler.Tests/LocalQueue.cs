@@ -69,11 +69,11 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
     }
 
     /// <summary>Creates the queues of a crawl.</summary>
-    public CrawlPlan Plan(CrawlRequest request, CanonicalUrl seed, RetryPolicy? retry = null) =>
+    public CrawlPlan Plan(CrawlRequest request, CanonicalUrl seed, RetryPolicy? retry = null, string name = "") =>
         new(
-            [new(Execute(QueueCommand.CreateQueue("urls", Frontier.Options(request))).Queue)],
-            Execute(QueueCommand.CreateQueue("results", Frontier.Output)).Queue,
-            "keys/",
+            [new(Execute(QueueCommand.CreateQueue(name + "urls", Frontier.Options(request))).Queue)],
+            Execute(QueueCommand.CreateQueue(name + "results", Frontier.Output)).Queue,
+            name + "keys/",
             request,
             new CrawlScope(request, [seed.Authority]),
             retry ?? new RetryPolicy(AttemptsMax: 4, PauseMilliseconds: 10, PauseMillisecondsMax: 50)

@@ -34,7 +34,9 @@ public class OddServerTests
     {
         const string Cookies = "\nSet-Cookie: s=1\nSet-Cookie: old=; Max-Age=0";
         using var server = new RawServer(request =>
-            request.Split(' ')[1] is "/a" or "/b" ? To("/c" + Cookies) : Response(Html + Cookies, "<a href=a><a href=b><a href=c>")
+            request.Split(' ')[1] is "/a" or "/b"
+                ? Response("Location: /c" + Cookies, status: 301)
+                : Response(Html + Cookies, "<a href=a><a href=b><a href=c>")
         );
         await CrawlAsync(server.Url(), new());
         Assert.Single(server.Requests, request => request.StartsWith("GET /c ", StringComparison.Ordinal));
@@ -47,6 +49,13 @@ public class OddServerTests
     [InlineData("HTTP/2 103\r\n\r\nHTTP/2 200")]
     public async Task A_status_line_is_read_as_browsers_do(string start) =>
         Assert.Equal(200, (await FetchAsync(start + "\r\nContent-Length: 0\r\n\r\n")).Status);
+
+    [Fact]
+    public async Task A_rest_is_heard_among_too_many_headers()
+    {
+        var response = await FetchAsync(Response(string.Concat(Enumerable.Repeat("A: b\n", 300)) + "Retry-After: 7", status: 429));
+        Assert.Equal((FetchProblem.None, 7000UL), (response.Problem, response.RetryAfterMilliseconds));
+    }
 
     [Fact]
     public async Task A_transfer_coding_is_undone()

@@ -290,6 +290,20 @@ public class PolicyTests
     }
 
     [Fact]
+    public void A_frame_in_an_attribute_adds_its_links_and_nothing_else()
+    {
+        const string Inner = "<iframe srcdoc='&amp;lt;a href=c?x&amp;amp;amp;y>'></iframe>";
+        var frame = $"<html lang=de><base href=/in/><title>no</title><link rel=canonical href=k>&lt;a href=&quot;b&quot;>{Inner}";
+        var page = PageReader.Read(Page($"<iframe srcdoc=\"{frame}\"></iframe><title>t</title><a href=d>"), new());
+        Assert.Equal(["/in/k", "/in/b", "/in/c?x&y", "/d"], page.Links.Select(link => link.PathAndQuery.ToString()));
+        Assert.Equal(("t", "", ""), (page.Title, page.Language, page.Canonical));
+        var deep = Enumerable
+            .Range(0, 9)
+            .Aggregate("", (html, i) => $"<a href={i}><iframe srcdoc='{System.Net.WebUtility.HtmlEncode(html)}'>");
+        Assert.Equal(1 + Limits.FramesMax, PageReader.Read(Page(deep), new()).Links.Count);
+    }
+
+    [Fact]
     public void A_meta_element_can_name_the_language() =>
         Assert.Equal("de", Decide(Plain, Page("<meta http-equiv=Content-Language content=de>")).Item!.Language);
 

@@ -154,7 +154,7 @@ public class PolitenessTests
         await using var site = await TestSite.StartAsync(
             (context, _) =>
                 context.Request.Path.Value is ['/', var target, _]
-                    ? TestSite.Redirect(context, $"/{target}")
+                    ? TestSite.Redirect(context, $"/{target}", 301)
                     : TestSite.Html(context, "a1", "a2", "a")
         );
         await using var crawl = new Crawl(site.Url("/"));

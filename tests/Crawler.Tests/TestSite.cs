@@ -51,9 +51,9 @@ internal sealed class TestSite : IAsyncDisposable
 
     public static Task Text(HttpContext context, string text) => context.Response.WriteAsync(text);
 
-    public static Task Redirect(HttpContext context, string to)
+    public static Task Redirect(HttpContext context, string to, int status = 302)
     {
-        context.Response.StatusCode = 302;
+        context.Response.StatusCode = status;
         context.Response.Headers.Location = to;
         return Task.CompletedTask;
     }

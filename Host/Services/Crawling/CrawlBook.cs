@@ -17,10 +17,20 @@ internal sealed class CrawlBook(CrawlStore store)
     /// </summary>
     private static readonly RetryPolicy s_retry = RetryPolicy.Default with { AttemptsMax = RetryPolicy.Default.AttemptsMax + 2 };
 
+    private TaskCompletionSource _announced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     public CrawlStore Store => store;
+
+    /// <summary>Completes at the next call of <see cref="Announce"/>.</summary>
+    public Task Announced => Volatile.Read(ref _announced).Task;
 
     /// <summary>Why the workers of this node wait, for each crawl whose workers do.</summary>
     public ConcurrentDictionary<ulong, string> Stalls { get; } = new();
+
+    public CrawlLayouts Layouts { get; } = new(TimeProvider.System);
+
+    /// <summary>Says that this node has begun, paused or resumed a crawl, so that its workers need not wait for the next check.</summary>
+    public void Announce() => Interlocked.Exchange(ref _announced, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
     /// <summary>The stored status of a crawl, which has counts only after its end, and its revision.</summary>
     /// <exception cref="WetwareException">There is no such crawl.</exception>
@@ -79,21 +89,26 @@ internal sealed class CrawlBook(CrawlStore store)
 
     /// <summary>Pauses or resumes a crawl.</summary>
     /// <exception cref="WetwareException">It has ended, or cannot pause because it is loading.</exception>
-    public Task SetAsync(ulong id, CrawlState state, string reason, CancellationToken cancellationToken)
+    public async Task SetAsync(ulong id, CrawlState state, string reason, CancellationToken cancellationToken)
     {
         Invariant.Check(state is CrawlState.Running or CrawlState.Paused);
-        return ChangeAsync(
-            id,
-            status =>
-                status.HasEnded || (status.State, state) is (CrawlState.Loading, CrawlState.Paused)
-                    ? throw new WetwareException(FailureReason.Conflict, $"crawl {id} {(status.HasEnded ? "has ended" : "has not begun")}")
-                    : status with
-                    {
-                        State = state,
-                        Reason = reason,
-                    },
-            cancellationToken
-        );
+        await ChangeAsync(
+                id,
+                status =>
+                    status.HasEnded || (status.State, state) is (CrawlState.Loading, CrawlState.Paused)
+                        ? throw new WetwareException(
+                            FailureReason.Conflict,
+                            $"crawl {id} {(status.HasEnded ? "has ended" : "has not begun")}"
+                        )
+                        : status with
+                        {
+                            State = state,
+                            Reason = reason,
+                        },
+                cancellationToken
+            )
+            .ConfigureAwait(false);
+        Announce();
     }
 
     /// <summary>Ends a crawl if it has no open URLs. One command acks a URL and adds its links, so it will never have any again.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Services.Crawling;
@@ -14,7 +15,7 @@ namespace Wetware.Host.Services.Crawling;
 /// <param name="logger">The logger for the start and end of crawls.</param>
 internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader roms, ILogger logger) : IAsyncDisposable
 {
-    /// <summary>The shortest interval between two checks.</summary>
+    /// <summary>The shortest interval between two checks, unless this node has changed the state of a crawl.</summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The longest interval while a crawl is open, so that a step that has failed is repeated.</summary>
@@ -45,7 +46,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
     {
         while (!_stop.IsCancellationRequested)
         {
-            var next = changed();
+            var (next, announced) = (changed(), book.Announced);
             try
             {
                 await LookAsync().ConfigureAwait(false);
@@ -55,7 +56,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
                 Log.QueueUnavailable(logger, failure.Message);
             }
 
-            await Task.Delay(s_interval, _stop.Token).ConfigureAwait(false);
+            await announced.WaitAsync(s_interval, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var patience = _works.Count == 0 ? Timeout.InfiniteTimeSpan : s_intervalMax;
             await next.WaitAsync(patience, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -70,6 +71,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
             var id = ulong.Parse(key.Key.Span[CrawlNames.Opens.Length..], CultureInfo.InvariantCulture);
             if (!gone.Remove(id))
             {
+                _ = Rehearsal.BeginAsync();
                 _works.Add(id, new CrawlWork(id, book, roms, logger));
             }
 

@@ -2,6 +2,7 @@ using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Crawler.Fetch;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Crawls;
@@ -22,6 +23,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
     public ValueTask StartAsync(CallContext<CrawlService.StartParams.Reader, CrawlService.StartResults.Builder> call) =>
         Guarded(async () =>
         {
+            _ = Rehearsal.BeginAsync();
             using var order = rights.Life.Turns.ForOrder();
             var (request, isLoading) = (
                 CrawlSpecCodec.Read(call.Params.Spec) with

@@ -106,6 +106,11 @@ internal sealed class CrawlStarter(CrawlBook book)
             throw new WetwareException(FailureReason.Conflict, $"crawl {id} takes no more start URLs");
         }
 
+        if (areLast)
+        {
+            book.Announce();
+        }
+
         Array.ForEach(tasks, task => _listed.TryAdd((id, task.Url.Authority), value: true));
         if (_listed.Count > QueueLimits.LanesMax)
         {

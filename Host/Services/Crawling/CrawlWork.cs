@@ -4,6 +4,7 @@ using Wetware.Core;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
 using Wetware.Host.Loops;
+using Wetware.Host.Net;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Services.Crawling;
@@ -113,12 +114,20 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
         var options = new FetcherOptions { Settings = plan.Request.Fetch };
         using var fetcher = new HttpFetcher(options);
         Log.CrawlStarted(logger, id, (int)plan.Request.WorkersPerNode);
-        var visitor = new Visitor(plan, book.Store, fetcher, options, processor);
+        book.Layouts.Begin(id, plan.Request);
+        var visitor = new Visitor(plan, book.Store, fetcher, options, processor)
+        {
+            MeetsOtherLanes = () => book.Layouts.HasOther(plan.Request),
+        };
         var workers =
             from partition in Enumerable.Range(0, plan.Partitions.Count)
-            let share = new CrawlWorkerOptions((int)Frontier.Share(plan.Request.WorkersPerNode, plan.Request, partition))
+            let share = new CrawlWorkerOptions(
+                (int)Frontier.Share(plan.Request.WorkersPerNode, plan.Request, partition),
+                SocketsMax: Descriptors.Max / 4
+            )
             select new CrawlWorker(plan, book.Store, visitor, share, this) { Partition = partition };
         await Task.WhenAll(workers.Select(worker => WatchAsync(worker.RunAsync(drain, _abort.Token)))).ConfigureAwait(false);
+        book.Layouts.Stop(id);
     }
 
     private async Task WatchAsync(Task work)

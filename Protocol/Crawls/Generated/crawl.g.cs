@@ -59,6 +59,9 @@ internal static class UrlTask
         /// <summary>The redirects of the robots.txt, while the last one waits for the turn of another host.</summary>
         public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> RobotsHops => _raw.GetPointer(5).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
+        /// <summary>The last target has a result of its own. It is requested only to see where it leads.</summary>
+        public bool IsProbe => _raw.GetBool(32);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -189,6 +192,13 @@ internal static class UrlTask
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownRobotsHops() => _raw.GetPointer(5).Disown();
+
+        /// <summary>The last target has a result of its own. It is requested only to see where it leads.</summary>
+        public bool IsProbe
+        {
+            get => _raw.GetBool(32);
+            set => _raw.SetBool(32, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.UrlTask.Reader AsReader() => new(_raw.AsReader());

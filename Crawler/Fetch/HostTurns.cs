@@ -1,0 +1,75 @@
+using System.Text;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>
+/// Lets crawls take turns at a host for which they have different lanes (decision 0515). A key exists from before a request until the delay
+/// after it is over. A crawl that finds it leaves its name in a second key, and is next. Both keys expire. Safe for concurrent use.
+/// </summary>
+internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore store)
+{
+    /// <summary>How long a lane rests if the end of the other crawl's turn is not known yet.</summary>
+    private const uint LookMilliseconds = 100;
+
+    /// <summary>How late a crawl may come for its turn.</summary>
+    private const uint GraceMilliseconds = 1000;
+
+    private readonly byte[] _name = Encoding.UTF8.GetBytes(plan.Keys);
+
+    /// <summary>Takes the turn of a host. Returns null if it has, or else how the lease ends.</summary>
+    /// <param name="turn">The URL.</param>
+    /// <param name="delay">The delay of its lane.</param>
+    /// <param name="now">The replicated clock at the start of the lease.</param>
+    /// <param name="cancellationToken">Cancels the wait for the queues.</param>
+    public async Task<CrawlDecision?> TakeAsync(Turn turn, uint delay, ulong now, CancellationToken cancellationToken)
+    {
+        var (key, nextKey) = (KeyOf(turn, ""), KeyOf(turn, "/next"));
+        var taken = await store.GetAsync(key, cancellationToken).ConfigureAwait(false);
+        var next = await store.GetAsync(nextKey, cancellationToken).ConfigureAwait(false);
+        var isNext = next is not { } other || other.Expires <= now || other.Value.Span.SequenceEqual(_name);
+        if (isNext && !(taken?.Expires > now))
+        {
+            var life =
+                (ulong)plan.Request.Fetch.Timeout.TotalMilliseconds
+                + Math.Min(delay, CrawlLimits.SharedDelayMillisecondsMax)
+                + GraceMilliseconds;
+            var take = QueueCommand.Transact(
+                QueueOperation.Expect(key, 0),
+                QueueOperation.Put(key, _name, life),
+                QueueOperation.Delete(nextKey)
+            );
+            if ((await store.ExecuteAsync(take, cancellationToken).ConfigureAwait(false)).Status == QueueStatus.Ok)
+            {
+                return null;
+            }
+        }
+
+        // There was no request, so the lease ends without the delay.
+        var rest =
+            taken is { Value.IsEmpty: true } ended && ended.Expires > now
+                ? (uint)Math.Min(ended.Expires - now, CrawlLimits.SharedDelayMillisecondsMax)
+                : LookMilliseconds;
+        var pace = plan.Pace(new LanePace(turn.Lane, 1, delay));
+        QueueOperation[] more = isNext ? [pace, QueueOperation.Put(nextKey, _name, rest + GraceMilliseconds)] : [pace];
+        return step.Yield(turn, new LanePace(turn.Lane, 1, 0, rest), more);
+    }
+
+    /// <summary>Adds the end of a turn to the command that ends its lease. The first pace in it is that of the host.</summary>
+    public static CrawlDecision End(Turn turn, CrawlDecision decision)
+    {
+        Invariant.Check(decision.Command.Kind == CommandKind.Transact);
+        var pace = decision.Command.Operations.Select(static one => one.NewPace).FirstOrDefault(static one => one is not null);
+        var pause = pace is null
+            ? 0
+            : Math.Min(Math.Max(pace.DelayMilliseconds, pace.RestMilliseconds), CrawlLimits.SharedDelayMillisecondsMax);
+
+        // The clock is rounded down, so a pause takes one millisecond more.
+        var end = pause == 0 ? QueueOperation.Delete(KeyOf(turn, "")) : QueueOperation.Put(KeyOf(turn, ""), default, pause + 1);
+        return decision with { Command = QueueCommand.Transact([.. decision.Command.Operations, end]) };
+    }
+
+    private static byte[] KeyOf(Turn turn, string end) =>
+        Encoding.UTF8.GetBytes($"ww/crawls/turns/{Frontier.LaneOf(turn.Task.Next):x}{end}");
+}

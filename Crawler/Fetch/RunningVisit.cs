@@ -1,0 +1,81 @@
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>A visit as its worker sees it. The visit tells when it waits for a server, and the worker can break that wait off.</summary>
+/// <param name="message">Its lease.</param>
+/// <param name="started">The timestamp of its start.</param>
+/// <param name="seats">For the visits of its worker that hold a whole body.</param>
+/// <param name="lend">Called when it begins to wait.</param>
+internal sealed class RunningVisit(LeasedMessage message, long started, SemaphoreSlim seats, Action lend)
+{
+    private readonly Lock _gate = new();
+    private volatile FetchDeadline? _request;
+    private bool _hasSeat;
+
+    public LeasedMessage Message => message;
+
+    public long Started => started;
+
+    public Task Task { get; set; } = Task.CompletedTask;
+
+    /// <summary>Whether it must give its URL back, because repeated attempts have used up their part of the room.</summary>
+    public bool IsPutOff { get; init; }
+
+    public bool IsRepeated => message.Attempts > 1;
+
+    /// <summary>Whether it waits for a server. Then it needs no worker.</summary>
+    public bool IsWaiting => _request is not null;
+
+    /// <summary>Whether a server has sent the head of a response.</summary>
+    public bool HasAnswer
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    public void BeginRequest(FetchDeadline deadline)
+    {
+        _request = deadline;
+        lend();
+    }
+
+    /// <summary>Must be called before the deadline is disposed.</summary>
+    public void EndRequest()
+    {
+        lock (_gate)
+        {
+            _request = null;
+        }
+    }
+
+    /// <summary>Lets its request time out now, if it still waits.</summary>
+    public void BreakOff()
+    {
+        lock (_gate)
+        {
+            _request?.Expire();
+            _request = null;
+        }
+    }
+
+    /// <summary>Waits until it may hold a whole body. It keeps this right until its outcome is stored.</summary>
+    public async Task TakeSeatAsync(CancellationToken cancellationToken)
+    {
+        EndRequest();
+        if (!_hasSeat)
+        {
+            await seats.WaitAsync(cancellationToken).ConfigureAwait(false);
+            _hasSeat = true;
+        }
+    }
+
+    public void LeaveSeat()
+    {
+        if (_hasSeat)
+        {
+            _hasSeat = false;
+            seats.Release();
+        }
+    }
+}

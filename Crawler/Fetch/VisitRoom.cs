@@ -1,0 +1,106 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>
+/// The visits of a crawl's partition on one node (decision 0515). One that waits for a server lends its worker to a host without a request.
+/// If even the room for waiting is full, first attempts are broken off. Repeated ones get their whole time, but only half of the room. So
+/// silent hosts cannot keep out those that were not tried. Only the worker's loop uses it.
+/// </summary>
+internal sealed class VisitRoom(CrawlWorkerOptions options, TimeProvider time) : IDisposable
+{
+    /// <summary>A host can become due without a change of the visits.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(50);
+    private static int s_visits;
+    private readonly List<RunningVisit> _visits = [];
+    private readonly SemaphoreSlim _seats = new(CrawlLimits.WorkerBodiesMax * options.Parallelism);
+    private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _isWanted = true;
+
+    /// <summary>Whether each worker has a visit. Then only hosts without a request get another one.</summary>
+    public bool IsBusy => _visits.Count >= options.Parallelism;
+
+    public bool HasFailed => _visits.Exists(static visit => visit.Task.IsFaulted);
+
+    /// <summary>The number of workers that are free or lent.</summary>
+    public int Workers => options.Parallelism - (IsBusy ? _visits.Count(static visit => !visit.IsWaiting) : _visits.Count);
+
+    /// <summary>The number of further visits that fit.</summary>
+    public int Free => VisitsMax - _visits.Count;
+
+    private int VisitsMax =>
+        Math.Clamp(
+            _visits.Count + Math.Min(options.SocketsMax, CrawlLimits.ProcessVisitsMax) - Volatile.Read(ref s_visits),
+            CrawlLimits.WorkerBodiesMax * options.Parallelism,
+            CrawlLimits.WorkerVisitsMax * options.Parallelism
+        );
+
+    /// <summary>Says whether a host without a request was due at the last look. If not, a lent worker is no news.</summary>
+    public void Want(bool isWanted) => _isWanted = isWanted;
+
+    /// <summary>Waits until a worker may have become free since <see cref="Sweep"/>.</summary>
+    public async Task WhenChangedAsync(CancellationToken cancellationToken) =>
+        await _changed.Task.WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    public Task WhenEmptyAsync() => Task.WhenAll(_visits.Select(static visit => visit.Task));
+
+    /// <summary>Forgets the visits that have ended well.</summary>
+    public void Sweep()
+    {
+        _changed = _changed.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _changed;
+        _visits.RemoveAll(static visit => visit.Task.IsCompletedSuccessfully);
+    }
+
+    /// <summary>Starts a visit on another thread.</summary>
+    public void Start(LeasedMessage message, Func<RunningVisit, Task> run)
+    {
+        var visit = new RunningVisit(message, time.GetTimestamp(), _seats, Lend)
+        {
+            IsPutOff =
+                message.Attempts > 1 && _visits.Count(static other => other is { IsRepeated: true, IsPutOff: false }) >= VisitsMax / 2,
+        };
+        Interlocked.Increment(ref s_visits);
+        _visits.Add(visit);
+        visit.Task = Task.Run(() => RunAsync(visit, run), CancellationToken.None);
+        visit.Task.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(Wake);
+    }
+
+    /// <summary>Breaks off the oldest first attempts. Those without any answer go first.</summary>
+    public void BreakOff(int count)
+    {
+        var slow = _visits.Where(visit =>
+            visit is { IsWaiting: true, IsRepeated: false }
+            && time.GetElapsedTime(visit.Started).TotalMilliseconds >= CrawlLimits.FirstAttemptMillisecondsMin
+        );
+        foreach (var visit in slow.OrderBy(static visit => visit.HasAnswer).Take(count))
+        {
+            visit.BreakOff();
+        }
+    }
+
+    public void Dispose() => _seats.Dispose();
+
+    private static async Task RunAsync(RunningVisit visit, Func<RunningVisit, Task> run)
+    {
+        try
+        {
+            await run(visit).ConfigureAwait(false);
+        }
+        finally
+        {
+            visit.LeaveSeat();
+            Invariant.Check(Interlocked.Decrement(ref s_visits) >= 0);
+        }
+    }
+
+    private void Lend()
+    {
+        if (_isWanted)
+        {
+            Wake();
+        }
+    }
+
+    private void Wake() => _changed.TrySetResult();
+}

@@ -1,0 +1,150 @@
+using Wetware.Crawler.Fetch;
+using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Crawler.Tests;
+
+/// <summary>Nothing waits for a server that is not its own.</summary>
+public class WaitingTests
+{
+    private static readonly FetcherOptions Patient = new()
+    {
+        Settings = new() { AllowedNetworks = ["loopback"], Timeout = TimeSpan.FromMinutes(5) },
+    };
+
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(CrawlLimits.WorkerVisitsMax - 1, false)]
+    [InlineData(CrawlLimits.WorkerVisitsMax + 1, true)]
+    public async Task Silent_hosts_do_not_keep_out_one_that_was_not_tried(int hosts, bool breaksOff)
+    {
+        using var silent = new RawServer(_ => "");
+        var reached = new TaskCompletionSource<CrawlStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var crawl = new Crawl(Host(silent, 0), Patient);
+        using var fast = new RawServer(_ => reached.TrySetResult(crawl.Queue.Status(crawl.Plan)) ? "" : null);
+        Array.ForEach([.. Enumerable.Range(1, hosts - 1).Select(i => Host(silent, i)), fast.Url()], url =>
+            crawl.Queue.Seed(crawl.Plan, url)
+        );
+        crawl.AddWorker(parallelism: 1, visibility: TimeSpan.FromMinutes(5));
+        var status = await reached.Task.WaitAsync(TimeSpan.FromSeconds(60), Limit);
+        Assert.Equal((breaksOff, true), (status.Retries > 0, status.Leased <= CrawlLimits.WorkerVisitsMax));
+    }
+
+    [Fact]
+    public async Task Repeated_attempts_get_half_of_the_room_and_are_never_broken_off()
+    {
+        var time = new Later();
+        using var room = new VisitRoom(new(Parallelism: 1, SocketsMax: 0), time);
+        using var deadline = new FetchDeadline(TimeSpan.FromMinutes(5), TimeProvider.System, default);
+        var visits = new List<RunningVisit>();
+        foreach (var attempts in (uint[])[2, 2, 2, 1])
+        {
+            var started = new TaskCompletionSource<RunningVisit>();
+            room.Start(new(new LeaseToken(1, 1), attempts, Deadline: 0, default), visit => Task.FromResult(started.TrySetResult(visit)));
+            visits.Add(await started.Task);
+            visits[^1].BeginRequest(deadline);
+        }
+
+        room.BreakOff(4);
+        Assert.Equal((0, false), (room.Free, deadline.Token.IsCancellationRequested));
+        time.Seconds = 1;
+        room.BreakOff(4);
+        Assert.Equal(
+            [(false, true), (false, true), (true, true), (false, false)],
+            visits.Select(visit => (visit.IsPutOff, visit.IsWaiting))
+        );
+    }
+
+    [Theory]
+    [InlineData(0, Limits.DownloadBytesMax)]
+    [InlineData(7, Limits.DownloadBytesMax / 2)]
+    public async Task A_large_body_does_not_wait_for_slow_downloads(int beyond, int bytesMax)
+    {
+        var sent = new byte[(Limits.DownloadBytesMax / 2) + (1 << 20) + 7];
+        new Random(1).NextBytes(sent);
+        using BodyPermit slow = new(default),
+            permit = new(default);
+        await slow.GrowAsync(Limits.DownloadBytesMax + 1, Limit);
+        bytesMax += beyond << 16;
+        var body = await Body.ReadAsync(new MemoryStream(sent), sent.Length, bytesMax, permit, Limit)
+            .AsTask()
+            .WaitAsync(TimeSpan.FromSeconds(60), Limit);
+        Assert.True(body.IsCut == (beyond > 0) && body.Bytes.AsSpan().SequenceEqual(sent.AsSpan(0, Math.Min(bytesMax, sent.Length))));
+    }
+
+    [Fact]
+    public async Task A_body_waits_for_a_seat_and_meanwhile_needs_its_worker()
+    {
+        using var server = new RawServer(_ => RawServer.Response("Content-Type: text/html", "<p>"));
+        using var fetcher = new HttpFetcher(Patient);
+        using var seats = new SemaphoreSlim(0);
+        var visit = new RunningVisit(default, 0, seats, static () => { });
+        using var permit = new BodyPermit(Limit) { Visit = visit };
+        var fetch = fetcher.FetchAsync(new(server.Url()) { Permit = permit }, Limit).AsTask();
+        while (!visit.HasAnswer || visit.IsWaiting)
+        {
+            await Task.Delay(1, Limit);
+        }
+
+        Assert.False(fetch.IsCompleted);
+        seats.Release();
+        Assert.Equal((3, 0), ((await fetch).Body.Length, seats.CurrentCount));
+    }
+
+    [Fact]
+    public async Task A_lookup_does_not_block_the_pool()
+    {
+        var isPooled = true;
+        await Network.LookUpAsync(() => (isPooled = Thread.CurrentThread.IsThreadPoolThread) ? [] : [System.Net.IPAddress.Any], Limit);
+        Assert.False(isPooled);
+    }
+
+    [Fact]
+    public async Task The_rehearsal_gets_as_far_as_the_links() => Assert.Single((await Rehearsal.BeginAsync()).Links);
+
+    [Fact]
+    public async Task Crawls_with_different_lanes_take_turns_at_a_host()
+    {
+        var now = 1000UL;
+        using var queue = new LocalQueue(() => now);
+        var times = new List<(char Crawl, ulong At)>();
+        using var server = new RawServer(_ => RawServer.Response("A: b"));
+        using var fetcher = new HttpFetcher(Patient);
+        var rules = new CrawlRequest([]) { IgnoreRobots = true, Delay = TimeSpan.FromSeconds(1) };
+        var plans = "ab".ToDictionary(
+            name => name,
+            name => queue.Plan(rules with { ByDomain = name == 'a' }, server.Url(), name: $"{name}")
+        );
+        for (; times.Count < 6; now += 70)
+        {
+            foreach (var (name, plan) in plans)
+            {
+                queue.Seed(plan, server.Url($"/{now}"));
+                var lease = queue.Execute(QueueCommand.Lease(plan.Partitions[0].Urls, 1, 600_000));
+                if (lease.Messages is [var message])
+                {
+                    using var permit = new BodyPermit(default);
+                    var visitor = new Visitor(plan, queue, fetcher, Patient) { MeetsOtherLanes = () => true };
+                    var decision = await visitor.VisitAsync(plan.TurnOf(message, new(server.Url(), 0, "")), lease.Clock, permit, Limit);
+                    Assert.Equal(QueueStatus.Ok, queue.Execute(decision.Command).Status);
+                    times.AddRange(decision.Item is null ? [] : [(name, now)]);
+                }
+            }
+        }
+
+        Assert.Equal(("ababab", 6), (string.Concat(times.Select(one => one.Crawl)), server.Requests.Count));
+        Assert.All(times.Zip(times.Skip(1)), pair => Assert.InRange(pair.Second.At - pair.First.At, 1001UL, 1200UL));
+    }
+
+    private static CanonicalUrl Host(RawServer server, int number) => Samples.Url($"http://h{number}.localhost:{server.Address.Port}/");
+
+    private sealed class Later : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
+    }
+}
