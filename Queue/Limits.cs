@@ -62,7 +62,7 @@ internal static class Limits
     /// <summary>Pages that one command moves to the disk, so that it takes about a millisecond. It fills at most 32.</summary>
     internal const int LeavingPagesMax = 128;
 
-    /// <summary>The part of the cache of payloads that pages and leaves can each take beside it, so that it fits their cached messages.</summary>
+    /// <summary>The part of the payload cache that pages and leaves can each take beside it, so that its messages have pages.</summary>
     internal const int IndexCachePart = 16;
 
     /// <summary>Bytes at which the tail of a short packed list becomes a block. Each lane can have so much in memory.</summary>

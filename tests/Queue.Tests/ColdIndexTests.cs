@@ -153,7 +153,7 @@ public sealed class ColdIndexTests
         }
     }
 
-    /// <summary>Takes steps of a second. A capture is written some steps after it was taken, and must have the state of that time.</summary>
+    /// <summary>Takes steps of a second. A capture is written some steps later, and must have the state of its time.</summary>
     private void WithCaptures(int steps, Action<int> take)
     {
         for (var step = 0; step < steps; )

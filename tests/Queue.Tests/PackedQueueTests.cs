@@ -1,6 +1,5 @@
 using System.Buffers;
 using Wetware.Core;
-using Wetware.Fuzz.Raft;
 using Wetware.Protocol.Queues;
 using Wetware.Testing;
 
