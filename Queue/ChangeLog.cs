@@ -31,6 +31,9 @@ internal sealed class ChangeLog(PayloadOptions options)
         Shrink();
     }
 
+    /// <summary>False if the first of so many changes, with so many bytes in all, would be forgotten at once.</summary>
+    public bool CanHold(int count, long bytes) => bytes + ((long)count * OverheadBytes) <= options.HistoryBytes;
+
     /// <summary>Releases spare memory, and what exceeds a share that has become smaller.</summary>
     public void Trim()
     {

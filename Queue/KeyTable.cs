@@ -108,10 +108,15 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     /// <summary>Removes the keys whose time is over.</summary>
     public void Expire(ulong clock)
     {
-        while (NextDue is > 0 and var due && due <= clock)
+        for (var left = Limits.OrderedExpiriesMax; left > 0 && IsDue(clock); left--)
         {
             Revision++;
             Remove(_tree.FirstDue());
+        }
+
+        if (IsDue(clock))
+        {
+            ExpireByLeaves(clock);
         }
     }
 
@@ -145,6 +150,41 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
 
     private static ulong HashOf(ReadOnlySpan<byte> key, in KeyRecord record) =>
         StateHash.Mix(StateHash.Mix(StateHash.Of(key), record.ValueHash) ^ record.Revision, record.Expires ^ ((ulong)record.Account << 32));
+
+    private bool IsDue(ulong clock) => NextDue is > 0 and var due && due <= clock;
+
+    /// <summary>
+    /// Empties one leaf after another, because the order of times would read and write a cold leaf for each key. Watchers still get the
+    /// keys in that order, unless they are too many to remember.
+    /// </summary>
+    private void ExpireByLeaves(ulong clock)
+    {
+        var (removed, count, bytes) = (new List<(ulong Due, byte[] Key)>(), 0, 0L);
+        while (IsDue(clock))
+        {
+            var entry = _tree.NearDue(clock);
+            var key = entry.Key.ToArray();
+            if (Changes.CanHold(++count, bytes += key.Length))
+            {
+                removed.Add((entry.Record.Expires, key));
+            }
+
+            Forget(entry);
+            _tree.Remove(key);
+        }
+
+        if (removed.Count < count)
+        {
+            Changes.Forget(Revision += (ulong)count);
+            return;
+        }
+
+        removed.Sort(static (a, b) => a.Due == b.Due ? a.Key.AsSpan().SequenceCompareTo(b.Key) : a.Due.CompareTo(b.Due));
+        foreach (var (_, key) in removed)
+        {
+            Changes.Add(++Revision, key, [], expires: 0, isDeleted: true);
+        }
+    }
 
     private void BeginChange()
     {

@@ -64,6 +64,18 @@ internal sealed class KeyTree
         return entry;
     }
 
+    /// <summary>A key whose time is over, from the leaf of the last change if that has one. There must be one.</summary>
+    public KeyEntry NearDue(ulong clock)
+    {
+        var entry = Enter(_leaves[_cursor.Leaf].Due is > 0 and var due && due <= clock ? _cursor.Leaf : _byTime.Min);
+        while (entry.Record.Expires == 0 || entry.Record.Expires > clock)
+        {
+            entry = entry.Next;
+        }
+
+        return entry;
+    }
+
     /// <summary>The key whose large value is in a record; none if that was freed.</summary>
     public KeyEntry OwnerOf(int chunk, int start)
     {

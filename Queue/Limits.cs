@@ -53,6 +53,9 @@ internal static class Limits
     /// <summary>Bytes of memory that a leaf takes while it is on disk, with its places in the trees but without its first key.</summary>
     internal const int LeafOverheadBytes = 192;
 
+    /// <summary>Keys that a command expires in the order of their times. That needs no memory, but can read a leaf for each.</summary>
+    internal const int OrderedExpiriesMax = 64;
+
     /// <summary>Bytes of memory that a page of messages takes while it is on disk, with the references to it.</summary>
     internal const int ColdPageBytes = 56;
 

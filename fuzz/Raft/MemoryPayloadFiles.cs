@@ -20,9 +20,13 @@ internal sealed class MemoryPayloadFiles : IPayloadFiles
     /// <summary>The bytes of all files.</summary>
     public long Bytes => _files.Sum(static file => file.IsDisposed ? 0 : file.Length);
 
+    /// <summary>The bytes of all writes so far.</summary>
+    public long BytesWritten { get; private set; }
+
     public void Write(long write, ReadOnlyMemory<byte> bytes)
     {
         Invariant.Check(!_isDisposed);
+        BytesWritten += bytes.Length;
         _writing.Enqueue((write, bytes, bytes.ToArray()));
     }
 

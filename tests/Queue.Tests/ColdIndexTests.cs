@@ -119,6 +119,28 @@ public sealed class ColdIndexTests
         Assert.Equal((0, 0), (_cold.Machine.BytesNeeded, FileBytes()));
     }
 
+    [Theory]
+    [InlineData(3000, QueueStatus.Ok)]
+    [InlineData(6000, QueueStatus.Compacted)]
+    public void Keys_that_expire_together_are_not_written_again_for_each(int count, QueueStatus remembered)
+    {
+        Transact(count, static i => QueueOperation.Put(Name(i), Name(i), i % 10 == 0 ? 0UL : 1000 + (ulong)(i / 3)));
+        var (stored, written, first) = (FileBytes(), _files.Sum(static files => files.BytesWritten), _hot.Machine.Revision + 1);
+        _hot.Now = _cold.Now += 10_000;
+        Do(QueueCommand.Tick);
+        Assert.InRange(_files.Sum(static files => files.BytesWritten) - written, 0, 3 * stored);
+        Assert.Equal(count / 10, _cold.Machine.KeyCount);
+
+        var expired = Enumerable.Range(0, count).Where(static i => i % 10 != 0).OrderBy(static i => i / 3);
+        Assert.Equal(
+            expired
+                .ThenBy(static i => ModelKeys.Text(Name(i)), StringComparer.Ordinal)
+                .Select((i, at) => (ModelKeys.Text(Name(i)), first + (ulong)at)),
+            _hot.Ask(QueueQuery.Changes(default, first, 0)).Keys.Select(static key => (ModelKeys.Text(key.Key), key.Revision))
+        );
+        Assert.Equal(remembered, _cold.Ask(QueueQuery.Changes(default, first, 0)).Status);
+    }
+
     private static byte[] Name(int number) => Encoding.UTF8.GetBytes($"{(uint)number * 2_654_435_761:x8}");
 
     private MemoryPayloadFiles Open()
