@@ -44,8 +44,9 @@ internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong f
             var read = _waiting[i];
             if (read.Index != LogIndex.Zero && read.Index <= applied)
             {
-                _waiting.RemoveAt(i);
+                // If its action throws, the loop ends, and must still find the read to fail it.
                 read.Complete();
+                _waiting.RemoveAt(i);
             }
         }
     }

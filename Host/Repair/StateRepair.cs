@@ -8,6 +8,7 @@ using Wetware.Host.Net;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
+using Wetware.Raft.Log.Files;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Repair;
@@ -50,6 +51,7 @@ internal sealed class StateRepair(
 
     private readonly HashSet<GroupId> _unrepaired = [];
     private TaskCompletionSource<string> _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private PartStore? _parts;
     private bool _isTried;
     private bool _wasServed;
     private volatile string _work = "";
@@ -130,7 +132,8 @@ internal sealed class StateRepair(
             throw new StorageException($"log {folder}: the stored state must be verified");
         }
 
-        log.Snapshots.Parts.Damaged = reason =>
+        _parts = log.Snapshots.Parts;
+        _parts.Damaged = reason =>
         {
             if (_trouble.Length == 0 && _damage.TrySetResult(reason))
             {
@@ -139,14 +142,14 @@ internal sealed class StateRepair(
         };
     }
 
-    /// <summary>Waits for damage, and for members that can repair it.</summary>
+    /// <summary>Waits for damage, and for members that can repair it. Files that no snapshot needs are repaired without them.</summary>
     /// <exception cref="RestartException">There are both.</exception>
     public async Task RestartAsync(RaftGroup group, CancellationToken stop)
     {
         if (_trouble.Length == 0)
         {
             var reason = await _damage.Task.ConfigureAwait(false);
-            if (HasOthers())
+            if (HasOthers() || _parts is { IsSnapshotDamaged: false })
             {
                 throw new RestartException($"{reason}, and a start repairs that", null);
             }

@@ -34,6 +34,9 @@ public sealed class PartStore
     /// <summary>Whether a part was missing at the start, or an earlier run has found damage. Then snapshots should be verified.</summary>
     public bool IsSuspect { get; private set; }
 
+    /// <summary>Whether a snapshot needs a file that was reported as damaged. A start builds the other files again.</summary>
+    public bool IsSnapshotDamaged { get; private set; }
+
     /// <summary>Writes and syncs a new part. A read of the whole part verifies its checksum.</summary>
     /// <param name="bytes">At least one byte, and at most <see cref="LogLimits.PartBytesMax"/>.</param>
     /// <returns>The part. It stays until it is disposed of and no snapshot refers to it.</returns>
@@ -191,13 +194,18 @@ public sealed class PartStore
         }
 
         var reason = $"file {name} of {_files.Name} {trouble}";
-        Report(reason);
+        Report(reason, IsInSnapshot(part));
         throw new LogFormatException(reason);
     }
 
     /// <summary>Called when a part or a snapshot is damaged.</summary>
-    internal void Report(string reason)
+    internal void Report(string reason, bool isInSnapshot = true)
     {
+        if (isInSnapshot)
+        {
+            IsSnapshotDamaged = true;
+        }
+
         if (Damaged is not { } damaged)
         {
             return;
@@ -221,6 +229,14 @@ public sealed class PartStore
         lock (_names)
         {
             _isClosed = true;
+        }
+    }
+
+    private bool IsInSnapshot(PartReference part)
+    {
+        lock (_gate)
+        {
+            return _snapshots.Values.Any(parts => parts.Exists(one => one.Number == part.Number));
         }
     }
 

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Backup;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -129,6 +130,28 @@ public sealed class LargeStateTests : IDisposable
         await using var recovered = await WetwareNode.StartAsync(options, cancellationToken: Limit);
         Assert.Equal(Keys - 1, await CountKeysAsync(recovered));
         Assert.Equal(Messages - 2, (await ReadAsync(recovered, "dead")).Union(await ReadAsync(recovered, "jobs")).Count());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_single_node_fails_the_read_and_restarts_to_replace_a_file_that_no_snapshot_needs(bool isStale)
+    {
+        const int Few = 120;
+        var options = Options("only") with { PayloadCacheBytes = 1 << 20 };
+        await using (var node = await WetwareNode.StartAsync(options, cancellationToken: Limit))
+        {
+            var queue = await node.Session.Queues.OpenAsync("jobs", cancellationToken: Limit);
+            await Task.WhenAll(Enumerable.Range(0, Few).Select(i => queue.PublishAsync(Payload(i), default, Limit).AsTask()));
+            File.Delete(Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Min(StringComparer.Ordinal)!);
+            var scan = QueueQuery.Scan(queue.Id, 0, Few) with { IsStale = isStale };
+            var reading = node.Session.Queues.Commands.QueryAsync(scan, Limit);
+            await Assert.ThrowsAnyAsync<WetwareException>(() => reading.WaitAsync(s_patience, Limit));
+            await Assert.ThrowsAsync<RestartException>(() => node.Completion.WaitAsync(s_patience, Limit));
+        }
+
+        await using var restarted = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        Assert.Equal(Enumerable.Range(0, Few), (await ReadAsync(restarted, "jobs")).Order());
     }
 
     private static byte[] Payload(int number)
