@@ -22,6 +22,9 @@ internal sealed class ConsumerGroup : IAsyncDisposable
     private readonly Task _work;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Whether the cluster had no room for the key. Consumers make room, so one without a key then takes all partitions.</summary>
+    private bool _isRefused;
+
     /// <summary>Joins the consumers of a queue.</summary>
     public ConsumerGroup(KeyClient keys, string queue, TimeSpan timeToLive)
     {
@@ -39,7 +42,8 @@ internal sealed class ConsumerGroup : IAsyncDisposable
     {
         lock (_gate)
         {
-            return (_members.ToList().IndexOf(_own), _members.Count, _changed.Task);
+            var place = _members.ToList().IndexOf(_own);
+            return place < 0 && _isRefused ? (0, 1, _changed.Task) : (place, _members.Count, _changed.Task);
         }
     }
 
@@ -73,8 +77,38 @@ internal sealed class ConsumerGroup : IAsyncDisposable
     {
         while (true)
         {
-            await _keys.PutAsync(_own, default, new PutOptions { TimeToLive = timeToLive }, _stop.Token).ConfigureAwait(false);
+            try
+            {
+                await _keys.PutAsync(_own, default, new PutOptions { TimeToLive = timeToLive }, _stop.Token).ConfigureAwait(false);
+                SetRefused(false);
+            }
+            catch (WetwareException failure) when (failure.Reason is FailureReason.Exhausted or FailureReason.Storage)
+            {
+                SetRefused(true);
+            }
+
             await _expired.WaitAsync(timeToLive / 3, _stop.Token).ConfigureAwait(false);
+        }
+    }
+
+    private void SetRefused(bool isRefused)
+    {
+        lock (_gate)
+        {
+            if (_isRefused != isRefused)
+            {
+                _isRefused = isRefused;
+                Signal();
+            }
+        }
+    }
+
+    /// <summary>Must be called under the lock.</summary>
+    private void Signal()
+    {
+        if (_changed.TrySetResult())
+        {
+            _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
     }
 
@@ -118,9 +152,9 @@ internal sealed class ConsumerGroup : IAsyncDisposable
                 _expired.Release();
             }
 
-            if (_members.Count != before && _changed.TrySetResult())
+            if (_members.Count != before)
             {
-                _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                Signal();
             }
         }
     }

@@ -29,6 +29,7 @@ public sealed class FullDiskTests : IDisposable
         var queue = (await commands.ExecuteAsync(QueueCommand.CreateQueue("t", QueueOptions.Default), Limit)).Queue;
         var request = new CrawlRequest(["http://127.0.0.1:1/a", "http://127.0.0.1:1/b"]) { Delay = TimeSpan.FromHours(1) };
         var crawl = await client.Session.Crawls.StartAsync(request, Limit);
+        await (await client.Session.Queues.OpenPartitionedAsync("parts", 2, default, Limit)).PublishAsync(default, default, Limit);
         var (acknowledged, refusal) = await PublishUntilRefusedAsync(commands, queue);
         Assert.Contains("no space", refusal, StringComparison.Ordinal);
         await client.Session.Crawls.CancelAsync(crawl, Limit);
@@ -44,6 +45,9 @@ public sealed class FullDiskTests : IDisposable
 
         (await Ww.RunAsync("queue", "sub", "t", "-n", "1", "--join", node.Address)).Succeeded();
         acknowledged--;
+
+        // This consumer has no room for its key.
+        (await Ww.RunAsync("queue", "sub", "parts", "-n", "1", "--join", node.Address)).Succeeded();
 
         // It has kept room for a start.
         node.Kill();
