@@ -41,7 +41,7 @@ public static partial class FailureText
     }
 
     [GeneratedRegex(
-        @"^(?<reason>[A-Z][A-Za-z]{2,20})(\((?<name>[A-Za-z]{1,64})=(?<value>[0-9]{1,19})\))?: ",
+        @"^(?<reason>[A-Z][A-Za-z]{2,20})(\((?<name>[A-Za-z0-9._-]{1,64})=(?<value>[0-9]{1,19})\))?: ",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1_000
     )]

@@ -54,6 +54,7 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
                 if (operation.Which == Wire.Operation.Which.Enqueue)
                 {
                     bytes += TenantMeter.MessageBytes + operation.Enqueue.Payload.Span.Length + operation.Enqueue.Headers.Span.Length;
+                    bytes += operation.Enqueue.HasKey ? QueueLimits.DedupeKeyBytes : 0;
                     reserve = 0;
                 }
                 else if (operation.Which == Wire.Operation.Which.Put)

@@ -38,8 +38,9 @@ internal sealed class TenantMeter(
     private long? _searchedAt;
 
     /// <param name="written">Groups to which the account has just added.</param>
+    /// <returns>All bytes, and those of the keys among them.</returns>
     /// <exception cref="WetwareException">This is the first measurement, and the queues cannot be listed.</exception>
-    public async Task<long> MeasureAsync(GroupId[] written)
+    public async Task<(long All, long Keys)> MeasureAsync(GroupId[] written)
     {
         IEnumerable<GroupId> others = [];
         try
@@ -62,14 +63,14 @@ internal sealed class TenantMeter(
             .ConfigureAwait(false);
         _targets.UnionWith(shares.SelectMany(static share => share.Queues));
         _shares = shares.Where(share => share.Queues.Length > 0 || BytesOf(share) > 0).ToDictionary(static share => share.Group);
-        return shares.Sum(BytesOf);
+        return (shares.Sum(BytesOf), shares.Sum(static share => share.KeyBytes));
     }
 
     private static long BytesOf(in QueueStats stats) =>
         (long)(stats.Bytes + (MessageBytes * (stats.Ready + stats.Delayed + stats.Leased + stats.Dead + stats.Waiting)));
 
     private long BytesOf(Share share) =>
-        share.Bytes + share.Outboxes.Where(outbox => _targets.Contains(outbox.Target)).Sum(static outbox => outbox.Bytes);
+        share.KeyBytes + share.Bytes + share.Outboxes.Where(outbox => _targets.Contains(outbox.Target)).Sum(static outbox => outbox.Bytes);
 
     private async Task<Share> ReadAsync(GroupId group, bool isStale)
     {
@@ -81,18 +82,18 @@ internal sealed class TenantMeter(
             var own = answer.Queues.Where(queue => counts(queue.Name)).ToArray();
             return new(
                 group,
-                (long)answer.ValueBytes
-                    + own.Sum(static queue => BytesOf(queue.Stats) + ((long)queue.DedupeKeys * QueueLimits.DedupeKeyBytes)),
+                (long)answer.ValueBytes,
+                own.Sum(static queue => BytesOf(queue.Stats) + ((long)queue.DedupeKeys * QueueLimits.DedupeKeyBytes)),
                 [.. own.Select(queue => queue.Id with { Group = group })],
                 [.. answer.Queues.SelectMany(queue => Outbox.Among(group, [queue]).Select(outbox => (outbox.Target, BytesOf(queue.Stats))))]
             );
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
-            return _shares.GetValueOrDefault(group) ?? new(group, 0, [], []);
+            return _shares.GetValueOrDefault(group) ?? new(group, 0, 0, [], []);
         }
     }
 
     /// <summary>What a group has of the tenant, and all its outboxes.</summary>
-    private sealed record Share(GroupId Group, long Bytes, QueueId[] Queues, (QueueId Target, long Bytes)[] Outboxes);
+    private sealed record Share(GroupId Group, long KeyBytes, long Bytes, QueueId[] Queues, (QueueId Target, long Bytes)[] Outboxes);
 }

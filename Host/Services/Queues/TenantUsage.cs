@@ -7,8 +7,8 @@ namespace Wetware.Host.Services.Queues;
 /// The bytes that a tenant stores, in all groups: the last measurement, and what this node has admitted for an account since. It is
 /// measured only while the account gives commands. Safe for concurrent use.
 /// </summary>
-/// <param name="meter">Asks the groups.</param>
-internal sealed class TenantUsage(TenantMeter meter)
+/// <param name="measure">Asks the groups, like <see cref="TenantMeter.MeasureAsync"/>.</param>
+internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> measure)
 {
     private static readonly TimeSpan s_ageMax = TimeSpan.FromMilliseconds(250);
 
@@ -17,7 +17,7 @@ internal sealed class TenantUsage(TenantMeter meter)
     /// <summary>The groups to which commands have added since the last measurement began.</summary>
     private readonly HashSet<GroupId> _written = [];
     private Task? _measuring;
-    private long? _measured;
+    private (long All, long Keys)? _measured;
     private long _measuredAt;
     private long _inProgress;
 
@@ -39,7 +39,8 @@ internal sealed class TenantUsage(TenantMeter meter)
                 throw new WetwareException(
                     FailureReason.Exhausted,
                     $"the queues to which this client can publish and its keys hold {used} bytes, and {bytes} more exceed its "
-                        + $"quota ({GrantText.DescribeQuota(quota)}); consume, purge or delete some"
+                        + $"quota ({GrantText.DescribeQuota(quota)}); consume, purge or delete some. Dedupe keys stay until their queue "
+                        + "forgets them or is deleted"
                 )
                 {
                     Limit = new(GrantText.QueueQuota, quota),
@@ -86,8 +87,9 @@ internal sealed class TenantUsage(TenantMeter meter)
                 _ = MeasureAsync();
             }
 
-            used = _measured + _ended + _inProgress;
-            var fits = used + bytes - reserve <= quota;
+            // Queues can be far beyond the quota, because it was lowered or others publish too. They do not use up the reserve.
+            used = _measured?.All + _ended + _inProgress;
+            var fits = used + bytes - reserve <= quota || _measured?.Keys + _ended + _inProgress + bytes <= reserve;
             _inProgress += fits ? bytes : 0;
             return fits;
         }
@@ -95,7 +97,7 @@ internal sealed class TenantUsage(TenantMeter meter)
 
     private async Task ReadAllAsync(long seen, GroupId[] written)
     {
-        var bytes = await meter.MeasureAsync(written).ConfigureAwait(false);
+        var bytes = await measure(written).ConfigureAwait(false);
         lock (_gate)
         {
             (_measured, _measuredAt, _ended) = (bytes, TimeProvider.System.GetTimestamp(), _ended - seen);

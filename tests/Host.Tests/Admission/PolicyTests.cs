@@ -53,11 +53,25 @@ public sealed class PolicyTests : IDisposable
         {
             var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => queue.PublishAsync(payload, default, Limit).AsTask());
             Assert.Equal(FailureReason.Exhausted, refusal.Reason);
-            Assert.Contains("(queues.bytes-max=10KiB)", refusal.Message, StringComparison.Ordinal);
+            Assert.Equal(new ExceededLimit("queues.bytes-max", 10 << 10), refusal.Limit);
+            Assert.Matches(@"^the queues .*\(queues.bytes-max=10KiB\)", refusal.Message);
         }
 
         await (await far.ConsumeAsync(null, Limit).FirstAsync(Limit)).AckAsync(Limit);
         await near.PublishAsync(payload, default, Limit);
+    }
+
+    [Fact]
+    public async Task A_message_needs_room_in_the_quota_for_its_dedupe_key()
+    {
+        const int Room = (10 << 10) - 32 - QueueLimits.DedupeKeyBytes;
+        await using var node = await _cluster.StartAsync("one", PolicyFile());
+        await node.Session.Queues.OpenAsync("shop/once", new(Dedupe: true), Limit);
+        await using var client = await ClosedCluster.ConnectAsync(node, _cluster.Identity("first", "shop").File);
+        var (queue, keyed) = (await client.Session.Queues.FindAsync("shop/once", Limit), PublishOptions.Keyed("k"));
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => queue.PublishAsync(new byte[Room + 1], keyed, Limit).AsTask());
+        Assert.Equal(FailureReason.Exhausted, refusal.Reason);
+        await queue.PublishAsync(new byte[Room], keyed, Limit);
     }
 
     [Fact]
