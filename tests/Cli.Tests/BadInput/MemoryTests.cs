@@ -100,13 +100,18 @@ public sealed class MemoryTests
     }
 
     [Fact]
-    public async Task It_refuses_keys_in_time_and_makes_large_answers_in_turns()
+    public async Task It_refuses_data_in_time_and_makes_large_answers_in_turns()
     {
         using var folder = new Folder();
         using var node = new WwNode("a", folder.FullPath) { Environment = s_small };
         await node.StartAsync();
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
-        var keys = client.Session.Keys;
+        var (keys, value) = (client.Session.Keys, new byte[500]);
+        for (var i = 0; i < 20; i++)
+        {
+            await Batch(i).Aggregate(client.Session.Queues.Transaction(), (all, key) => all.Put(key, value)).CommitAsync(Limit);
+        }
+
         var refused = await FillAsync(client.Session.Queues);
         Assert.Equal(FailureReason.Exhausted, refused.Reason);
         Assert.Contains("a quarter of its memory", (await node.StatusAsync())!.Note, StringComparison.Ordinal);
@@ -118,7 +123,7 @@ public sealed class MemoryTests
             await Patience.For(Task.WhenAny(Task.WhenAll(lists[..20]), greedy.Closed), "some answers");
         }
 
-        await Batch(0).Aggregate(client.Session.Queues.Transaction(), static (all, key) => all.Delete(key)).CommitAsync(Limit);
+        await client.Session.Queues.DeleteAsync("fill", Limit);
         await keys.PutAsync("small", new byte[1], cancellationToken: Limit);
         Assert.Equal(0, await node.StopAsync());
     }
@@ -126,13 +131,22 @@ public sealed class MemoryTests
     /// <summary>Long keys, which take 250 KB together with small values.</summary>
     private static IEnumerable<string> Batch(int number) => Enumerable.Range(0, 150).Select(i => $"{number}/{i}".PadRight(1000));
 
-    private static Task<WetwareException> FillAsync(QueueClient queues) =>
-        Assert.ThrowsAnyAsync<WetwareException>(async () =>
+    /// <summary>Messages with timers and groups cannot leave memory.</summary>
+    private static async Task<WetwareException> FillAsync(QueueClient queues)
+    {
+        var (queue, options) = (
+            await queues.OpenAsync("fill", default, Limit),
+            new PublishOptions { TimeToLive = TimeSpan.FromDays(1), Group = "one" }
+        );
+        return await Assert.ThrowsAnyAsync<WetwareException>(async () =>
         {
-            var value = new byte[500];
-            for (var i = 0; i < 2_000; i++)
+            for (var i = 0; i < 1_000; i++)
             {
-                await Batch(i).Aggregate(queues.Transaction(), (all, key) => all.Put(key, value)).CommitAsync(Limit);
+                await Enumerable
+                    .Range(0, 4_000)
+                    .Aggregate(queues.Transaction(), (all, _) => all.Publish(queue, default, options))
+                    .CommitAsync(Limit);
             }
         });
+    }
 }

@@ -101,7 +101,7 @@ public sealed class ResultsCrashTests
         var queues = new CommandSender((command, stop) => ProposeAsync(remote, command, stop), TimeProvider.System);
         var queue = (
             await queues.ExecuteAsync(
-                QueueCommand.CreateQueue(CrawlNames.Results(1), new() { IsPacked = true }),
+                QueueCommand.CreateQueue(CrawlNames.Results(1), new() { IsPacked = true, IsCompressed = true }),
                 TestContext.Current.CancellationToken
             )
         ).Queue;

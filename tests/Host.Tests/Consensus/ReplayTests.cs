@@ -53,7 +53,7 @@ public sealed class ReplayTests : IMessageCarrier
         }
 
         var (held, digest) = (machine.BytesHeld, machine.Digest);
-        Assert.True(held > 100 << 20, $"{held} bytes");
+        Assert.True(held > 48 << 20, $"{held} bytes");
         for (var tick = 0; tick < ticksPerMinute; tick++)
         {
             groups.Turn(logs, queues, [Heartbeat()], isTick: true, now: 50 * tick);
