@@ -53,7 +53,7 @@ public sealed class ReplayTests : IMessageCarrier
         }
 
         var (held, digest) = (machine.BytesHeld, machine.Digest);
-        Assert.True(held > 48 << 20, $"{held} bytes");
+        Assert.InRange(held, 40 << 20, 60 << 20);
         for (var tick = 0; tick < ticksPerMinute; tick++)
         {
             groups.Turn(logs, queues, [Heartbeat()], isTick: true, now: 50 * tick);
@@ -106,8 +106,8 @@ public sealed class ReplayTests : IMessageCarrier
             yield return Encode(QueueCommand.Transact(QueueOperation.Put(Key(i), new byte[100_000])));
         }
 
-        // One value stays in each chunk, because empty chunks are released at once.
-        foreach (var i in Enumerable.Range(0, keys).Where(i => i % 8 != 0))
+        // Their leaves are released at once, but the changes for watchers stay.
+        foreach (var i in Enumerable.Range(0, keys).Where(i => i % 200 != 0))
         {
             yield return Encode(QueueCommand.Transact(QueueOperation.Delete(Key(i))));
         }
