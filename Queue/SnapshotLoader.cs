@@ -171,7 +171,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
                 "the snapshot contains a message in an impossible state"
             );
             least = saved.Offset + 1;
-            LoadPayload(queue, _builder.AddMessage(queue, saved), place, saved.HasHeaders);
+            AddMessage(queue, saved, place);
         }
 
         if (queue.IsServing)
@@ -188,15 +188,15 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         return new SavedMessage(offset, messageState, order, at, _reader.UInt32(), _reader.UInt32(), PayloadHash: 0);
     }
 
-    private void LoadPayload(LiveQueue queue, int slot, RecordPlace place, bool hasHeaders)
+    private void AddMessage(LiveQueue queue, in SavedMessage saved, RecordPlace place)
     {
         if (HasPayloadsFirst)
         {
-            _builder.AddPayload(queue, slot, _payloads.Add(place, hasHeaders));
+            _builder.AddMessage(queue, saved, _payloads.Add(place, saved.HasHeaders));
         }
         else
         {
-            _builder.AddPayload(queue, slot, _reader.Bytes(QueueLimits.InlineBytesMax));
+            _builder.AddPayload(queue, _builder.AddMessage(queue, saved), _reader.Bytes(QueueLimits.InlineBytesMax));
         }
 
         SnapshotReader.Require(state.Payloads.BytesUsed <= QueueLimits.PayloadBytesTotalMax, "the snapshot exceeds a limit");

@@ -9,16 +9,20 @@ namespace Wetware.Queue;
 internal sealed class StateBuilder(QueueState state)
 {
     /// <summary>
-    /// Adds a message from a snapshot, without its payload and its place among the ready ones. The caller has validated the fields.
+    /// Adds a message from a snapshot, without its place among the ready ones. The caller has validated the fields.
     /// </summary>
+    /// <param name="queue">Its queue.</param>
+    /// <param name="saved">Its fields.</param>
+    /// <param name="place">Where its payload is in the snapshot; empty if <see cref="AddPayload"/> follows.</param>
     /// <returns>Its slot.</returns>
-    public int AddMessage(LiveQueue queue, in SavedMessage saved)
+    public int AddMessage(LiveQueue queue, in SavedMessage saved, PayloadPlace place = default)
     {
         var slot = queue.Index.Add(saved.Offset);
         ref var message = ref state.Messages[slot];
         Invariant.Check(message.Priority == 0);
-        (message.Priority, message.PayloadHash) = (saved.Priority, saved.PayloadHash);
-        Set(queue, slot, saved);
+        (message.Priority, message.PayloadHash, message.Payload) = (saved.Priority, saved.PayloadHash, place);
+        queue.Bytes += (uint)place.Length;
+        Set(queue, slot, saved, hasColumns: saved.IsDelivered);
         return slot;
     }
 
@@ -28,16 +32,7 @@ internal sealed class StateBuilder(QueueState state)
         Invariant.Check(!queue.IsServing);
         state.Messages.Unseal(slot);
         queue.CountOf(state.Messages.Read(slot).State)--;
-        Set(queue, slot, saved);
-    }
-
-    /// <summary>Sets the place of a payload that is in the snapshot.</summary>
-    public void AddPayload(LiveQueue queue, int slot, PayloadPlace place)
-    {
-        state.Messages.Unseal(slot);
-        state.Messages[slot].Payload = place;
-        queue.Bytes += (uint)place.Length;
-        state.Messages.Seal(slot);
+        Set(queue, slot, saved, hasColumns: true);
     }
 
     /// <summary>Stores the payload of a message from a snapshot.</summary>
@@ -104,11 +99,15 @@ internal sealed class StateBuilder(QueueState state)
         state.Touch(queue);
     }
 
-    private void Set(LiveQueue queue, int slot, in SavedMessage saved)
+    private void Set(LiveQueue queue, int slot, in SavedMessage saved, bool hasColumns)
     {
-        state.Messages.SetTries(slot, new(saved.Lease, saved.Attempts));
-        state.Messages.SetExpiry(slot, saved.Expires);
-        state.Messages.SetGroup(slot, saved.Group);
+        if (hasColumns)
+        {
+            state.Messages.SetTries(slot, new(saved.Lease, saved.Attempts));
+            state.Messages.SetExpiry(slot, saved.Expires);
+            state.Messages.SetGroup(slot, saved.Group);
+        }
+
         ref var message = ref state.Messages[slot];
         message.State = saved.State;
         message.Turn = message.HasOrder ? saved.Order : saved.At;
