@@ -233,10 +233,11 @@ internal sealed class Cluster : IDisposable
         {
             await using var client = await ConnectAsync(machine);
             replicas.AddRange((await client.Session.StatusAsync(stop)).Skip(1));
-            if (
-                (await client.Session.Groups.ListAsync(stop)).FirstOrDefault(static group => group.IsMoving || !group.Down.IsEmpty) is
-                { } late
-            )
+            var groups = await client.Session.Groups.ListAsync(stop);
+
+            // Each split adds one.
+            Groups = Math.Max(Groups, groups.Count);
+            if (groups.FirstOrDefault(static group => group.IsMoving || !group.Down.IsEmpty) is { } late)
             {
                 throw new WetwareException(
                     $"group {late.Id} is on [{string.Join(' ', late.Voters)}], not [{string.Join(' ', late.Wanted)}]"
