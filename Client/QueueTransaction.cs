@@ -181,9 +181,12 @@ public sealed class QueueTransaction
 
         var key = KeyNames.Decode(_operations[failed].Key ?? default);
         throw status == QueueStatus.QueueUnknown ? new WetwareException(FailureReason.NotFound, $"the queue of '{key}' was deleted")
-        : status == QueueStatus.KeyChanged ? new WetwareException(FailureReason.Conflict, $"key '{key}' has another revision than expected")
+        : status == QueueStatus.KeyChanged ? Conflict(key, _operations[failed].Revision)
         : QueueFailures.Explain(status, key);
     }
+
+    private static WetwareException Conflict(string key, ulong expected) =>
+        new(FailureReason.Conflict, expected == 0 ? $"key '{key}' exists already" : $"key '{key}' has another revision than expected, or does not exist");
 
     /// <summary>Names the queues that the transaction can have filled, with their limits.</summary>
     private WetwareException ExplainFull(QueueStatus status)

@@ -26,6 +26,9 @@ internal readonly ref struct KeyEntry(ReadOnlySpan<byte> bytes)
     /// <summary>Its bytes in the leaf.</summary>
     public int Length => RecordBytes + Record.KeyLength + Record.SmallLength;
 
+    /// <summary>Its bytes in the leaf and among the large values, which count towards quotas; 0 if there is no key.</summary>
+    public int Cost => Exists ? Length + Record.Large.Length : 0;
+
     /// <summary>The next key of the same leaf.</summary>
     public KeyEntry Next => new(_bytes[Length..]);
 }

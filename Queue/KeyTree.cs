@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Wetware.Core;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
 
@@ -11,15 +10,10 @@ namespace Wetware.Queue;
 /// </summary>
 internal sealed class KeyTree
 {
-    /// <summary>Stands for the searched key in comparisons.</summary>
-    private const int Probe = 0;
-
     private readonly LeafCache _leaves;
     private readonly LargeValues _large;
-    private readonly SortedSet<int> _byKey;
+    private readonly LeafIndex _byKey;
     private readonly SortedSet<int> _byTime;
-    private readonly byte[] _probe = new byte[QueueLimits.KeyNameBytesMax];
-    private int _probeLength;
 
     /// <summary>The leaf of the last search, the place that it found, and the place of an earlier key or 0.</summary>
     private (int Leaf, int At, int Before) _cursor;
@@ -28,7 +22,8 @@ internal sealed class KeyTree
     {
         (_leaves, _large) = (leaves, large);
         _cursor.Leaf = leaves.Add([]);
-        _byKey = new(Comparer<int>.Create(CompareKeys)) { _cursor.Leaf };
+        _byKey = new(leaves);
+        _byKey.Add(_cursor.Leaf);
         _byTime = new(Comparer<int>.Create(CompareTimes));
     }
 
@@ -42,6 +37,13 @@ internal sealed class KeyTree
     {
         Seek(key);
         return Current();
+    }
+
+    /// <summary>The <see cref="KeyEntry.Cost"/> of the keys with a prefix. It reads at most two leaves.</summary>
+    public long CostOf(ReadOnlySpan<byte> prefix)
+    {
+        var stem = prefix.TrimEnd(byte.MaxValue);
+        return (stem.IsEmpty ? _byKey.Total : CostBefore([.. stem[..^1], (byte)(stem[^1] + 1)])) - CostBefore(prefix);
     }
 
     /// <summary>The key after the one that was returned last. Nothing may have changed since.</summary>
@@ -103,6 +105,7 @@ internal sealed class KeyTree
         }
 
         var (leaf, oldDue) = (_cursor.Leaf, old.Exists ? old.Record.Expires : 0);
+        _byKey.Charge(leaf, length + record.Large.Length - old.Cost);
         var room = _leaves.Replace(leaf, _cursor.At, old.Exists ? old.Length : 0, length);
         MemoryMarshal.Write(room, record);
         key.CopyTo(room[KeyEntry.RecordBytes..]);
@@ -117,6 +120,7 @@ internal sealed class KeyTree
         var old = Find(key);
         Invariant.Check(old.Exists);
         var (leaf, oldDue) = (_cursor.Leaf, old.Record.Expires);
+        _byKey.Charge(leaf, -old.Cost);
         _leaves.Replace(leaf, _cursor.At, old.Length, 0);
         if (oldDue > 0 && oldDue == _leaves[leaf].Due)
         {
@@ -131,11 +135,9 @@ internal sealed class KeyTree
     {
         _leaves.Shrink();
         var (leaf, _, at) = _cursor;
-        if (Compare(key, leaf) != 0)
+        if (!Covers(leaf, key))
         {
-            key.CopyTo(_probe);
-            (_probeLength, at) = (key.Length, 0);
-            Invariant.Check(_byKey.TryGetValue(Probe, out leaf));
+            (leaf, at) = (_byKey.Find(key), 0);
         }
 
         // Commands search a key twice, and a snapshot has its keys in order.
@@ -149,6 +151,18 @@ internal sealed class KeyTree
 
         _cursor = (leaf, at, before);
         return order == 0;
+    }
+
+    private long CostBefore(scoped ReadOnlySpan<byte> key)
+    {
+        Seek(key);
+        var cost = _byKey.Before(_cursor.Leaf);
+        for (var entry = new KeyEntry(_leaves.Read(_cursor.Leaf)[.._cursor.At]); entry.Exists; entry = entry.Next)
+        {
+            cost += entry.Cost;
+        }
+
+        return cost;
     }
 
     private KeyEntry Current()
@@ -186,7 +200,7 @@ internal sealed class KeyTree
         var right = _leaves.Add(above[..(above.CommonPrefixLength(below) + 1)].ToArray());
         Link(right, _leaves[left].Next);
         Link(left, right);
-        Invariant.Check(_byKey.Add(right));
+        _byKey.Add(right);
         Move(left, cut, right);
     }
 
@@ -206,7 +220,7 @@ internal sealed class KeyTree
         Invariant.Check(_leaves[left].Next == right && _leaves[right].Previous == left);
         Move(right, 0, left);
         Link(left, _leaves[right].Next);
-        Invariant.Check(_byKey.Remove(right));
+        _byKey.Remove(right);
         _leaves.Remove(right);
         _cursor = (left, 0, 0);
         return true;
@@ -217,11 +231,15 @@ internal sealed class KeyTree
     {
         var moved = _leaves.Read(from)[at..];
         moved.CopyTo(_leaves.Replace(to, _leaves[to].Used, 0, moved.Length));
+        var cost = 0;
         for (var entry = new KeyEntry(moved); entry.Exists; entry = entry.Next)
         {
             _large.Pass(entry.Record, to);
+            cost += entry.Cost;
         }
 
+        _byKey.Charge(from, -cost);
+        _byKey.Charge(to, cost);
         _leaves.Replace(from, at, moved.Length, 0);
         SetDue(from, DueOf(from));
         SetDue(to, DueOf(to));
@@ -258,17 +276,12 @@ internal sealed class KeyTree
         }
     }
 
-    /// <summary>Compares a key with the range of a leaf.</summary>
-    private int Compare(ReadOnlySpan<byte> key, int leaf) =>
-        key.SequenceCompareTo(_leaves[leaf].First) < 0 ? -1
-        : _leaves[leaf].Next is not 0 and var next && key.SequenceCompareTo(_leaves[next].First) >= 0 ? 1
-        : 0;
-
-    private int CompareKeys(int left, int right) =>
-        left == Probe ? Compare(_probe.AsSpan(0, _probeLength), right)
-        : right == Probe ? -CompareKeys(right, left)
-        : _leaves[left].First.AsSpan().SequenceCompareTo(_leaves[right].First);
+    private bool Covers(int leaf, ReadOnlySpan<byte> key) =>
+        key.SequenceCompareTo(_leaves[leaf].First) >= 0
+        && (_leaves[leaf].Next is not (> 0 and var next) || key.SequenceCompareTo(_leaves[next].First) < 0);
 
     private int CompareTimes(int left, int right) =>
-        _leaves[left].Due.CompareTo(_leaves[right].Due) is not 0 and var order ? order : CompareKeys(left, right);
+        _leaves[left].Due.CompareTo(_leaves[right].Due) is not 0 and var order
+            ? order
+            : _leaves[left].First.AsSpan().SequenceCompareTo(_leaves[right].First);
 }

@@ -15,16 +15,11 @@ internal sealed class LargeValues(PayloadStore payloads)
     /// <summary>The leaves of keys by the places of their values. A record cannot name its leaf, because leaves are divided.</summary>
     private readonly Dictionary<long, int> _owners = [];
 
-    private readonly Dictionary<uint, long> _bytesByAccount = [];
-
     public int Count => _owners.Count;
 
     /// <summary>Whether a value belongs here. Each snapshot has a copy of the cluster's own, so no damaged file can take them.</summary>
     public static bool Takes(ReadOnlySpan<byte> key, int length) =>
         length > QueueLimits.SmallValueBytesMax && !key.StartsWith(QueueLimits.ReservedNames);
-
-    /// <summary>The bytes of the values whose keys an account has created.</summary>
-    public long BytesOf(uint account) => _bytesByAccount.GetValueOrDefault(account);
 
     /// <summary>The leaf of the key whose value is in a record; 0 if it was freed.</summary>
     public int OwnerOf(int chunk, int start) => _owners.GetValueOrDefault(Address(chunk, start));
@@ -37,7 +32,6 @@ internal sealed class LargeValues(PayloadStore payloads)
     public bool Claim(int leaf, in KeyRecord record)
     {
         Invariant.Check(leaf > 0 && record is { Large.Length: > 0, SmallLength: 0 });
-        _bytesByAccount[record.Account] = BytesOf(record.Account) + record.Large.Length;
         return _owners.TryAdd(Address(record.Large.Chunk, record.Large.Start), leaf);
     }
 
@@ -60,12 +54,6 @@ internal sealed class LargeValues(PayloadStore payloads)
     public void Free(in KeyRecord record)
     {
         Invariant.Check(_owners.Remove(Address(record.Large.Chunk, record.Large.Start)));
-        Invariant.Check(_bytesByAccount.Remove(record.Account, out var bytes) && bytes >= record.Large.Length);
-        if (bytes > record.Large.Length)
-        {
-            _bytesByAccount.Add(record.Account, bytes - record.Large.Length);
-        }
-
         payloads.Free(record.Large);
     }
 

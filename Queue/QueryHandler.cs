@@ -33,7 +33,7 @@ internal sealed class QueryHandler : IDisposable
                 Scan(state, query.Scan);
                 break;
             case Wire.Query.Which.Queues:
-                Queues(state, query.Account);
+                Queues(state, query);
                 break;
             case Wire.Query.Which.Lanes:
                 Lanes(state, query.Lanes);
@@ -159,11 +159,14 @@ internal sealed class QueryHandler : IDisposable
         _output.Finish();
     }
 
-    private void Queues(QueueState state, uint account)
+    private void Queues(QueueState state, Wire.Query.Reader query)
     {
         var answer = Begin(state);
-        answer.ValueBytes = (ulong)(state.Keys.Large.BytesOf(account) + state.Keys.BytesOf(account));
-        answer.ValueBytes += (ulong)state.Keys.CountOf(account) * QueueLimits.KeyOverheadBytes;
+        for (var i = 0; i < query.KeyPatterns.Count; i++)
+        {
+            answer.KeyBytes += (ulong)state.Keys.CostOf(query.KeyPatterns[i].Utf8);
+        }
+
         var list = answer.InitQueues(state.Queues.All.Count);
         for (var i = 0; i < state.Queues.All.Count; i++)
         {

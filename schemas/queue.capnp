@@ -403,8 +403,8 @@ struct Query {
     # Reads a part of a queue. The answer has one entry, with the fields as its headers.
   }
 
-  account @21 :UInt32;
-  # For `queues`: the account whose large values are counted.
+  keyPatterns @21 :List(Text);
+  # For `queues`: the keys whose bytes are counted. Each is a whole key, or the start of keys and a star. Only nodes can ask that.
 }
 
 struct KeyValue {
@@ -447,8 +447,8 @@ struct Answer {
     lanes @11 :Lanes;
   }
 
-  valueBytes @12 :UInt64;
-  # For `queues`: the large values of the keys that the account has created. Only nodes get it.
+  keyBytes @12 :UInt64;
+  # For `queues`: the bytes of the keys that match, with their values and records. A key counts for each pattern that it matches.
 
   struct Entry {
     offset @0 :UInt64;

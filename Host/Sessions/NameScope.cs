@@ -33,6 +33,10 @@ internal sealed class NameScope
         _patterns.TryGetValue(action, out var patterns)
         && patterns.Any(pattern => Matches(pattern, path) || pattern.StartsWith(path + "/", StringComparison.Ordinal));
 
+    /// <summary>The patterns for an action, without those that another one includes.</summary>
+    public IReadOnlyList<string> PatternsOf(string action) =>
+        _patterns.TryGetValue(action, out var all) ? [.. all.Where(one => !all.Any(other => other != one && Includes(other, one)))] : [];
+
     /// <summary>Allows what either of two scopes allows.</summary>
     public NameScope Or(NameScope other)
     {
@@ -49,6 +53,8 @@ internal sealed class NameScope
     /// <summary>The patterns as in policies, for people: <c>publish=orders/*</c>.</summary>
     public IEnumerable<string> Describe() =>
         _patterns.SelectMany(static one => one.Value.Select(pattern => pattern == "*" ? one.Key : $"{one.Key}={pattern}"));
+
+    private static bool Includes(string pattern, string other) => pattern[^1] == Star && Matches(pattern, other[^1] == Star ? other[..^1] : other);
 
     private static bool Matches(string pattern, string name) =>
         pattern[^1] == Star ? name.AsSpan().StartsWith(pattern.AsSpan()[..^1], StringComparison.Ordinal) : name == pattern;

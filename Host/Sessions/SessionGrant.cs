@@ -44,7 +44,7 @@ public sealed class SessionGrant
     /// <summary>The limits for programs.</summary>
     internal ProgramLimits Programs { get; }
 
-    /// <summary>Bytes in all queues to which it can publish, beyond which it cannot; null for no quota.</summary>
+    /// <summary>Bytes in all queues and keys that it can write, beyond which it cannot; null for no quota.</summary>
     internal long? QueueBytesMax { get; }
 
     /// <summary>Some services.</summary>
@@ -101,6 +101,12 @@ public sealed class SessionGrant
     /// <summary>Whether an action is allowed with a path of a service, or with one below it.</summary>
     internal bool LeadsTo(string service, string action, string path) =>
         Includes(service) && (!_scopes.TryGetValue(service, out var scope) || scope.LeadsTo(action, path));
+
+    /// <inheritdoc cref="NameScope.PatternsOf"/>
+    internal IReadOnlyList<string> PatternsOf(string service, string action) =>
+        !Includes(service) ? []
+        : _scopes.TryGetValue(service, out var scope) ? scope.PatternsOf(action)
+        : ["*"];
 
     /// <summary>Limits a service to some names.</summary>
     internal SessionGrant Within(string service, NameScope scope) =>

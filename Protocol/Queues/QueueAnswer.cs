@@ -33,8 +33,8 @@ public sealed record QueueAnswer
     /// <summary>Whether List has no more keys.</summary>
     public bool IsLast { get; init; }
 
-    /// <summary>For Queues, the bytes of the large values whose keys the account of the query has created.</summary>
-    internal ulong ValueBytes { get; init; }
+    /// <summary>For Queues, the bytes of the keys that the query has named, as quotas count them.</summary>
+    internal ulong KeyBytes { get; init; }
 
     /// <summary>The lanes that Lanes returned, together with <see cref="Stats"/>.</summary>
     internal LaneReport? Lanes { get; init; }

@@ -81,7 +81,6 @@ public static class QueueCodec
         ArgumentNullException.ThrowIfNull(output);
         using var message = new MessageBuilder();
         var wire = message.InitRoot<Generated.Query.Builder>();
-        wire.Account = query.Account;
         switch (query.Kind)
         {
             case QueryKind.Find:
@@ -92,6 +91,7 @@ public static class QueueCodec
                 break;
             case QueryKind.Queues:
                 wire.SetQueues();
+                TextList.Write(wire.InitKeyPatterns(query.KeyPatterns.Count), query.KeyPatterns);
                 break;
             case QueryKind.Lanes:
                 var lanes = wire.InitLanes();
@@ -165,7 +165,7 @@ public static class QueueCodec
             Generated.Answer.Which.Queue => answer with { Queue = Decode(wire.Queue) },
             Generated.Answer.Which.Stats => answer with { Stats = Decode(wire.Stats) },
             Generated.Answer.Which.Entries => answer with { Entries = Decode(wire.Entries.List), Next = wire.Entries.Next },
-            Generated.Answer.Which.Queues => answer with { Queues = Decode(wire.Queues), ValueBytes = wire.ValueBytes },
+            Generated.Answer.Which.Queues => answer with { Queues = Decode(wire.Queues), KeyBytes = wire.KeyBytes },
             Generated.Answer.Which.Lanes => answer with { Stats = Decode(wire.Lanes.Stats), Lanes = LaneCodec.Read(wire.Lanes) },
             Generated.Answer.Which.Keys => answer with
             {

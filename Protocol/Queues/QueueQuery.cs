@@ -43,8 +43,8 @@ public sealed record QueueQuery
     /// <summary>Whether a replica answers from what it has, without a quorum. The answer can be old.</summary>
     public bool IsStale { get; init; }
 
-    /// <summary>The account whose large values Queues counts.</summary>
-    internal uint Account { get; init; }
+    /// <summary>The keys whose bytes Queues counts. Each is a whole key, or the start of keys and a star.</summary>
+    internal IReadOnlyList<string> KeyPatterns { get; init; } = [];
 
     /// <summary>Returns all queues with their counts.</summary>
     public static QueueQuery Queues { get; } = new(QueryKind.Queues);

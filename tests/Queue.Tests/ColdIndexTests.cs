@@ -66,6 +66,12 @@ public sealed class ColdIndexTests
             Assert.Equal(model.Count, _cold.Machine.KeyCount);
             var open = model.Where(static one => !one.Key.StartsWith("ww/", StringComparison.Ordinal));
             Assert.True(open.Select(static one => (one.Key, one.Value.Value)).SequenceEqual(List()));
+            foreach (var start in new[] { "", "w", "ww", "ww/", $"w{_random.Below(16):x}", $"w{_random.Below(256):x}" })
+            {
+                var costs = open.Where(one => one.Key.StartsWith(start, StringComparison.Ordinal))
+                    .ToDictionary(static one => one.Key, static one => QueueLimits.KeyOverheadBytes + one.Key.Length + (one.Value.Value.Length / 2));
+                Assert.Equal((costs.Values.Sum(), costs.GetValueOrDefault(start)), (Cost(start + "*"), Cost(start)));
+            }
         });
     }
 
@@ -148,6 +154,8 @@ public sealed class ColdIndexTests
         _files.Add(new());
         return _files[^1];
     }
+
+    private int Cost(string pattern) => (int)_cold.Ask(QueueQuery.Queues with { KeyPatterns = [pattern] }).KeyBytes;
 
     private long FileBytes()
     {

@@ -65,7 +65,7 @@ public class OldFormatTests
         for (var round = 0; round < 2; round++, replica.Reincarnate())
         {
             Assert.Equal(7_771_042_594_617_441_772UL, replica.Machine.Digest);
-            Assert.Equal(1434UL, replica.Ask(QueueQuery.Queues).ValueBytes);
+            Assert.Equal(1434UL, replica.Ask(QueueQuery.Queues with { KeyPatterns = ["*"] }).KeyBytes);
             Assert.Equal(
                 [new('a', 600), new('b', 5), new string('c', 700)],
                 replica.Ask(QueueQuery.List(default)).Keys.Select(static key => ModelKeys.Text(key.Value))

@@ -292,6 +292,8 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
                 break;
             case Wire.Query.Which.Transfer:
                 throw new WetwareException(FailureReason.Denied, "only the cluster itself can copy a queue");
+            case Wire.Query.Which.Queues when wire.KeyPatterns.Count > 0:
+                throw new WetwareException(FailureReason.Denied, "only the cluster itself can measure keys");
             case Wire.Query.Which.Changes:
                 CheckPrefix(wire.Changes.Prefix.Span);
                 break;

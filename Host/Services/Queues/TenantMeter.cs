@@ -5,20 +5,20 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>
-/// Measures what a tenant stores: its queues, the outboxes for them, and the keys of an account. The last two can be in any group.
+/// Measures what a tenant stores: its queues, the outboxes for them, and its keys. The last two can be in any group.
 /// Groups in which nothing is expected are asked rarely, and need no quorum for it. One measurement at a time.
 /// </summary>
 /// <param name="queues">The groups.</param>
 /// <param name="homes">Knows the group of each queue.</param>
 /// <param name="groups">Lists the groups after the first.</param>
 /// <param name="counts">Whether a queue belongs to the tenant.</param>
-/// <param name="account">The number of the account.</param>
+/// <param name="keys">The patterns of its keys, of which none includes another.</param>
 internal sealed class TenantMeter(
     IGroupQueues queues,
     QueueHomes homes,
     Func<Task<IEnumerable<GroupId>>> groups,
     Func<string, bool> counts,
-    uint account
+    IReadOnlyList<string> keys
 )
 {
     /// <summary>What a message costs beside its content, so that empty ones count too.</summary>
@@ -77,12 +77,12 @@ internal sealed class TenantMeter(
         using var limit = new CancellationTokenSource(s_patience);
         try
         {
-            var query = QueueQuery.Queues.In(group) with { Account = account, IsStale = isStale };
+            var query = QueueQuery.Queues.In(group) with { KeyPatterns = keys, IsStale = isStale };
             var answer = await queues.AskAsync(query, limit.Token).ConfigureAwait(false);
             var own = answer.Queues.Where(queue => counts(queue.Name)).ToArray();
             return new(
                 group,
-                (long)answer.ValueBytes,
+                (long)answer.KeyBytes,
                 own.Sum(static queue => BytesOf(queue.Stats) + ((long)queue.DedupeKeys * QueueLimits.DedupeKeyBytes)),
                 [.. own.Select(queue => queue.Id with { Group = group })],
                 [.. answer.Queues.SelectMany(queue => Outbox.Among(group, [queue]).Select(outbox => (outbox.Target, BytesOf(queue.Stats))))]

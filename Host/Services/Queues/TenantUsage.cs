@@ -38,7 +38,7 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
             {
                 throw new WetwareException(
                     FailureReason.Exhausted,
-                    $"the queues to which this client can publish and its keys hold {used} bytes, and {bytes} more exceed its "
+                    $"the queues and keys that this client can write hold {used} bytes, and {bytes} more exceed its "
                         + $"quota ({GrantText.DescribeQuota(quota)}); consume, purge or delete some. Dedupe keys stay until their queue "
                         + "forgets them or is deleted"
                 )

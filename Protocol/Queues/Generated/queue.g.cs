@@ -3123,8 +3123,11 @@ internal static class Query
         /// <summary>Reads a part of a queue. The answer has one entry, with the fields as its headers.</summary>
         public global::Wetware.Protocol.Queues.Generated.Transfer.Reader Transfer => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Transfer.Reader>();
 
-        /// <summary>For `queues`: the account whose large values are counted.</summary>
-        public uint Account => _raw.GetUInt32(8);
+        /// <summary>Whether keyPatterns is set.</summary>
+        public bool HasKeyPatterns => _raw.HasPointer(2);
+
+        /// <summary>For `queues`: the keys whose bytes are counted. Each is a whole key, or the start of keys and a star. Only nodes can ask that.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> KeyPatterns => _raw.GetPointer(2).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3305,21 +3308,32 @@ internal static class Query
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownTransfer() => _raw.GetPointer(0).Disown();
 
-        /// <summary>For `queues`: the account whose large values are counted.</summary>
-        public uint Account
-        {
-            get => _raw.GetUInt32(8);
-            set => _raw.SetUInt32(8, value);
-        }
+        /// <summary>Whether keyPatterns is set.</summary>
+        public bool HasKeyPatterns => _raw.HasPointer(2);
+
+        /// <summary>For `queues`: the keys whose bytes are counted. Each is a whole key, or the start of keys and a star. Only nodes can ask that.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> KeyPatterns => _raw.GetPointer(2).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetKeyPatterns(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(2).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitKeyPatterns(int count) => _raw.GetPointer(2).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptKeyPatterns(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownKeyPatterns() => _raw.GetPointer(2).Disown();
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Query.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 2);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 2)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
     }
 
     /// <summary>The group Scan.</summary>
@@ -3424,11 +3438,11 @@ internal static class Query
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Query.Scan.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
         }
     }
 
@@ -3536,11 +3550,11 @@ internal static class Query
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Query.List.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
         }
     }
 
@@ -3624,11 +3638,11 @@ internal static class Query
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Query.Changes.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
         }
     }
 
@@ -3712,11 +3726,11 @@ internal static class Query
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Query.Lanes.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
         }
     }
 }
@@ -3924,8 +3938,8 @@ internal static class Answer
         /// <summary>The field lanes.</summary>
         public global::Wetware.Protocol.Queues.Generated.Lanes.Reader Lanes => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Lanes.Reader>();
 
-        /// <summary>For `queues`: the large values of the keys that the account has created. Only nodes get it.</summary>
-        public ulong ValueBytes => _raw.GetUInt64(3);
+        /// <summary>For `queues`: the bytes of the keys that match, with their values and records. A key counts for each pattern that it matches.</summary>
+        public ulong KeyBytes => _raw.GetUInt64(3);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4108,8 +4122,8 @@ internal static class Answer
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownLanes() => _raw.GetPointer(0).Disown();
 
-        /// <summary>For `queues`: the large values of the keys that the account has created. Only nodes get it.</summary>
-        public ulong ValueBytes
+        /// <summary>For `queues`: the bytes of the keys that match, with their values and records. A key counts for each pattern that it matches.</summary>
+        public ulong KeyBytes
         {
             get => _raw.GetUInt64(3);
             set => _raw.SetUInt64(3, value);

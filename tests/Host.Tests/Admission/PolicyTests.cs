@@ -22,7 +22,7 @@ public sealed class PolicyTests : IDisposable
         registry = { provide = "shop", find = "*" }
 
         [role.shop]
-        queues = { publish = "shop/*", consume = "shop/*", write = ["shop/*", "consumers/*"], bytes-max = "10KiB" }
+        queues = { publish = "shop/*", consume = "shop/*", write = ["shop/*", "shop/k*", "consumers/*"], bytes-max = "10KiB" }
         """;
 
     private readonly ClosedCluster _cluster = new();
@@ -59,6 +59,22 @@ public sealed class PolicyTests : IDisposable
 
         await (await far.ConsumeAsync(null, Limit).FirstAsync(Limit)).AckAsync(Limit);
         await near.PublishAsync(payload, default, Limit);
+    }
+
+    [Fact]
+    public async Task Keys_count_for_all_who_can_write_them_whoever_has_created_them()
+    {
+        await using var node = await _cluster.StartAsync("one", PolicyFile());
+        await node.Session.Keys.PutAsync("shopping", new byte[20_000], default, Limit);
+        await node.Session.Keys.PutAsync("shop/k1", default, default, Limit);
+        await using var first = await ClosedCluster.ConnectAsync(node, _cluster.Identity("first", "shop").File);
+        await first.Session.Keys.PutAsync("shop/k1", new byte[6_000], default, Limit);
+
+        await using var second = await ClosedCluster.ConnectAsync(node, _cluster.Identity("second", "shop").File);
+        var keys = second.Session.Keys;
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => keys.PutAsync("shop/k2", new byte[6_000], default, Limit));
+        Assert.Equal(FailureReason.Exhausted, refusal.Reason);
+        await keys.PutAsync("shop/k2", new byte[4_000], default, Limit);
     }
 
     [Fact]
