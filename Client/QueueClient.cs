@@ -41,7 +41,9 @@ public sealed class QueueClient
             placement == default && options.DeadLetters.Length == 0
                 ? await Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)
                 : null;
-        if (reply is null or { Status: QueueStatus.QueueElsewhere })
+
+        // The node knows the other groups, and can make room by removing the outboxes of deleted queues.
+        if (reply is null or { Status: QueueStatus.QueueElsewhere or QueueStatus.QueuesFull or QueueStatus.AccountFull })
         {
             reply = await Commands.CreateAsync(command, placement, cancellationToken).ConfigureAwait(false);
         }

@@ -186,7 +186,10 @@ public sealed class QueueTransaction
     }
 
     private static WetwareException Conflict(string key, ulong expected) =>
-        new(FailureReason.Conflict, expected == 0 ? $"key '{key}' exists already" : $"key '{key}' has another revision than expected, or does not exist");
+        new(
+            FailureReason.Conflict,
+            expected == 0 ? $"key '{key}' exists already" : $"key '{key}' has another revision than expected, or does not exist"
+        );
 
     /// <summary>Names the queues that the transaction can have filled, with their limits.</summary>
     private WetwareException ExplainFull(QueueStatus status)

@@ -15,7 +15,11 @@ internal sealed class CrawlStep(CrawlPlan plan)
     private readonly SimilarPages? _similar = plan.Request.SkipSimilar ? new() : null;
 
     /// <summary>The URL has a response, or its request has failed.</summary>
-    public CrawlDecision Decide(Turn turn, Visit visit, RobotsRules rules)
+    /// <param name="turn">The URL.</param>
+    /// <param name="visit">The response.</param>
+    /// <param name="rules">The robots.txt of its host.</param>
+    /// <param name="sitemaps">The sitemaps in that file, if the crawl reads them.</param>
+    public CrawlDecision Decide(Turn turn, Visit visit, RobotsRules rules, IReadOnlySet<string>? sitemaps = null)
     {
         var pace = PaceAfter(turn, visit, rules);
         if (plan.Retry.ShouldRetry(visit, turn.Lease.Attempts, turn.Task.Url, out var delay))
@@ -32,7 +36,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
         // A start page in another language leads to those in the right one.
         var found = (visit.Extract.Links ?? []).Concat(page.Links.Select(static url => new ScoredLink(url, null)));
         var follows = !page.NoFollow && (refusal is null || turn.Task.Depth == 0);
-        var (batches, links) = Choose(turn, follows ? found : [], DepthOfLinks(turn.Task, page), pace);
+        var depth = DepthOfLinks(turn.Task, page);
+        var (batches, links) = Choose(turn, follows ? found : [], url => TaskOf(url, depth, turn.Task, sitemaps), pace);
         var item = PageReport.Describe(turn.Task, visit, page, turn.Lease.Attempts, links);
         item = refusal is null ? item : item with { Outcome = PageOutcome.Refused, Error = refusal, Extracted = "" };
         Count(pace, item, isTrap: twin is not null);
@@ -164,8 +169,19 @@ internal sealed class CrawlStep(CrawlPlan plan)
         static bool IsRobots(string url) => url.EndsWith("/robots.txt", StringComparison.Ordinal);
     }
 
+    /// <summary>A start page can link to a sitemap before the robots.txt has added it. That must not give it a greater depth.</summary>
+    private UrlTask TaskOf(CanonicalUrl url, uint depth, UrlTask from, IReadOnlySet<string>? sitemaps) =>
+        from.Depth == 0 && plan.Request.DepthMax > 0 && sitemaps?.Contains(url.Text) == true
+            ? new(url, 0, from.Target.Origin + "/robots.txt")
+            : new(url, depth, from.Url.Text);
+
     /// <summary>The operations for the links that may be new, in batches that fit a command, and the number of links in scope.</summary>
-    private (List<List<QueueOperation>> Batches, int Links) Choose(Turn turn, IEnumerable<ScoredLink> found, uint depth, LanePace pace)
+    private (List<List<QueueOperation>> Batches, int Links) Choose(
+        Turn turn,
+        IEnumerable<ScoredLink> found,
+        Func<CanonicalUrl, UrlTask> taskOf,
+        LanePace pace
+    )
     {
         List<List<QueueOperation>> batches =
         [
@@ -174,7 +190,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
         var (task, links, bytes) = (turn.Task, 0, 0);
         foreach (var (url, score) in found)
         {
-            if (url.Equals(task.Url) || !plan.Scope.Contains(url, depth))
+            var next = taskOf(url);
+            if (url.Equals(task.Url) || !plan.Scope.Contains(url, next.Depth))
             {
                 continue;
             }
@@ -194,8 +211,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
             }
 
             var lane = url.Origin == task.Target.Origin ? turn.Lane : plan.LaneOf(url);
-            var add = Frontier.Add(plan.UrlsOf(lane), key, new UrlTask(url, depth, task.Url.Text), lane, score ?? plan.Scope.ScoreOf(url));
-            batches[^1].Add(plan.HasRounds ? InRound(add, task, depth) : add);
+            var add = Frontier.Add(plan.UrlsOf(lane), key, next, lane, score ?? plan.Scope.ScoreOf(url));
+            batches[^1].Add(plan.HasRounds ? InRound(add, task, next.Depth) : add);
             bytes += key.Length + add.Payload.Length;
         }
 

@@ -25,7 +25,7 @@ public static class PageReader
         {
             // The sitemaps of an unchanged file are among the URLs of the recrawl.
             page.ListsSitemaps = true;
-            foreach (var sitemap in visit.Status == 304 ? [] : RobotsParser.Sitemaps(visit.Body.Span).DefaultIfEmpty("/sitemap.xml"))
+            foreach (var sitemap in visit.Status == 304 ? [] : RobotsParser.Sitemaps(visit.Body.Span))
             {
                 page.Add(LinkKinds.Pages, sitemap);
             }

@@ -74,9 +74,12 @@ public static class RobotsParser
         return new RobotsRules([.. chosen.Rules], chosen.Delay, dialect);
     }
 
-    /// <summary>The references in the Sitemap lines, which apply to all crawlers.</summary>
+    /// <summary>The references in the Sitemap lines, which apply to all crawlers; or else the usual place.</summary>
     internal static IEnumerable<string> Sitemaps(ReadOnlySpan<byte> file) =>
-        Records(file, RobotsDialect.Google).Where(line => line is ("sitemap", not "")).Select(line => line.Value);
+        Records(file, RobotsDialect.Google)
+            .Where(line => line is ("sitemap", not ""))
+            .Select(line => line.Value)
+            .DefaultIfEmpty("/sitemap.xml");
 
     private static List<(string Key, string Value)> Records(ReadOnlySpan<byte> file, RobotsDialect dialect)
     {

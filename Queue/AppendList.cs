@@ -1,13 +1,20 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
 
 namespace Wetware.Queue;
 
 /// <summary>
-/// A list that grows at its end and shrinks at its start. Invariant: no place of an array is written twice. So a copy of this struct is a
-/// frozen copy of the list, which any thread can read.
+/// A list that grows at its end and shrinks at its start. Invariant: no place of an array is written twice, except after
+/// <see cref="Reuse"/>. So a copy of this struct is a frozen copy of the list, which any thread can read.
 /// </summary>
 internal struct AppendList<T>
 {
+    /// <summary>
+    /// Arrays of this size live for seconds or minutes. Among other objects, their holes would take more memory than the arrays in use.
+    /// The pinned heap fills holes (decision 0516).
+    /// </summary>
+    private const int PinnedBytesMin = 512;
+
     private T[]? _items;
     private int _start;
 
@@ -24,7 +31,8 @@ internal struct AppendList<T>
     {
         if (_start + Count + count > (_items?.Length ?? 0))
         {
-            var larger = new T[Math.Max(Count + count, capacity ?? (Count + (Count / 2)))];
+            var length = Math.Max(Count + count, capacity ?? (Count + (Count / 2)));
+            var larger = GC.AllocateUninitializedArray<T>(length, pinned: (long)length * Unsafe.SizeOf<T>() >= PinnedBytesMin);
             Items.CopyTo(larger);
             (_items, _start) = (larger, 0);
         }
@@ -32,6 +40,9 @@ internal struct AppendList<T>
         Count += count;
         return _items.AsSpan(_start + Count - count, count);
     }
+
+    /// <summary>Empties the list and keeps its array. No copy of the list may be in use.</summary>
+    public void Reuse() => (_start, Count) = (0, 0);
 
     public void RemoveFirst(int count)
     {

@@ -14,6 +14,7 @@ internal sealed class Backlog(BlockStore blocks)
 
     public BlockStore Blocks { get; } = blocks;
 
+    /// <summary>They are frozen together with the lists.</summary>
     public KeySet Keys { get; private set; } = new(blocks, Limits.RecentKeysMax);
 
     /// <summary>The lists, by the number of the lane times <see cref="Priorities"/>, plus the priority. Without lanes, only 0.</summary>
@@ -48,7 +49,7 @@ internal sealed class Backlog(BlockStore blocks)
         var number = lane == 0 ? 0 : (lane * Priorities) + priority;
         ref var list = ref CollectionsMarshal.GetValueRefOrAddDefault(Lists, number, out _);
         TailBytes -= list.Tail.Count;
-        list.Add(payload, Blocks, lane == 0 ? Limits.ScannedBlockBytesMax : Limits.LaneBlockBytesMax);
+        list.Add(payload, Blocks, lane == 0 ? Limits.ScannedBlockBytesMax : Limits.LaneBlockBytesMax, Keys.IsFrozen);
         TailBytes += list.Tail.Count;
         (Count, Bytes) = (Count + 1, Bytes + (uint)payload.Length);
         History = StateHash.Mix(History ^ (uint)number, StateHash.Of(payload));

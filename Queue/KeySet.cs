@@ -27,6 +27,9 @@ internal sealed class KeySet(IBlocks store, int recentMax)
 
     public int BucketCount { get; private set; } = 1;
 
+    /// <summary>Whether a frozen copy is in use.</summary>
+    public bool IsFrozen { get; private set; }
+
     /// <summary>The sum of the hashes of the keys that were added, which does not depend on their order.</summary>
     public ulong HashSum { get; private set; }
 
@@ -96,9 +99,17 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     }
 
     /// <summary>Returns a copy of the buckets that can be read until <see cref="Release"/>. It can lack empty ones.</summary>
-    public PagedArray<KeyBucket> Freeze() => _buckets.Freeze();
+    public PagedArray<KeyBucket> Freeze()
+    {
+        IsFrozen = true;
+        return _buckets.Freeze();
+    }
 
-    public void Release() => _buckets.Release();
+    public void Release()
+    {
+        IsFrozen = false;
+        _buckets.Release();
+    }
 
     private ref KeyBucket Own(int bucket)
     {

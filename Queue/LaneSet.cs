@@ -49,6 +49,9 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>Whether a lane has changed since the queue was sealed.</summary>
     public bool IsDirty { get; set; }
 
+    /// <summary>Whether its consumers have paused. Then lanes of other queues leave no turns to its lanes.</summary>
+    public bool IsPaused { get; set; }
+
     /// <summary>The number of lanes from which a message can be leased now.</summary>
     public int DueCount => _due.Count;
 
@@ -210,6 +213,11 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
 
     public void Pace(Protocol.Queues.Generated.Pace.Reader pace)
     {
+        if (IsPaused ? pace.Resumes : pace.Pauses)
+        {
+            (IsPaused, IsDirty) = (!IsPaused, true);
+        }
+
         if (!_byGroup.TryGetValue(pace.Lane, out var lane))
         {
             return;
@@ -322,11 +330,15 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         {
             if (set != this && set._byGroup.TryGetValue(lane.Record.Group, out var other))
             {
-                Rest(Lift(other), Math.Max(rest, hasEnded ? other.Record.Delay : 0));
+                // A lane whose delay is too long to be shared would never be due if each lease of this one began it again.
+                var isShared = other.Record.Delay <= SharedDelayMillisecondsMax;
+                var delay = isShared ? other.Record.Delay : Math.Min(other.Record.Delay, lane.Record.Delay);
+                Rest(Lift(other), Math.Max(rest, hasEnded ? delay : 0));
                 set.Settle(other);
-                if (hasEnded && other.Record.Delay is > 0 and <= SharedDelayMillisecondsMax && other.HasMessage)
+                var isNext = isShared || other.Record.RestsUntil <= _clock + delay + 1;
+                if (hasEnded && delay > 0 && isNext && other.HasMessage && !set.IsPaused)
                 {
-                    Rest(lane, Math.Max(lane.Record.Delay, other.Record.Delay) + YieldMilliseconds);
+                    Rest(lane, Math.Max(lane.Record.Delay, delay) + YieldMilliseconds);
                 }
             }
         }

@@ -181,7 +181,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         hash = StateHash.Mix(hash ^ Expired, Nacked);
         hash = StateHash.Mix(hash, Keys?.Hash ?? Backlog?.Hash ?? 0);
         hash = RetentionCodec.IsNeeded(Options) ? StateHash.Mix(hash, HashOfRetention()) : hash;
-        hash += (Lanes?.Hash ?? 0) + (ulong)Phase;
+        hash += (Lanes?.Hash ?? 0) + (ulong)Phase + (Lanes is { IsPaused: true } ? 4u : 0);
         Lanes?.IsDirty = false;
         hash = IsRemoved ? 0 : hash;
         var moved = hash - _hash;

@@ -20,6 +20,9 @@ internal struct PackedList
 
     private const int LengthBytes = sizeof(int);
 
+    /// <summary>Tails have few sizes, so that each serves for many blocks, and another one fits its place.</summary>
+    private const int TailBytesStep = 1 << 10;
+
     public readonly uint Count => Added - Taken;
 
     /// <summary>Returns the first payload of a block, and leaves the others.</summary>
@@ -37,18 +40,25 @@ internal struct PackedList
     }
 
     /// <summary>Appends a payload. Blocks grow with the list, so that its tail and the index of its blocks take similar memory.</summary>
-    public void Add(ReadOnlySpan<byte> payload, BlockStore store, int blockBytesMax)
+    /// <param name="payload">The payload.</param>
+    /// <param name="store">Stores the blocks.</param>
+    /// <param name="blockBytesMax">The size at which blocks stop growing.</param>
+    /// <param name="isFrozen">Whether a frozen copy may be in use.</param>
+    public void Add(ReadOnlySpan<byte> payload, BlockStore store, int blockBytesMax, bool isFrozen)
     {
         Invariant.Check(Added < uint.MaxValue);
         var blockBytes = (int)Math.Min(Limits.BlockBytesMin + ((long)Blocks.Count * Limits.BlockBytesStep), blockBytesMax);
-        var entry = Tail.Extend(LengthBytes + payload.Length, Blocks.Count > 0 ? blockBytes : null);
+        var room = ((blockBytes + payload.Length) / TailBytesStep * TailBytesStep) + TailBytesStep;
+        var entry = Tail.Extend(LengthBytes + payload.Length, Blocks.Count > 0 ? room : null);
         BinaryPrimitives.WriteInt32LittleEndian(entry, payload.Length);
         payload.CopyTo(entry[LengthBytes..]);
         Added++;
         if (Tail.Count >= blockBytes)
         {
             Blocks.Add(new(store.AddMessages(Tail.Items), Added));
-            Tail = default;
+            // A large payload must not keep its room.
+            Tail = isFrozen || Tail.Count > 2 * blockBytes ? default : Tail;
+            Tail.Reuse();
         }
     }
 

@@ -9,10 +9,14 @@ internal sealed class QueueHead(LiveQueue queue)
     private const int DropsOldest = 1;
     private const int IsUsedWithKeys = 2;
     private const int PhaseShift = 2;
+    private const int IsPaused = 128;
 
     private readonly LiveQueue _queue = queue;
     private readonly int _flags =
-        (queue.Options.DropsOldest ? DropsOldest : 0) | (queue.IsUsedWithKeys ? IsUsedWithKeys : 0) | ((int)queue.Phase << PhaseShift);
+        (queue.Options.DropsOldest ? DropsOldest : 0)
+        | (queue.IsUsedWithKeys ? IsUsedWithKeys : 0)
+        | ((int)queue.Phase << PhaseShift)
+        | (queue.Lanes is { IsPaused: true } ? IsPaused : 0);
     private readonly IReadOnlyList<Timeline.Span> _times = queue.Timeline.Freeze();
     private readonly ulong _keysSince = queue.Keys?.Since ?? 0;
     private readonly ulong[] _counters =
@@ -45,10 +49,11 @@ internal sealed class QueueHead(LiveQueue queue)
             options = options with { DeadLetters = Encoding.UTF8.GetString(reader.Bytes(QueueLimits.QueueNameBytesMax)) };
         }
 
-        var phase = (QueuePhase)(flags >> PhaseShift);
+        var phase = (QueuePhase)((flags & ~IsPaused) >> PhaseShift);
         SnapshotReader.Require(Enum.IsDefined(phase), "the snapshot's queue options are unknown");
         var added = state.AddQueue(number, name, options with { DropsOldest = (flags & DropsOldest) != 0 }, account);
         (added.Phase, added.IsUsedWithKeys) = (phase, (flags & IsUsedWithKeys) != 0);
+        added.Lanes?.IsPaused = (flags & IsPaused) != 0;
         return added;
     }
 

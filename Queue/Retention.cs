@@ -46,6 +46,11 @@ internal static class Retention
                 due = Times.Earliest(due, Math.Max(queue.Timeline.FirstEnd + queue.Options.RetentionMilliseconds, state.Clock));
             }
 
+            if (queue is { IsServing: true, Options.DropsOldest: true } && IsOver(queue))
+            {
+                due = Times.Earliest(due, state.Clock);
+            }
+
             // During a memory alarm, no command of a publisher would make the queue forget.
             if (queue is { IsServing: true, Options.DedupeMilliseconds: > 0, Keys.Count: > 0 })
             {

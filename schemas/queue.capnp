@@ -145,6 +145,10 @@ struct Pace {
 
   counts @4 :List(UInt64);
   # Added to the lane's counters. The last one is ignored: there the lane counts its held messages.
+
+  pauses @5 :Bool;
+  resumes @6 :Bool;
+  # For the whole queue: its consumers have paused, or go on. Lanes of other queues leave no turns to those of a paused one.
 }
 
 struct Lanes {

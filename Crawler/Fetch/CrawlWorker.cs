@@ -21,6 +21,9 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     /// <summary>The partition from which it leases.</summary>
     public int Partition { get; init; }
 
+    /// <summary>Returns a task that is not complete while the crawl is paused.</summary>
+    public Func<Task> Running { get; init; } = static () => Task.CompletedTask;
+
     private QueueId Urls => plan.Partitions[Partition].Urls;
 
     /// <summary>Runs until it is told to stop or the frontier is removed, and then until the active visits have ended.</summary>
@@ -37,6 +40,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
                 await (room.IsBusy ? room.WhenChangedAsync(drain) : Task.CompletedTask).ConfigureAwait(false);
                 await store.WhenReadyAsync(Urls, drain).ConfigureAwait(false);
                 await WaitForRoomAsync(drain).ConfigureAwait(false);
+                await Running().WaitAsync(drain).ConfigureAwait(false);
                 room.Sweep();
                 drain.ThrowIfCancellationRequested();
             } while (!room.HasFailed && await LeaseAsync(room, abort).ConfigureAwait(false));
@@ -66,6 +70,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             while (!await TryAsync(probe, drain).ConfigureAwait(false))
             {
                 await Task.Delay(s_unavailable, _time, drain).ConfigureAwait(false);
+                await Running().WaitAsync(drain).ConfigureAwait(false);
             }
         }
         finally

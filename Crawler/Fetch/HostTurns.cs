@@ -16,6 +16,9 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
     /// <summary>How late a crawl may come for its turn.</summary>
     private const uint GraceMilliseconds = 1000;
 
+    /// <summary>How long a turn outlasts its crawl or its node, beside the delay. It is renewed after each third, like a lease.</summary>
+    private const uint LifeMilliseconds = 6000;
+
     private readonly byte[] _name = Encoding.UTF8.GetBytes(plan.Keys);
 
     /// <summary>Takes the turn of a host. Returns null if it has, or else how the lease ends.</summary>
@@ -31,15 +34,7 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
         var isNext = next is not { } other || other.Expires <= now || other.Value.Span.SequenceEqual(_name);
         if (isNext && !(taken?.Expires > now))
         {
-            var life =
-                (ulong)plan.Request.Fetch.Timeout.TotalMilliseconds
-                + Math.Min(delay, CrawlLimits.SharedDelayMillisecondsMax)
-                + GraceMilliseconds;
-            var take = QueueCommand.Transact(
-                QueueOperation.Expect(key, 0),
-                QueueOperation.Put(key, _name, life),
-                QueueOperation.Delete(nextKey)
-            );
+            var take = QueueCommand.Transact(QueueOperation.Expect(key, 0), Hold(turn, delay), QueueOperation.Delete(nextKey));
             if ((await store.ExecuteAsync(take, cancellationToken).ConfigureAwait(false)).Status == QueueStatus.Ok)
             {
                 return null;
@@ -56,8 +51,29 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
         return step.Yield(turn, new LanePace(turn.Lane, 1, 0, rest), more);
     }
 
+    /// <summary>Keeps a turn that was taken until its visit is over, and returns the decision with the end of the turn.</summary>
+    public async Task<CrawlDecision> KeepAsync(Turn turn, uint delay, Task<CrawlDecision> visit, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            // The visit ends by the same token, and must not outlive this call.
+            Task waited = visit.WaitAsync(TimeSpan.FromMilliseconds(LifeMilliseconds / 3), CancellationToken.None);
+            await waited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (visit.IsCompleted)
+            {
+                return End(turn, await visit.ConfigureAwait(false));
+            }
+
+            Task renewal = store.ExecuteAsync(QueueCommand.Transact(Hold(turn, delay)), cancellationToken).AsTask();
+            await renewal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private QueueOperation Hold(Turn turn, uint delay) =>
+        QueueOperation.Put(KeyOf(turn, ""), _name, LifeMilliseconds + Math.Min(delay, CrawlLimits.SharedDelayMillisecondsMax));
+
     /// <summary>Adds the end of a turn to the command that ends its lease. The first pace in it is that of the host.</summary>
-    public static CrawlDecision End(Turn turn, CrawlDecision decision)
+    private static CrawlDecision End(Turn turn, CrawlDecision decision)
     {
         Invariant.Check(decision.Command.Kind == CommandKind.Transact);
         var pace = decision.Command.Operations.Select(static one => one.NewPace).FirstOrDefault(static one => one is not null);

@@ -56,19 +56,19 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         }
 
         var (old, revision) = await LoadAsync(page, cancellationToken).ConfigureAwait(false);
-        if (old?.FreshUntil > now)
-        {
-            return isAway ? (null, Move(turn, [], [])) : (Remember(page.Origin, old), null);
-        }
-
         if (await FindRestAsync(turn, now, cancellationToken).ConfigureAwait(false) is { } rest)
         {
             return (null, rest);
         }
 
+        if (old?.FreshUntil > now)
+        {
+            return isAway ? (null, Move(turn, [], [])) : (Remember(page, old), null);
+        }
+
         if (plan.Request.IgnoreRobots)
         {
-            return (Remember(page.Origin, new(default, FetchProblem.None, ulong.MaxValue)), null);
+            return (Remember(page, new(default, FetchProblem.None, ulong.MaxValue)), null);
         }
 
         Invariant.Check(turn.Lease.Deadline > now);
@@ -175,7 +175,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     private RobotsRules Parse(RobotsFile file) =>
         RobotsParser.Parse(file.Body.Span, plan.Request.Fetch.ProductToken, plan.Request.Fetch.RobotsDialect);
 
-    private SiteRules Remember(string origin, RobotsFile file)
+    private SiteRules Remember(CanonicalUrl page, RobotsFile file)
     {
         if (Interlocked.Add(ref _bytes, SiteBytes + file.Body.Length) > CrawlLimits.RobotsCacheBytesMax)
         {
@@ -183,7 +183,13 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             _sites.Clear();
         }
 
-        return _sites[origin] = new SiteRules(Parse(file), file.Problem, file.FreshUntil);
+        var sitemaps = plan.Request.Fetch.Sitemaps
+            ? RobotsParser
+                .Sitemaps(file.Body.Span)
+                .Select(text => CanonicalUrl.TryResolve(page, text, out var url) ? url.Text : "")
+                .ToHashSet(StringComparer.Ordinal)
+            : null;
+        return _sites[page.Origin] = new SiteRules(Parse(file), file.Problem, file.FreshUntil, sitemaps);
     }
 
     /// <summary>After too many redirects, or an invalid one, the site has no file (RFC 9309, section 2.3.1.2).</summary>

@@ -4,4 +4,5 @@ namespace Wetware.Crawler.Fetch;
 /// <param name="Rules">The rules.</param>
 /// <param name="Problem">Why the file is unreachable.</param>
 /// <param name="FreshUntil">When it must be fetched again, on the replicated clock.</param>
-internal sealed record SiteRules(RobotsRules Rules, FetchProblem Problem, ulong FreshUntil);
+/// <param name="Sitemaps">The URLs of the sitemaps that it names; null if the crawl does not ask for them.</param>
+internal sealed record SiteRules(RobotsRules Rules, FetchProblem Problem, ulong FreshUntil, IReadOnlySet<string>? Sitemaps);

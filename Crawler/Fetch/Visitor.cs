@@ -35,8 +35,8 @@ internal sealed class Visitor
 
     public SharedCookies Cookies { get; }
 
-    /// <summary>Whether a running crawl has other lanes for the same hosts, so that the frontier does not let the two take turns.</summary>
-    public Func<bool> MeetsOtherLanes { get; init; } = static () => false;
+    /// <summary>The milliseconds since a crawl with other lanes for the same hosts has run. The frontier shares no pace with it.</summary>
+    public Func<double> SinceOtherLanes { get; init; } = static () => double.PositiveInfinity;
 
     /// <summary>Called when a result is stored.</summary>
     public void Learn(PageItem item)
@@ -66,7 +66,9 @@ internal sealed class Visitor
     /// <param name="cancellationToken">Cancels the visit.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public ValueTask<CrawlDecision> VisitAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken) =>
-        MeetsOtherLanes() ? ShareAsync(turn, now, permit, cancellationToken) : UseAsync(turn, now, permit, cancellationToken);
+        SinceOtherLanes() <= CrawlLimits.WaitMillisecondsMax
+            ? ShareAsync(turn, now, permit, cancellationToken)
+            : UseAsync(turn, now, permit, cancellationToken);
 
     private async ValueTask<CrawlDecision> ShareAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken)
     {
@@ -77,10 +79,12 @@ internal sealed class Visitor
             return rest;
         }
 
-        return rules is not null && delay == 0
+        return (rules is not null && delay == 0) || SinceOtherLanes() > CrawlLimits.SharedDelayMillisecondsMax
             ? await UseAsync(turn, now, permit, cancellationToken).ConfigureAwait(false)
             : await _turns.TakeAsync(turn, delay, now, cancellationToken).ConfigureAwait(false)
-                ?? HostTurns.End(turn, await UseAsync(turn, now, permit, cancellationToken).ConfigureAwait(false));
+                ?? await _turns
+                    .KeepAsync(turn, delay, UseAsync(turn, now, permit, cancellationToken).AsTask(), cancellationToken)
+                    .ConfigureAwait(false);
     }
 
     private async ValueTask<CrawlDecision> UseAsync(Turn turn, ulong now, BodyPermit permit, CancellationToken cancellationToken)
@@ -119,7 +123,7 @@ internal sealed class Visitor
             visit = visit with { Extract = await _processor.ProcessAsync(task, visit, cancellationToken).ConfigureAwait(false) };
         }
 
-        return Step.Decide(turn, visit, site.Rules);
+        return Step.Decide(turn, visit, site.Rules, site.Sitemaps);
     }
 
     /// <summary>Returns the last response, and the rest of the task if a redirect needs another turn.</summary>

@@ -54,7 +54,8 @@ internal sealed class NameScope
     public IEnumerable<string> Describe() =>
         _patterns.SelectMany(static one => one.Value.Select(pattern => pattern == "*" ? one.Key : $"{one.Key}={pattern}"));
 
-    private static bool Includes(string pattern, string other) => pattern[^1] == Star && Matches(pattern, other[^1] == Star ? other[..^1] : other);
+    private static bool Includes(string pattern, string other) =>
+        pattern[^1] == Star && Matches(pattern, other[^1] == Star ? other[..^1] : other);
 
     private static bool Matches(string pattern, string name) =>
         pattern[^1] == Star ? name.AsSpan().StartsWith(pattern.AsSpan()[..^1], StringComparison.Ordinal) : name == pattern;

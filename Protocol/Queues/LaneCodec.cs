@@ -9,6 +9,7 @@ internal static class LaneCodec
     {
         (wire.Lane, wire.LeasesMax) = (pace.Lane, pace.LeasesMax);
         (wire.Delay, wire.Rest) = (pace.DelayMilliseconds, pace.RestMilliseconds);
+        (wire.Pauses, wire.Resumes) = (pace.IsPaused == true, pace.IsPaused == false);
         if (pace.Counts is { } counts)
         {
             Write(wire.InitCounts(counts.Length), counts);

@@ -278,6 +278,22 @@ public class HostileWebTests
     }
 
     [Fact]
+    public async Task A_link_of_the_start_page_gives_a_sitemap_no_greater_depth()
+    {
+        using var server = new RawServer(request =>
+            request.Split(' ')[1] switch
+            {
+                "/" => Response(Html, "<a href=/sitemap.xml>"),
+                "/sitemap.xml" => Response("Content-Type: application/xml", "<urlset><url><loc>/lonely</loc></url></urlset>"),
+                _ => Response(Html),
+            }
+        );
+        await using var crawl = new Crawl(server.Url(), new FetcherOptions { Settings = new() { Sitemaps = true } }, depthMax: 1);
+        crawl.AddWorker();
+        Assert.Contains("/lonely", await crawl.FinishAsync());
+    }
+
+    [Fact]
     public async Task Tls_needs_a_trusted_root_and_brings_http2()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

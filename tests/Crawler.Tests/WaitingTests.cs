@@ -125,7 +125,7 @@ public class WaitingTests
                 if (lease.Messages is [var message])
                 {
                     using var permit = new BodyPermit(default);
-                    var visitor = new Visitor(plan, queue, fetcher, Patient) { MeetsOtherLanes = () => true };
+                    var visitor = new Visitor(plan, queue, fetcher, Patient) { SinceOtherLanes = () => 0 };
                     var decision = await visitor.VisitAsync(plan.TurnOf(message, new(server.Url(), 0, "")), lease.Clock, permit, Limit);
                     Assert.Equal(QueueStatus.Ok, queue.Execute(decision.Command).Status);
                     times.AddRange(decision.Item is null ? [] : [(name, now)]);
@@ -135,6 +135,19 @@ public class WaitingTests
 
         Assert.Equal(("ababab", 6), (string.Concat(times.Select(one => one.Crawl)), server.Requests.Count));
         Assert.All(times.Zip(times.Skip(1)), pair => Assert.InRange(pair.Second.At - pair.First.At, 1001UL, 1200UL));
+    }
+
+    [Fact]
+    public async Task The_turn_of_a_crawl_that_is_gone_ends_in_seconds_however_long_requests_may_take()
+    {
+        var now = 1000UL;
+        using var queue = new LocalQueue(() => now);
+        var url = Samples.Url("http://a.example/");
+        var plan = queue.Plan(new([]) { Fetch = Patient.Settings }, url);
+        var (turns, turn) = (new HostTurns(plan, new(plan), queue), plan.TurnOf(default, new(url, 0, "")));
+        Assert.Null(await turns.TakeAsync(turn, delay: 1000, now, Limit));
+        Assert.NotNull(await turns.TakeAsync(turn, delay: 1000, now += 6000, Limit));
+        Assert.Null(await turns.TakeAsync(turn, delay: 1000, now += 1000, Limit));
     }
 
     private static CanonicalUrl Host(RawServer server, int number) => Samples.Url($"http://h{number}.localhost:{server.Address.Port}/");

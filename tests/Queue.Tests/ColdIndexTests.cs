@@ -69,7 +69,10 @@ public sealed class ColdIndexTests
             foreach (var start in new[] { "", "w", "ww", "ww/", $"w{_random.Below(16):x}", $"w{_random.Below(256):x}" })
             {
                 var costs = open.Where(one => one.Key.StartsWith(start, StringComparison.Ordinal))
-                    .ToDictionary(static one => one.Key, static one => QueueLimits.KeyOverheadBytes + one.Key.Length + (one.Value.Value.Length / 2));
+                    .ToDictionary(
+                        static one => one.Key,
+                        static one => QueueLimits.KeyOverheadBytes + one.Key.Length + (one.Value.Value.Length / 2)
+                    );
                 Assert.Equal((costs.Values.Sum(), costs.GetValueOrDefault(start)), (Cost(start + "*"), Cost(start)));
             }
         });

@@ -51,6 +51,36 @@ public sealed class LaneTests
     }
 
     [Fact]
+    public void A_paused_queue_gets_no_turns_until_it_resumes()
+    {
+        var (queue, other) = (_replica.Queue("q", Options(100)), _replica.Queue("r", Options(5000)));
+        Do(Add(queue, 1, 10), Add(queue, 1, 11), Add(queue, 1, 12), Add(other, 1, 20), Pause(true));
+        _replica.Reincarnate();
+        Assert.Equal(10, Take(queue));
+        _replica.Now += 101;
+        Do(Pause(false));
+        Assert.Equal(11, Take(queue));
+        _replica.Now += 5001;
+        Assert.Equal((-1, 20), (Take(queue), Take(other)));
+
+        QueueOperation Pause(bool isPaused) => QueueOperation.Pace(other, new(0, 0, 0) { IsPaused = isPaused });
+    }
+
+    [Fact]
+    public void A_lane_with_a_very_long_delay_gets_its_turns_and_holds_up_no_other()
+    {
+        var (queue, slow) = (_replica.Queue("q", Options(1000)), _replica.Queue("r", Options(60_000)));
+        Do([.. Enumerable.Range(0, 200).Select(i => Add(queue, 1, (byte)i)), .. Enumerable.Range(0, 9).Select(i => Add(slow, 1, (byte)i))]);
+        for (var end = _replica.Now + 130_000; _replica.Now < end; _replica.Now = _replica.Machine.NextDue)
+        {
+            _ = (Take(queue), Take(slow));
+        }
+
+        Assert.Equal(3UL, _replica.Stats(slow).Acked);
+        Assert.InRange(_replica.Stats(queue).Acked, 120UL, 130UL);
+    }
+
+    [Fact]
     public void Held_messages_wait_until_all_others_have_left_in_an_earlier_command()
     {
         var queue = _replica.Queue("q", Options(0));
@@ -161,7 +191,8 @@ public sealed class LaneTests
                     End(value, isDone: kind == 4);
                     break;
                 case 6:
-                    Do(QueueCommand.Transact(QueueOperation.Pace(queue, new(0, (uint)value % 5, (uint)value & 4, (uint)value & 8, [1]))));
+                    var pace = new LanePace(0, (uint)value % 5, (uint)value & 4, (uint)value & 8, [1]) { IsPaused = value % 3 == 0 };
+                    Do(QueueCommand.Transact(QueueOperation.Pace(queue, pace)));
                     break;
                 case 7:
                     _restored.Reincarnate();

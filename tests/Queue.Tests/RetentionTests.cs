@@ -11,6 +11,23 @@ public sealed class RetentionTests
     private static ulong Error(ulong time) => 1_000 + (time / 100);
 
     [Fact]
+    public void A_queue_that_one_command_cannot_bring_back_to_its_limit_is_due_at_once()
+    {
+        const int Count = QueueLimits.PurgeCountMax + 1024;
+        var replica = new Replica { Now = 1000 };
+        var queue = replica.Queue("log", new QueueOptions { BytesMax = Count, DropsOldest = true });
+        for (var i = 0; i < Count; i += 1024)
+        {
+            replica.Do(QueueCommand.Transact([.. Enumerable.Repeat(QueueOperation.Enqueue(queue, new byte[1]), 1024)]));
+        }
+
+        replica.Do(QueueCommand.Transact(QueueOperation.Enqueue(queue, new byte[Count])));
+        Assert.Equal(replica.Now, replica.Machine.NextDue);
+        replica.Do(QueueCommand.Tick);
+        Assert.Equal((1UL, 0UL), (replica.Stats(queue).Ready, replica.Machine.NextDue));
+    }
+
+    [Fact]
     public void Messages_are_kept_for_their_time_and_little_longer()
     {
         var random = new Prng(Property.Seed());

@@ -111,6 +111,16 @@ internal sealed class CrawlBook(CrawlStore store)
         Announce();
     }
 
+    /// <summary>Tells the frontier whether a crawl is paused, so that other crawls do not wait for its turns.</summary>
+    public async Task TellPauseAsync(CrawlStatus status, CancellationToken cancellationToken)
+    {
+        var pace = new LanePace(0, 0, 0) { IsPaused = status.State == CrawlState.Paused };
+        foreach (var urls in await store.FindAllAsync(CrawlNames.Urls(status.Id), status.Partitions, isLinear: false).ConfigureAwait(false))
+        {
+            await store.ExecuteAsync(QueueCommand.Transact(QueueOperation.Pace(urls.Id, pace)), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Ends a crawl if it has no open URLs. One command acks a URL and adds its links, so it will never have any again.</summary>
     public async Task FinishAsync(CrawlStatus seen, CancellationToken cancellationToken)
     {

@@ -1,38 +1,42 @@
 using System.Collections.Concurrent;
-using Wetware.Crawler;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// Knows whether the crawls for which this node fetches have the same lanes for a host. One that has stopped counts as long as its last
-/// delay can last. Safe for concurrent use.
+/// Knows whether the crawls for which this node fetches, or has fetched, have the same lanes for a host. Safe for concurrent use.
 /// </summary>
 internal sealed class CrawlLayouts(TimeProvider time)
 {
-    private readonly ConcurrentDictionary<ulong, Layout> _crawls = new();
+    private readonly ConcurrentDictionary<ulong, Layout> _running = new();
 
-    public void Begin(ulong id, CrawlRequest request) => _crawls[id] = new(request.ByDomain, request.Partitions, Stopped: null);
+    /// <summary>When the last crawl of each kind has stopped. The limit of partitions bounds the kinds.</summary>
+    private readonly ConcurrentDictionary<Layout, long> _stopped = new();
 
-    public void Stop(ulong id) => _crawls[id] = _crawls[id] with { Stopped = time.GetTimestamp() };
+    public void Begin(ulong id, CrawlRequest request) => _running[id] = new(request.ByDomain, request.Partitions);
 
-    /// <summary>Whether another crawl has other lanes. Forgets those that have stopped long ago.</summary>
-    public bool HasOther(CrawlRequest request)
+    public void Stop(ulong id)
     {
-        foreach (var crawl in _crawls)
-        {
-            if (crawl.Value.Stopped is { } at && time.GetElapsedTime(at).TotalMilliseconds > CrawlLimits.SharedDelayMillisecondsMax)
-            {
-                _crawls.TryRemove(crawl);
-            }
-            else if (crawl.Value.ByDomain != request.ByDomain || crawl.Value.Partitions != request.Partitions)
-            {
-                return true;
-            }
-        }
-
-        return false;
+        _stopped[_running[id]] = time.GetTimestamp();
+        _running.TryRemove(id, out _);
     }
 
-    private sealed record Layout(bool ByDomain, uint Partitions, long? Stopped);
+    /// <summary>The milliseconds since a crawl with other lanes has stopped: 0 while one runs, and infinite if none is remembered.</summary>
+    public double SinceOther(CrawlRequest request)
+    {
+        var (own, least) = (new Layout(request.ByDomain, request.Partitions), double.PositiveInfinity);
+        foreach (var (_, layout) in _running)
+        {
+            least = layout == own ? least : 0;
+        }
+
+        foreach (var (layout, at) in _stopped)
+        {
+            least = layout == own ? least : Math.Min(least, time.GetElapsedTime(at).TotalMilliseconds);
+        }
+
+        return least;
+    }
+
+    private readonly record struct Layout(bool ByDomain, uint Partitions);
 }

@@ -58,9 +58,14 @@ internal sealed class CrawlStore(IGroupQueues queues, Outboxes outboxes) : ICraw
 
     public async Task CreateAsync(string name, int partition, QueueOptions options, CancellationToken cancellationToken)
     {
-        var reply = await _commands
-            .ExecuteAsync(QueueCommand.CreateQueue(name, options).In(GroupOf(partition)), cancellationToken)
-            .ConfigureAwait(false);
+        var create = QueueCommand.CreateQueue(name, options).In(GroupOf(partition));
+        var reply = await _commands.ExecuteAsync(create, cancellationToken).ConfigureAwait(false);
+        if (reply.Status == QueueStatus.QueuesFull)
+        {
+            await outboxes.SweepAsync(create.Group, cancellationToken).ConfigureAwait(false);
+            reply = await _commands.ExecuteAsync(create, cancellationToken).ConfigureAwait(false);
+        }
+
         if (reply.Status != QueueStatus.Ok)
         {
             throw Explain(reply.Status);

@@ -22,20 +22,34 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
     private Task _changing = Task.CompletedTask;
     private CrawlStatus? _last;
 
+    /// <summary>Incomplete during a pause. The workers stay, with their requests and with what they know of similar pages.</summary>
+    private volatile TaskCompletionSource _running = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The state of which this node has last told the frontier; null if that is not known.</summary>
+    private CrawlState? _told;
+
     /// <summary>Why the crawl must pause; null while it can go on.</summary>
     private string? _trouble;
+
+    /// <summary>Whether a worker has failed. Then those of the other partitions must end too, so that all can start again.</summary>
+    private volatile bool _hasFailed;
 
     /// <summary>Starts what the state of the crawl asks for, and waits for none of it.</summary>
     public async Task FollowAsync(CrawlStatus status)
     {
         Invariant.Check(status.Id == id);
-        if (status.State != CrawlState.Running)
+        if (status.State == CrawlState.Running)
+        {
+            _running.TrySetResult();
+        }
+        else
         {
             _trouble = null;
-            await _drain.CancelAsync().ConfigureAwait(false);
-            await (status.HasEnded ? _abort.CancelAsync() : Task.CompletedTask).ConfigureAwait(false);
+            _running = _running.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _running;
+            await (status.HasEnded ? Task.WhenAll(_drain.CancelAsync(), _abort.CancelAsync()) : Task.CompletedTask).ConfigureAwait(false);
         }
 
+        await (_hasFailed ? _drain.CancelAsync() : Task.CompletedTask).ConfigureAwait(false);
         if (!_changing.IsCompleted)
         {
             return;
@@ -55,7 +69,7 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
             if (status.State == CrawlState.Running && _fetching.IsCompleted && !_abort.IsCancellationRequested)
             {
                 _drain.Dispose();
-                _drain = new CancellationTokenSource();
+                (_drain, _hasFailed) = (new CancellationTokenSource(), false);
                 _fetching = WatchAsync(FetchAsync(_drain.Token));
             }
         }
@@ -94,6 +108,13 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
         var status = await book.StatusAsync(id, hostsMax: 0, isLinear: false).WaitAsync(_leave.Token).ConfigureAwait(false);
         Metrics.Move(_last, status);
         _last = status;
+        if (status.State is CrawlState.Running or CrawlState.Paused && status.State != _told)
+        {
+            _told = null;
+            await book.TellPauseAsync(status, _leave.Token).WaitAsync(_leave.Token).ConfigureAwait(false);
+            _told = status.State;
+        }
+
         if (status is { State: CrawlState.Running, Waiting: 0, Leased: 0 })
         {
             await book.FinishAsync(status, _leave.Token).WaitAsync(_leave.Token).ConfigureAwait(false);
@@ -117,7 +138,7 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
         book.Layouts.Begin(id, plan.Request);
         var visitor = new Visitor(plan, book.Store, fetcher, options, processor)
         {
-            MeetsOtherLanes = () => book.Layouts.HasOther(plan.Request),
+            SinceOtherLanes = () => book.Layouts.SinceOther(plan.Request),
         };
         var workers =
             from partition in Enumerable.Range(0, plan.Partitions.Count)
@@ -125,7 +146,7 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
                 (int)Frontier.Share(plan.Request.WorkersPerNode, plan.Request, partition),
                 SocketsMax: Descriptors.Max / 4
             )
-            select new CrawlWorker(plan, book.Store, visitor, share, this) { Partition = partition };
+            select new CrawlWorker(plan, book.Store, visitor, share, this) { Partition = partition, Running = () => _running.Task };
         await Task.WhenAll(workers.Select(worker => WatchAsync(worker.RunAsync(drain, _abort.Token)))).ConfigureAwait(false);
         book.Layouts.Stop(id);
     }
@@ -148,6 +169,7 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
         {
             Log.CrawlFailed(logger, id, failure);
             _trouble = $"the workers of a node have failed: {failure.Message}";
+            _hasFailed = true;
         }
     }
 }

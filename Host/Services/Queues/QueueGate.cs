@@ -248,6 +248,11 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         if (KeyOf(operation) is { } key)
         {
             CheckKey(key, operation.Which == Wire.Operation.Which.Expect ? GrantText.Read : GrantText.Write);
+            if (operation.Queue != 0)
+            {
+                // The machine would note that this queue is used with keys, whoever owns it.
+                throw new WetwareException(FailureReason.Invalid, $"the operation on key '{key}' names a queue");
+            }
         }
         else
         {

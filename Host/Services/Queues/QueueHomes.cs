@@ -61,15 +61,17 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
             {
                 group = await FindAsync(create.Opened, stop).ConfigureAwait(false)
                     ?? await ChooseAsync(create, wanted, failed, stop).ConfigureAwait(false);
+
+                // A queue without its key would take a place, and no list would show it. So these steps are not cancelled.
                 var reply = GroupCalls.ReplyOf(
                     group,
-                    await queues.SendAsync(new(group, RequestKind.Command, create.Bytes), stop).ConfigureAwait(false)
+                    await queues.SendAsync(new(group, RequestKind.Command, create.Bytes), CancellationToken.None).ConfigureAwait(false)
                 );
                 var status = QueueCodec.DecodeReply(reply).Status;
                 var needsKey = group != GroupInfo.First && status is QueueStatus.Ok or QueueStatus.QueueDiffers;
                 if (
                     needsKey
-                        ? await EnterAsync(create.Opened, group, stop).ConfigureAwait(false)
+                        ? await EnterAsync(create.Opened, group, CancellationToken.None).ConfigureAwait(false)
                         : status is not (QueueStatus.QueueElsewhere or QueueStatus.QueueMoving)
                 )
                 {

@@ -65,6 +65,12 @@ internal sealed class QueueServer(
         GroupId? wanted = spreads || (asked == 0 && command.DeadLetters.Length > 0) ? null : GroupOf(asked);
         using var turn = await rights.Life.Turns.ForListAsync(call.Cancellation).ConfigureAwait(false);
         var (group, reply) = await homes.CreateAsync(command, wanted, call.Cancellation).ConfigureAwait(false);
+        if (QueueCodec.DecodeReply(reply).Status is QueueStatus.QueuesFull or QueueStatus.AccountFull)
+        {
+            await outboxes.SweepAsync(group, call.Cancellation).ConfigureAwait(false);
+            (group, reply) = await homes.CreateAsync(command, wanted, call.Cancellation).ConfigureAwait(false);
+        }
+
         gate.Learn(name, group, reply);
         call.Results.Group = group.Value;
         call.Results.SetReply(reply.Span);

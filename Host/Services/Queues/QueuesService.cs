@@ -32,7 +32,9 @@ internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, Func<
         var guarded = session.Rights is { QueueBytesMax: { } quota } rights
             ? new QuotaGuard(
                 queues,
-                _usages.GetValue(rights.Life, _ => new(new TenantMeter(queues, homes, groups, rights.PaysFor, rights.PaidKeys).MeasureAsync)),
+                _usages.GetValue(rights.Life, _ =>
+                    new(new TenantMeter(queues, homes, groups, rights.PaysFor, rights.PaidKeys).MeasureAsync, TimeProvider.System)
+                ),
                 quota
             )
             : queues;

@@ -61,16 +61,22 @@ internal sealed class TenantMeter(
         HashSet<GroupId> expected = [GroupInfo.First, .. written, .. _shares.Keys, .. _placed.Select(static queue => queue.Group)];
         var shares = await Task.WhenAll(expected.Union(others).Select(group => ReadAsync(group, isStale: !expected.Contains(group))))
             .ConfigureAwait(false);
-        _targets.UnionWith(shares.SelectMany(static share => share.Queues));
-        _shares = shares.Where(share => share.Queues.Length > 0 || BytesOf(share) > 0).ToDictionary(static share => share.Group);
-        return (shares.Sum(BytesOf), shares.Sum(static share => share.KeyBytes));
+        var own = shares.SelectMany(static share => share.Queues).ToList();
+        _targets.UnionWith(own.Select(static queue => queue.Id));
+        _shares = shares.Where(share => share.Queues.Length > 0 || BytesBeside(share) > 0).ToDictionary(static share => share.Group);
+
+        // During a split, a queue is in two groups.
+        var queued = own.GroupBy(static queue => queue.Name, StringComparer.Ordinal)
+            .Sum(static copies => copies.Max(static copy => copy.Bytes));
+        return (queued + shares.Sum(BytesBeside), shares.Sum(static share => share.KeyBytes));
     }
 
     private static long BytesOf(in QueueStats stats) =>
         (long)(stats.Bytes + (MessageBytes * (stats.Ready + stats.Delayed + stats.Leased + stats.Dead + stats.Waiting)));
 
-    private long BytesOf(Share share) =>
-        share.KeyBytes + share.Bytes + share.Outboxes.Where(outbox => _targets.Contains(outbox.Target)).Sum(static outbox => outbox.Bytes);
+    /// <summary>The bytes beside the queues.</summary>
+    private long BytesBeside(Share share) =>
+        share.KeyBytes + share.Outboxes.Where(outbox => _targets.Contains(outbox.Target)).Sum(static outbox => outbox.Bytes);
 
     private async Task<Share> ReadAsync(GroupId group, bool isStale)
     {
@@ -83,17 +89,32 @@ internal sealed class TenantMeter(
             return new(
                 group,
                 (long)answer.KeyBytes,
-                own.Sum(static queue => BytesOf(queue.Stats) + ((long)queue.DedupeKeys * QueueLimits.DedupeKeyBytes)),
-                [.. own.Select(queue => queue.Id with { Group = group })],
+                [
+                    .. own.Select(queue =>
+                        (
+                            queue.Id with
+                            {
+                                Group = group,
+                            },
+                            queue.Name,
+                            BytesOf(queue.Stats) + ((long)queue.DedupeKeys * QueueLimits.DedupeKeyBytes)
+                        )
+                    ),
+                ],
                 [.. answer.Queues.SelectMany(queue => Outbox.Among(group, [queue]).Select(outbox => (outbox.Target, BytesOf(queue.Stats))))]
             );
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
-            return _shares.GetValueOrDefault(group) ?? new(group, 0, 0, [], []);
+            return _shares.GetValueOrDefault(group) ?? new(group, 0, [], []);
         }
     }
 
     /// <summary>What a group has of the tenant, and all its outboxes.</summary>
-    private sealed record Share(GroupId Group, long KeyBytes, long Bytes, QueueId[] Queues, (QueueId Target, long Bytes)[] Outboxes);
+    private sealed record Share(
+        GroupId Group,
+        long KeyBytes,
+        (QueueId Id, string Name, long Bytes)[] Queues,
+        (QueueId Target, long Bytes)[] Outboxes
+    );
 }

@@ -8,9 +8,13 @@ namespace Wetware.Host.Services.Queues;
 /// measured only while the account gives commands. Safe for concurrent use.
 /// </summary>
 /// <param name="measure">Asks the groups, like <see cref="TenantMeter.MeasureAsync"/>.</param>
-internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> measure)
+/// <param name="time">The clock.</param>
+internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> measure, TimeProvider time)
 {
     private static readonly TimeSpan s_ageMax = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>After this time without a measurement, commands wait for one. They wait that long at most, as a group may not answer.</summary>
+    private static readonly TimeSpan s_idle = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
 
@@ -19,22 +23,32 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
     private Task? _measuring;
     private (long All, long Keys)? _measured;
     private long _measuredAt;
+
+    /// <summary>When the last complete measurement began.</summary>
+    private long _measuredFrom;
+
+    /// <summary>The wait for the first measurement after a pause, in which other clients may have used the room.</summary>
+    private Task _waking = Task.CompletedTask;
     private long _inProgress;
 
     /// <summary>Bytes of ended commands that the last measurement may have missed.</summary>
     private long _ended;
 
-    /// <summary>Counts the bytes of a command until <see cref="End"/>. It waits only for the first measurement, and at the quota.</summary>
+    /// <summary>A timestamp for <see cref="BeginAsync"/>.</summary>
+    public long Now => time.GetTimestamp();
+
+    /// <summary>Counts the bytes of a command until <see cref="End"/>. It waits only after a pause, and at the quota.</summary>
     /// <exception cref="WetwareException">They exceed the quota, or the queues cannot be listed.</exception>
     /// <param name="bytes">What the command adds.</param>
     /// <param name="quota">The quota of its session.</param>
     /// <param name="reserve">Bytes beyond the quota that this command can use.</param>
-    public async ValueTask BeginAsync(long bytes, long quota, long reserve)
+    /// <param name="arrived">When the command arrived. Only a later measurement refuses it, because consumers may have made room.</param>
+    public async ValueTask BeginAsync(long bytes, long quota, long reserve, long arrived)
     {
-        // The first measurement may have started before consumers made room.
-        for (var round = 0; !TryBegin(bytes, quota, reserve, out var used); round++)
+        await Refresh().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!TryBegin(bytes, quota, reserve, out var used, out var from))
         {
-            if (round == 2)
+            if (used is not null && from >= arrived)
             {
                 throw new WetwareException(
                     FailureReason.Exhausted,
@@ -78,14 +92,25 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
         }
     }
 
-    private bool TryBegin(long bytes, long quota, long reserve, out long? used)
+    private Task Refresh()
     {
         lock (_gate)
         {
-            if (TimeProvider.System.GetElapsedTime(_measuredAt) > s_ageMax)
+            if (_measuring is not { IsCompleted: false } && time.GetElapsedTime(_measuredAt) is var age && age > s_ageMax)
             {
-                _ = MeasureAsync();
+                var measuring = MeasureAsync();
+                _waking = age > s_idle ? measuring.WaitAsync(s_idle, time) : _waking;
             }
+
+            return _waking;
+        }
+    }
+
+    private bool TryBegin(long bytes, long quota, long reserve, out long? used, out long from)
+    {
+        lock (_gate)
+        {
+            from = _measuredFrom;
 
             // Queues can be far beyond the quota, because it was lowered or others publish too. They do not use up the reserve.
             used = _measured?.All + _ended + _inProgress;
@@ -97,10 +122,11 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
 
     private async Task ReadAllAsync(long seen, GroupId[] written)
     {
+        var from = Now;
         var bytes = await measure(written).ConfigureAwait(false);
         lock (_gate)
         {
-            (_measured, _measuredAt, _ended) = (bytes, TimeProvider.System.GetTimestamp(), _ended - seen);
+            (_measured, _measuredFrom, _measuredAt, _ended) = (bytes, from, Now, _ended - seen);
             Invariant.Check(_ended >= 0);
         }
     }

@@ -1083,6 +1083,12 @@ internal static class Pace
         /// <summary>Added to the lane's counters. The last one is ignored: there the lane counts its held messages.</summary>
         public global::Wetware.Capnp.ScalarListReader<ulong> Counts => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
 
+        /// <summary>The field pauses.</summary>
+        public bool Pauses => _raw.GetBool(160);
+
+        /// <summary>For the whole queue: its consumers have paused, or go on. Lanes of other queues leave no turns to those of a paused one.</summary>
+        public bool Resumes => _raw.GetBool(161);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1147,6 +1153,20 @@ internal static class Pace
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownCounts() => _raw.GetPointer(0).Disown();
+
+        /// <summary>The field pauses.</summary>
+        public bool Pauses
+        {
+            get => _raw.GetBool(160);
+            set => _raw.SetBool(160, value);
+        }
+
+        /// <summary>For the whole queue: its consumers have paused, or go on. Lanes of other queues leave no turns to those of a paused one.</summary>
+        public bool Resumes
+        {
+            get => _raw.GetBool(161);
+            set => _raw.SetBool(161, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Pace.Reader AsReader() => new(_raw.AsReader());

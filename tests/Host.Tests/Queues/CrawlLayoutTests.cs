@@ -7,18 +7,16 @@ namespace Wetware.Host.Tests.Queues;
 public sealed class CrawlLayoutTests
 {
     [Fact]
-    public void A_crawl_with_other_lanes_counts_until_its_last_delay_is_over()
+    public void A_crawl_with_other_lanes_is_remembered_after_its_end()
     {
         var (time, plain) = (new Later(), new CrawlRequest([]));
         var layouts = new CrawlLayouts(time);
         layouts.Begin(1, plain);
-        Assert.Equal((false, true), (layouts.HasOther(plain), layouts.HasOther(plain with { Partitions = 2 })));
+        Assert.Equal((double.PositiveInfinity, 0), (layouts.SinceOther(plain), layouts.SinceOther(plain with { Partitions = 2 })));
         layouts.Begin(2, plain with { ByDomain = true });
         layouts.Stop(2);
-        time.Seconds = 30;
-        Assert.True(layouts.HasOther(plain));
         time.Seconds = 31;
-        Assert.False(layouts.HasOther(plain));
+        Assert.Equal(31_000, layouts.SinceOther(plain));
     }
 
     private sealed class Later : TimeProvider

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Host.Consensus;
@@ -62,6 +64,49 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
             (await Assert.ThrowsAsync<WetwareException>(() => start)).Message
         );
         Assert.Equal((QueueId.None, 1), (machine.Find(CrawlNames.Urls(1)), machine.KeyCount));
+    }
+
+    [Fact]
+    public async Task Outboxes_of_deleted_queues_make_room_for_a_new_queue()
+    {
+        using var machine = new Queue.QueueMachine();
+        var commands = new Direct(machine);
+        var store = new CrawlStore(commands, new(commands, NullLogger.Instance));
+        for (var i = 0u; i < QueueLimits.QueuesMax - 2; i++)
+        {
+            await store.CreateAsync(Outbox.NameFor(new QueueId(5000 + i) { Group = new(2) }), 0, Outbox.Options, Limit);
+        }
+
+        await store.CreateAsync("q", 0, default, Limit);
+    }
+
+    [Fact]
+    public async Task A_resumed_crawl_does_not_wait_for_the_requests_from_before_its_pause()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        using var other = new TcpListener(IPAddress.Loopback, 0);
+        Array.ForEach([silent, other], static listener => listener.Start());
+        var request = new CrawlRequest([$"http://{silent.LocalEndpoint}/", $"http://{other.LocalEndpoint}/"])
+        {
+            IgnoreRobots = true,
+            Fetch = new() { AllowedNetworks = ["loopback"], Timeout = TimeSpan.FromMinutes(10) },
+        };
+        var crawls = shared.Node.Session.Crawls;
+        var id = await crawls.StartAsync(request, Limit);
+        using var hanging = await silent.AcceptSocketAsync(Limit);
+        using (await other.AcceptSocketAsync(Limit))
+        {
+            await crawls.PauseAsync(id, Limit);
+        }
+
+        while ((await crawls.StatusAsync(id, Limit)).Retries == 0 && !other.Pending())
+        {
+            await Task.Delay(10, Limit);
+        }
+
+        await crawls.ResumeAsync(id, Limit);
+        using var again = await other.AcceptSocketAsync(Limit).AsTask().WaitAsync(TimeSpan.FromMinutes(1), Limit);
+        await crawls.DeleteAsync(id, Limit);
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using Wetware.Host.Services.Queues;
 
 namespace Wetware.Host.Tests.Queues;
 
-/// <summary>The keys of consumers have a reserve beyond a quota.</summary>
+/// <summary>A quota goes by recent measurements, and the keys of consumers have a reserve beyond it.</summary>
 public sealed class TenantUsageTests
 {
     [Theory]
@@ -14,8 +14,28 @@ public sealed class TenantUsageTests
     [InlineData(1_091, 1_091, 100, false)]
     public async Task Only_keys_use_up_the_reserve(long all, long keys, long reserve, bool fits)
     {
-        var usage = new TenantUsage(_ => Task.FromResult((all, keys)));
-        var failure = await Record.ExceptionAsync(() => usage.BeginAsync(bytes: 10, quota: 1_000, reserve).AsTask());
+        var usage = new TenantUsage(_ => Task.FromResult((all, keys)), TimeProvider.System);
+        var failure = await Record.ExceptionAsync(() => usage.BeginAsync(bytes: 10, quota: 1_000, reserve, usage.Now).AsTask());
         Assert.Equal(fits ? null : FailureReason.Exhausted, ((WetwareException?)failure)?.Reason);
+    }
+
+    [Fact]
+    public async Task After_a_pause_a_client_sees_what_others_have_stored()
+    {
+        var (time, stored) = (new Later(), 0L);
+        var usage = new TenantUsage(_ => Task.FromResult((stored, 0L)), time);
+        await usage.MeasureAsync();
+        (time.Seconds, stored) = (2, 1_000);
+        var refusal = await Assert.ThrowsAsync<WetwareException>(() => usage.BeginAsync(bytes: 10, quota: 1_000, 0, usage.Now).AsTask());
+        Assert.Equal(FailureReason.Exhausted, refusal.Reason);
+    }
+
+    private sealed class Later : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
     }
 }
