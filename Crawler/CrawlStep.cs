@@ -169,11 +169,22 @@ internal sealed class CrawlStep(CrawlPlan plan)
         static bool IsRobots(string url) => url.EndsWith("/robots.txt", StringComparison.Ordinal);
     }
 
-    /// <summary>A start page can link to a sitemap before the robots.txt has added it. That must not give it a greater depth.</summary>
+    /// <summary>
+    /// A start page can link to a sitemap before the robots.txt or an index has added it. That must not give it a greater depth. The index
+    /// may not have been read, so a usual name is enough.
+    /// </summary>
     private UrlTask TaskOf(CanonicalUrl url, uint depth, UrlTask from, IReadOnlySet<string>? sitemaps) =>
-        from.Depth == 0 && plan.Request.DepthMax > 0 && sitemaps?.Contains(url.Text) == true
+        depth == 1
+        && from.Referrer.Length == 0
+        && plan.Request.DepthMax > 0
+        && sitemaps is not null
+        && (sitemaps.Contains(url.Text) || HasNameOfSitemap(url))
             ? new(url, 0, from.Target.Origin + "/robots.txt")
             : new(url, depth, from.Url.Text);
+
+    private static bool HasNameOfSitemap(CanonicalUrl url) =>
+        url.PathAndQuery.Contains("sitemap", StringComparison.OrdinalIgnoreCase)
+        && url.PathAndQuery.Contains(".xml", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The operations for the links that may be new, in batches that fit a command, and the number of links in scope.</summary>
     private (List<List<QueueOperation>> Batches, int Links) Choose(

@@ -323,26 +323,40 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     private void Rest(Lane lane, ulong milliseconds) =>
         lane.Record.RestsUntil = Math.Max(lane.Record.RestsUntil, milliseconds == 0 ? 0 : _clock + milliseconds + 1);
 
-    /// <summary>Settles a lane, and those of its group in other queues.</summary>
+    /// <summary>
+    /// Settles a lane, and those of its group in other queues. After a lease, those that wait become due one after another, in the order
+    /// of their queues from this one on. After a rest, this lane is the first.
+    /// </summary>
     private void Spread(Lane lane, uint rest, bool hasEnded)
     {
-        foreach (var set in sets)
+        var own = sets.IndexOf(this);
+        Invariant.Check(own >= 0);
+
+        // The milliseconds that are left to the lanes so far.
+        var left = 0UL;
+        for (var i = 1; i < sets.Count; i++)
         {
-            if (set != this && set._byGroup.TryGetValue(lane.Record.Group, out var other))
+            var set = sets[(own + i) % sets.Count];
+            if (!set._byGroup.TryGetValue(lane.Record.Group, out var other))
+            {
+                continue;
+            }
+
+            Rest(Lift(other), rest + (rest > 0 && other.Record.Delay > 0 ? YieldMilliseconds : 0));
+            if (hasEnded && other.Record.Delay > 0)
             {
                 // A lane whose delay is too long to be shared would never be due if each lease of this one began it again.
                 var isShared = other.Record.Delay <= SharedDelayMillisecondsMax;
                 var delay = isShared ? other.Record.Delay : Math.Min(other.Record.Delay, lane.Record.Delay);
-                Rest(Lift(other), Math.Max(rest, hasEnded ? delay : 0));
-                set.Settle(other);
-                var isNext = isShared || other.Record.RestsUntil <= _clock + delay + 1;
-                if (hasEnded && delay > 0 && isNext && other.HasMessage && !set.IsPaused)
-                {
-                    Rest(lane, Math.Max(lane.Record.Delay, delay) + YieldMilliseconds);
-                }
+                var waits = other.HasMessage && !set.IsPaused && (isShared || other.Record.RestsUntil <= _clock + delay + 1);
+                Rest(other, Math.Max(delay, left));
+                left = waits ? Math.Max(delay, left) + YieldMilliseconds : left;
             }
+
+            set.Settle(other);
         }
 
+        Rest(lane, left == 0 ? 0 : Math.Max(left, lane.Record.Delay + YieldMilliseconds));
         Settle(lane);
     }
 

@@ -19,6 +19,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
     private readonly HttpMessageInvoker _client;
     private readonly HttpMessageInvoker _closingClient;
     private readonly KeptOrigins _kept = new();
+    private readonly SocketLimit _sockets;
     private readonly TimeProvider _time;
 
     /// <summary>Makes a fetcher.</summary>
@@ -37,7 +38,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         var dialer = new Dialer(HasProxy ? (_, _) => true : _guard.Allows, network, time);
         _client = new HttpMessageInvoker(HttpStack.Create(options, dialer, keepsConnections: true));
         _closingClient = new HttpMessageInvoker(HttpStack.Create(options, dialer, keepsConnections: false));
-        _time = time;
+        (_time, _sockets) = (time, network.Sockets);
     }
 
     private bool HasProxy => _settings.Proxy.Length > 0;
@@ -56,7 +57,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         using var watch = request.IsWatched ? FetchWatch.Begin(request.Url) : default;
         using var deadline = new FetchDeadline(_settings.Timeout, _time, cancellationToken);
         request.Permit?.Deadline = deadline;
-        var client = _kept.TryKeep(request.Url.Origin, _time.GetElapsedTime(0)) ? _client : _closingClient;
+        var client = !_sockets.IsTight && _kept.TryKeep(request.Url.Origin, _time.GetElapsedTime(0)) ? _client : _closingClient;
         for (var tries = 1; ; tries++)
         {
             Invariant.Check(tries <= Limits.SendsMax);

@@ -11,7 +11,16 @@ internal sealed record Network(
 {
     private static readonly SemaphoreSlim s_lookups = new(Limits.LookupsMax);
 
-    public static Network Real { get; } = new(static (host, stop) => LookUpAsync(() => Dns.GetHostAddresses(host), stop), OpenAsync);
+    public static Network Real { get; } = Within(SocketLimit.None);
+
+    public SocketLimit Sockets { get; private init; } = SocketLimit.None;
+
+    /// <summary>The real network, for a process with a limit of descriptors.</summary>
+    public static Network Within(SocketLimit sockets) =>
+        new(static (host, stop) => LookUpAsync(() => Dns.GetHostAddresses(host), stop), (server, stop) => OpenAsync(sockets, server, stop))
+        {
+            Sockets = sockets,
+        };
 
     /// <summary>The system's resolver blocks. On threads of the pool, silent name servers would stop the whole node.</summary>
     internal static async Task<IPAddress[]> LookUpAsync(Func<IPAddress[]> resolve, CancellationToken cancellationToken)
@@ -34,9 +43,9 @@ internal sealed record Network(
         }
     }
 
-    private static async Task<Stream> OpenAsync(IPEndPoint server, CancellationToken cancellationToken)
+    private static async Task<Stream> OpenAsync(SocketLimit sockets, IPEndPoint server, CancellationToken cancellationToken)
     {
-        var socket = new Socket(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = await sockets.OpenAsync(server.AddressFamily, cancellationToken).ConfigureAwait(false);
         try
         {
             await socket.ConnectAsync(server, cancellationToken).ConfigureAwait(false);

@@ -17,6 +17,9 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     /// <summary>A host that cannot be reached at all gets fewer attempts, so that a mistyped start URL fails in seconds.</summary>
     private const uint UnreachedAttemptsMax = 4;
     private const int SiteBytes = 200;
+
+    /// <summary>Sitemaps of a site that are recognized in the links of its start pages. All others are read too.</summary>
+    private const int SitemapsMax = 64;
     private const string Claim = "/claim";
     private const string More = "/more";
 
@@ -177,18 +180,21 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
 
     private SiteRules Remember(CanonicalUrl page, RobotsFile file)
     {
-        if (Interlocked.Add(ref _bytes, SiteBytes + file.Body.Length) > CrawlLimits.RobotsCacheBytesMax)
+        var sitemaps =
+            plan.Request.Fetch.Sitemaps && CanonicalUrl.TryResolve(page, "/robots.txt", out var own)
+                ? RobotsParser
+                    .Sitemaps(file.Body.Span)
+                    .Take(SitemapsMax)
+                    .Select(text => CanonicalUrl.TryResolve(own, text, out var url) ? url.Text : "")
+                    .ToHashSet(StringComparer.Ordinal)
+                : null;
+        var bytes = SiteBytes + file.Body.Length + (sitemaps?.Sum(static url => SiteBytes + (sizeof(char) * url.Length)) ?? 0);
+        if (Interlocked.Add(ref _bytes, bytes) > CrawlLimits.RobotsCacheBytesMax)
         {
             Volatile.Write(ref _bytes, 0);
             _sites.Clear();
         }
 
-        var sitemaps = plan.Request.Fetch.Sitemaps
-            ? RobotsParser
-                .Sitemaps(file.Body.Span)
-                .Select(text => CanonicalUrl.TryResolve(page, text, out var url) ? url.Text : "")
-                .ToHashSet(StringComparer.Ordinal)
-            : null;
         return _sites[page.Origin] = new SiteRules(Parse(file), file.Problem, file.FreshUntil, sitemaps);
     }
 

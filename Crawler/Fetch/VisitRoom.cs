@@ -8,40 +8,58 @@ namespace Wetware.Crawler.Fetch;
 /// If even the room for waiting is full, first attempts are broken off. Repeated ones get their whole time, but only half of the room. So
 /// silent hosts cannot keep out those that were not tried. Only the worker's loop uses it.
 /// </summary>
-internal sealed class VisitRoom(CrawlWorkerOptions options, TimeProvider time) : IDisposable
+internal sealed class VisitRoom : IDisposable
 {
     /// <summary>A host can become due without a change of the visits.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(50);
     private static int s_visits;
+    private static int s_rooms;
     private readonly List<RunningVisit> _visits = [];
-    private readonly SemaphoreSlim _seats = new(CrawlLimits.WorkerBodiesMax * options.Parallelism);
+    private readonly CrawlWorkerOptions _options;
+    private readonly TimeProvider _time;
+    private readonly SemaphoreSlim _seats;
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isWanted = true;
 
-    /// <summary>Whether each worker has a visit. Then only hosts without a request get another one.</summary>
-    public bool IsBusy => _visits.Count >= options.Parallelism;
+    public VisitRoom(CrawlWorkerOptions options, TimeProvider time)
+    {
+        (_options, _time, _seats) = (options, time, new(CrawlLimits.WorkerBodiesMax * options.Parallelism));
+        Interlocked.Increment(ref s_rooms);
+    }
+
+    /// <summary>Whether each worker has a visit, or no more fit. Then only hosts without a request get another one.</summary>
+    public bool IsBusy => _visits.Count >= Math.Min(_options.Parallelism, VisitsMax);
 
     public bool HasFailed => _visits.Exists(static visit => visit.Task.IsFaulted);
 
     /// <summary>The number of workers that are free or lent.</summary>
-    public int Workers => options.Parallelism - (IsBusy ? _visits.Count(static visit => !visit.IsWaiting) : _visits.Count);
+    public int Workers => _options.Parallelism - (IsBusy ? _visits.Count(static visit => !visit.IsWaiting) : _visits.Count);
 
     /// <summary>The number of further visits that fit.</summary>
     public int Free => VisitsMax - _visits.Count;
 
-    private int VisitsMax =>
-        Math.Clamp(
-            _visits.Count + Math.Min(options.SocketsMax, CrawlLimits.ProcessVisitsMax) - Volatile.Read(ref s_visits),
-            CrawlLimits.WorkerBodiesMax * options.Parallelism,
-            CrawlLimits.WorkerVisitsMax * options.Parallelism
-        );
+    /// <summary>What the others leave of the room of the process. A quarter more is kept for those below their equal shares.</summary>
+    private int VisitsMax
+    {
+        get
+        {
+            var all = Math.Min(_options.SocketsMax, CrawlLimits.ProcessVisitsMax);
+            var left = _visits.Count + all - Volatile.Read(ref s_visits);
+            var share = Math.Min(CrawlLimits.WorkerBodiesMax * _options.Parallelism, all / Volatile.Read(ref s_rooms));
+            return Math.Clamp(
+                Math.Max(left, Math.Min(share, left + (all / 4))),
+                CrawlLimits.WorkerBodiesMax,
+                CrawlLimits.WorkerVisitsMax * _options.Parallelism
+            );
+        }
+    }
 
     /// <summary>Says whether a host without a request was due at the last look. If not, a lent worker is no news.</summary>
     public void Want(bool isWanted) => _isWanted = isWanted;
 
     /// <summary>Waits until a worker may have become free since <see cref="Sweep"/>.</summary>
     public async Task WhenChangedAsync(CancellationToken cancellationToken) =>
-        await _changed.Task.WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _changed.Task.WaitAsync(s_patience, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     public Task WhenEmptyAsync() => Task.WhenAll(_visits.Select(static visit => visit.Task));
 
@@ -55,7 +73,7 @@ internal sealed class VisitRoom(CrawlWorkerOptions options, TimeProvider time) :
     /// <summary>Starts a visit on another thread.</summary>
     public void Start(LeasedMessage message, Func<RunningVisit, Task> run)
     {
-        var visit = new RunningVisit(message, time.GetTimestamp(), _seats, Lend)
+        var visit = new RunningVisit(message, _time.GetTimestamp(), _seats, Lend)
         {
             IsPutOff =
                 message.Attempts > 1 && _visits.Count(static other => other is { IsRepeated: true, IsPutOff: false }) >= VisitsMax / 2,
@@ -71,7 +89,7 @@ internal sealed class VisitRoom(CrawlWorkerOptions options, TimeProvider time) :
     {
         var slow = _visits.Where(visit =>
             visit is { IsWaiting: true, IsRepeated: false }
-            && time.GetElapsedTime(visit.Started).TotalMilliseconds >= CrawlLimits.FirstAttemptMillisecondsMin
+            && _time.GetElapsedTime(visit.Started).TotalMilliseconds >= CrawlLimits.FirstAttemptMillisecondsMin
         );
         foreach (var visit in slow.OrderBy(static visit => visit.HasAnswer).Take(count))
         {
@@ -79,7 +97,11 @@ internal sealed class VisitRoom(CrawlWorkerOptions options, TimeProvider time) :
         }
     }
 
-    public void Dispose() => _seats.Dispose();
+    public void Dispose()
+    {
+        _seats.Dispose();
+        Invariant.Check(Interlocked.Decrement(ref s_rooms) >= 0);
+    }
 
     private static async Task RunAsync(RunningVisit visit, Func<RunningVisit, Task> run)
     {

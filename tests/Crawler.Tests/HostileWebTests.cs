@@ -277,14 +277,17 @@ public class HostileWebTests
         Assert.Contains("/lonely", await crawl.FinishAsync());
     }
 
-    [Fact]
-    public async Task A_link_of_the_start_page_gives_a_sitemap_no_greater_depth()
+    [Theory]
+    [InlineData("/listed")]
+    [InlineData("/post-sitemap.xml")]
+    public async Task A_link_of_the_start_page_gives_a_sitemap_no_greater_depth(string path)
     {
         using var server = new RawServer(request =>
             request.Split(' ')[1] switch
             {
-                "/" => Response(Html, "<a href=/sitemap.xml>"),
-                "/sitemap.xml" => Response("Content-Type: application/xml", "<urlset><url><loc>/lonely</loc></url></urlset>"),
+                "/robots.txt" => Response(Html, "Sitemap: /listed"),
+                "/" => Response(Html, $"<a href={path}>"),
+                var asked when asked == path => Response("Content-Type: application/xml", "<urlset><url><loc>/lonely</loc></url></urlset>"),
                 _ => Response(Html),
             }
         );

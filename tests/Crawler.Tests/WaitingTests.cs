@@ -32,6 +32,21 @@ public class WaitingTests
     }
 
     [Fact]
+    public async Task Workers_do_not_multiply_the_room_of_the_process()
+    {
+        using var room = new VisitRoom(new(Parallelism: 256, SocketsMax: 100), TimeProvider.System);
+        Assert.InRange(room.Free, CrawlLimits.WorkerBodiesMax, 100);
+
+        var waits = new TaskCompletionSource();
+        using var stop = new CancellationTokenSource();
+        var sockets = new SocketLimit(descriptorsMax: 0, waits.SetResult);
+        var opening = sockets.OpenAsync(System.Net.Sockets.AddressFamily.InterNetwork, stop.Token);
+        Assert.True(waits.Task.IsCompleted && sockets.IsTight);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => opening);
+    }
+
+    [Fact]
     public async Task Repeated_attempts_get_half_of_the_room_and_are_never_broken_off()
     {
         var time = new Later();

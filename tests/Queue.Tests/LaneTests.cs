@@ -51,6 +51,23 @@ public sealed class LaneTests
     }
 
     [Fact]
+    public void Any_number_of_queues_take_turns_although_the_first_always_asks_first()
+    {
+        QueueId[] queues = [.. "abcd".Select(name => _replica.Queue($"{name}", Options(300)))];
+        Do([
+            .. from queue in queues.Index() from key in Enumerable.Range(0, 3) select Add(queue.Item, 1, (byte)((10 * key) + queue.Index)),
+        ]);
+        var taken = new List<int>();
+        for (; taken.Count < 12; _replica.Now = _replica.Machine.NextDue)
+        {
+            taken.AddRange(queues.Select(Take).Where(static key => key >= 0));
+            _replica.Reincarnate();
+        }
+
+        Assert.Equal([0, 1, 2, 3, 10, 11, 12, 13, 20, 21, 22, 23], taken);
+    }
+
+    [Fact]
     public void A_paused_queue_gets_no_turns_until_it_resumes()
     {
         var (queue, other) = (_replica.Queue("q", Options(100)), _replica.Queue("r", Options(5000)));

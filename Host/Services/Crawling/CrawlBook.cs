@@ -111,14 +111,18 @@ internal sealed class CrawlBook(CrawlStore store)
         Announce();
     }
 
-    /// <summary>Tells the frontier whether a crawl is paused, so that other crawls do not wait for its turns.</summary>
-    public async Task TellPauseAsync(CrawlStatus status, CancellationToken cancellationToken)
+    /// <summary>Tells the frontier whether a crawl is paused or loading, so that other crawls do not wait for its turns.</summary>
+    /// <returns>False if a partition does not exist yet.</returns>
+    public async Task<bool> TellPauseAsync(CrawlStatus status, CancellationToken cancellationToken)
     {
-        var pace = new LanePace(0, 0, 0) { IsPaused = status.State == CrawlState.Paused };
-        foreach (var urls in await store.FindAllAsync(CrawlNames.Urls(status.Id), status.Partitions, isLinear: false).ConfigureAwait(false))
+        var pace = new LanePace(0, 0, 0) { IsPaused = status.State != CrawlState.Running };
+        var all = await store.FindAllAsync(CrawlNames.Urls(status.Id), status.Partitions, isLinear: false).ConfigureAwait(false);
+        foreach (var urls in all)
         {
             await store.ExecuteAsync(QueueCommand.Transact(QueueOperation.Pace(urls.Id, pace)), cancellationToken).ConfigureAwait(false);
         }
+
+        return all.Length == status.Partitions;
     }
 
     /// <summary>Ends a crawl if it has no open URLs. One command acks a URL and adds its links, so it will never have any again.</summary>

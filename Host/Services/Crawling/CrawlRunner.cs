@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Crawler.Fetch;
+using Wetware.Host.Net;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Services.Crawling;
@@ -22,6 +23,9 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
     private static readonly TimeSpan s_intervalMax = TimeSpan.FromSeconds(1);
     private readonly CancellationTokenSource _stop = new();
     private readonly Dictionary<ulong, CrawlWork> _works = [];
+
+    /// <summary>Peers and clients can still connect beyond this limit, and downloads can have files.</summary>
+    private readonly Network _network = Network.Within(new(Descriptors.Max / 8 * 5, () => Log.DescriptorsScarce(logger, Descriptors.Max)));
     private Task _loop = Task.CompletedTask;
 
     public void Start()
@@ -72,7 +76,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
             if (!gone.Remove(id))
             {
                 _ = Rehearsal.BeginAsync();
-                _works.Add(id, new CrawlWork(id, book, roms, logger));
+                _works.Add(id, new CrawlWork(id, book, roms, _network, logger));
             }
 
             // A replica may be behind, but it never sees a wrong state. If it sees that a crawl has ended, it has.

@@ -13,7 +13,9 @@ namespace Wetware.Host.Services.Crawling;
 /// This node's part in one crawl: it fetches while the crawl runs, and ends the crawl when nothing is left. Only the runner's loop calls
 /// it, except as an observer.
 /// </summary>
-internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogger logger) : ICrawlObserver, IAsyncDisposable
+internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Network network, ILogger logger)
+    : ICrawlObserver,
+        IAsyncDisposable
 {
     private readonly CancellationTokenSource _abort = new();
     private readonly CancellationTokenSource _leave = new();
@@ -108,11 +110,10 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
         var status = await book.StatusAsync(id, hostsMax: 0, isLinear: false).WaitAsync(_leave.Token).ConfigureAwait(false);
         Metrics.Move(_last, status);
         _last = status;
-        if (status.State is CrawlState.Running or CrawlState.Paused && status.State != _told)
+        if (!status.HasEnded && status.State != _told)
         {
             _told = null;
-            await book.TellPauseAsync(status, _leave.Token).WaitAsync(_leave.Token).ConfigureAwait(false);
-            _told = status.State;
+            _told = await book.TellPauseAsync(status, _leave.Token).WaitAsync(_leave.Token).ConfigureAwait(false) ? status.State : null;
         }
 
         if (status is { State: CrawlState.Running, Waiting: 0, Leased: 0 })
@@ -133,7 +134,7 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, ILogge
         var processor = await roms.LoadAsync(id, plan.Request).ConfigureAwait(false);
         using var owned = processor as IDisposable;
         var options = new FetcherOptions { Settings = plan.Request.Fetch };
-        using var fetcher = new HttpFetcher(options);
+        using var fetcher = new HttpFetcher(options, TimeProvider.System, network);
         Log.CrawlStarted(logger, id, (int)plan.Request.WorkersPerNode);
         book.Layouts.Begin(id, plan.Request);
         var visitor = new Visitor(plan, book.Store, fetcher, options, processor)

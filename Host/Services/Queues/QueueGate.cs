@@ -250,8 +250,8 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             CheckKey(key, operation.Which == Wire.Operation.Which.Expect ? GrantText.Read : GrantText.Write);
             if (operation.Queue != 0)
             {
-                // The machine would note that this queue is used with keys, whoever owns it.
-                throw new WetwareException(FailureReason.Invalid, $"the operation on key '{key}' names a queue");
+                // The keys of a reader name its queue, and the machine then leaves that out of automatic splits.
+                uses.Add((new QueueId(operation.Queue) { Group = group }, GrantText.Consume));
             }
         }
         else
