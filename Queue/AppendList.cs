@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
 
@@ -15,6 +16,12 @@ internal struct AppendList<T>
     /// </summary>
     private const int PinnedBytesMin = 512;
 
+    /// <summary>Larger arrays are few, and would waste much if they were rounded up.</summary>
+    private const int PinnedBytesMax = 64 << 10;
+
+    /// <summary>What the runtime puts in front of the items of an array.</summary>
+    private const int HeaderBytes = 24;
+
     private T[]? _items;
     private int _start;
 
@@ -26,13 +33,12 @@ internal struct AppendList<T>
 
     /// <summary>Appends places, which the caller must fill before the list is copied.</summary>
     /// <param name="count">Their number.</param>
-    /// <param name="capacity">The least length of a new array; null for half as much again as is used.</param>
+    /// <param name="capacity">The length of a new array; 0 for little more than is needed, and null for half as much again.</param>
     public Span<T> Extend(int count, int? capacity = null)
     {
         if (_start + Count + count > (_items?.Length ?? 0))
         {
-            var length = Math.Max(Count + count, capacity ?? (Count + (Count / 2)));
-            var larger = GC.AllocateUninitializedArray<T>(length, pinned: (long)length * Unsafe.SizeOf<T>() >= PinnedBytesMin);
+            var larger = Allocate(Math.Max(Count + count, capacity ?? (Count + (Count / 2))), isExact: capacity > 0);
             Items.CopyTo(larger);
             (_items, _start) = (larger, 0);
         }
@@ -49,5 +55,19 @@ internal struct AppendList<T>
         Invariant.Check(count <= Count);
         Count -= count;
         (_items, _start) = Count == 0 ? (null, 0) : (_items, _start + count);
+    }
+
+    /// <summary>The pinned heap has a list of holes for each power of two. An array of just that size needs no search in it.</summary>
+    private static T[] Allocate(int length, bool isExact)
+    {
+        var bytes = HeaderBytes + ((long)length * Unsafe.SizeOf<T>());
+        if (bytes is < PinnedBytesMin or > PinnedBytesMax)
+        {
+            return new T[length];
+        }
+
+        var rounded = ((int)BitOperations.RoundUpToPowerOf2((uint)bytes) - HeaderBytes) / Unsafe.SizeOf<T>();
+        Invariant.Check(rounded >= length);
+        return GC.AllocateUninitializedArray<T>(isExact ? length : rounded, pinned: true);
     }
 }
