@@ -55,10 +55,10 @@ public sealed class MemberClient
     /// <param name="revocation">Signed by the cluster's authority, as <c>MembershipCertificate.Revoke</c> does.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task RevokeAsync(ReadOnlyMemory<byte> revocation, CancellationToken cancellationToken = default) =>
-        RpcFailures.TranslateAsync(
-            async () =>
+        AskAsync(
+            async members =>
             {
-                using var answer = _source.Current.Members.Revoke(revocation.Span, cancellationToken);
+                using var answer = members.Revoke(revocation.Span, cancellationToken);
                 await answer.ConfigureAwait(false);
                 return true;
             },

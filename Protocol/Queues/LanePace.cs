@@ -9,6 +9,6 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Counts">Added to the lane's counters, whose meaning the consumers define. The last is the lane's own.</param>
 internal sealed record LanePace(ulong Lane, uint LeasesMax, uint DelayMilliseconds, uint RestMilliseconds = 0, ulong[]? Counts = null)
 {
-    /// <summary>Whether the consumers of the whole queue have paused, so that other queues leave them no turns; null for no change.</summary>
+    /// <summary>Whether the consumers of the whole queue have paused, so that they need no turns; null for no change.</summary>
     public bool? IsPaused { get; init; }
 }

@@ -17,6 +17,7 @@ internal sealed class Machine : IDisposable
     private readonly string[] _launcher;
     private readonly string[] _options;
     private readonly bool _hasDisk;
+    private readonly Lock _reading = new();
     private Process? _process;
 
     /// <param name="number">Its number, counted from 0 in the order of creation.</param>
@@ -53,18 +54,11 @@ internal sealed class Machine : IDisposable
     public bool IsUp => _process is not null;
 
     /// <summary>The memory that its node takes in bytes; 0 if it is not running.</summary>
-    public long MemoryBytes
-    {
-        get
-        {
-            _process?.Refresh();
-            return _process is { HasExited: false } process ? process.WorkingSet64 : 0;
-        }
-    }
+    public long MemoryBytes => Read(static process => process.WorkingSet64);
 
     /// <summary>The processor time of its node, and the most memory that it has had; 0 if it is not running.</summary>
     public (TimeSpan Processor, long PeakBytes) Usage =>
-        MemoryBytes > 0 ? (_process!.TotalProcessorTime, _process.PeakWorkingSet64) : default;
+        Read(static process => (process.TotalProcessorTime, process.PeakWorkingSet64));
 
     /// <summary>Whether it is paused.</summary>
     public bool IsStopped { get; private set; }
@@ -243,5 +237,16 @@ internal sealed class Machine : IDisposable
     {
         RequireAlive();
         Shell.Run("kill", "-s", name, _process!.Id.ToString(CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>A refresh on another thread would make the process look as if it had exited.</summary>
+    private T Read<T>(Func<Process, T> figure)
+        where T : struct
+    {
+        lock (_reading)
+        {
+            _process?.Refresh();
+            return _process is { HasExited: false } process ? figure(process) : default;
+        }
     }
 }

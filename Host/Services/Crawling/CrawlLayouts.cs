@@ -21,7 +21,7 @@ internal sealed class CrawlLayouts(TimeProvider time)
         _running.TryRemove(id, out _);
     }
 
-    /// <summary>The milliseconds since a crawl with other lanes has stopped: 0 while one runs, and infinite if none is remembered.</summary>
+    /// <summary>The milliseconds since a crawl with other lanes has stopped: 0 while one runs, and infinite if none has.</summary>
     public double SinceOther(CrawlRequest request)
     {
         var (own, least) = (new Layout(request.ByDomain, request.Partitions), double.PositiveInfinity);

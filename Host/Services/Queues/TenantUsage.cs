@@ -13,7 +13,7 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
 {
     private static readonly TimeSpan s_ageMax = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>After this time without a measurement, commands wait for one. They wait that long at most, as a group may not answer.</summary>
+    /// <summary>After this time without a measurement, commands wait as long for one. A group may not answer.</summary>
     private static readonly TimeSpan s_idle = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();

@@ -62,7 +62,7 @@ public sealed class PolicyTests : IDisposable
     }
 
     [Fact]
-    public async Task Keys_count_for_all_who_can_write_them_whoever_has_created_them()
+    public async Task Keys_count_for_all_clients_that_can_write_them()
     {
         await using var node = await _cluster.StartAsync("one", PolicyFile());
         await node.Session.Keys.PutAsync("shopping", new byte[20_000], default, Limit);
