@@ -90,7 +90,7 @@ internal static class Limits
     internal const int RecentKeysMax = 1 << 20;
 
     /// <summary>Chunks that stay in memory for blocks, which are read one by one. Older ones are left to the system's cache.</summary>
-    internal const int BlockChunksMax = 8;
+    internal const int BlockChunksMax = 2;
 
     /// <summary>Bytes of payloads in a step of a split, so that it delays others only a little. One message can be larger.</summary>
     internal const int TransferBytesMax = 1 << 20;

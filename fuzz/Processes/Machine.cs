@@ -57,8 +57,7 @@ internal sealed class Machine : IDisposable
     public long MemoryBytes => Read(static process => process.WorkingSet64);
 
     /// <summary>The processor time of its node, and the most memory that it has had; 0 if it is not running.</summary>
-    public (TimeSpan Processor, long PeakBytes) Usage =>
-        Read(static process => (process.TotalProcessorTime, process.PeakWorkingSet64));
+    public (TimeSpan Processor, long PeakBytes) Usage => Read(static process => (process.TotalProcessorTime, process.PeakWorkingSet64));
 
     /// <summary>Whether it is paused.</summary>
     public bool IsStopped { get; private set; }
