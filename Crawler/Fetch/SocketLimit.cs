@@ -8,13 +8,11 @@ namespace Wetware.Crawler.Fetch;
 /// lowest free number, which shows how many are in use. Safe for concurrent use.
 /// </summary>
 /// <param name="descriptorsMax">The number of open descriptors at which a new connection waits.</param>
-/// <param name="waits">Called when one has to wait, at most once a minute.</param>
+/// <param name="waits">Called before each pause of one that waits.</param>
 internal sealed class SocketLimit(int descriptorsMax, Action waits)
 {
     private const int PauseMilliseconds = 100;
-    private const int TellMilliseconds = 60_000;
     private long _tightUntil;
-    private long _toldUntil;
 
     public static SocketLimit None { get; } = new(int.MaxValue, static () => { });
 
@@ -42,15 +40,7 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
             }
 
             socket.Dispose();
-            if (
-                Volatile.Read(ref _toldUntil) is var until
-                && Now >= until
-                && Interlocked.CompareExchange(ref _toldUntil, Now + TellMilliseconds, until) == until
-            )
-            {
-                waits();
-            }
-
+            waits();
             await Task.Delay(PauseMilliseconds, cancellationToken).ConfigureAwait(false);
         }
     }

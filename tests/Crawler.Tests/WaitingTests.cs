@@ -39,7 +39,7 @@ public class WaitingTests
 
         var waits = new TaskCompletionSource();
         using var stop = new CancellationTokenSource();
-        var sockets = new SocketLimit(descriptorsMax: 0, waits.SetResult);
+        var sockets = new SocketLimit(descriptorsMax: 0, () => waits.TrySetResult());
         var opening = sockets.OpenAsync(System.Net.Sockets.AddressFamily.InterNetwork, stop.Token);
         Assert.True(waits.Task.IsCompleted && sockets.IsTight);
         await stop.CancelAsync();

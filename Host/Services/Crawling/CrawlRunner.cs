@@ -16,6 +16,9 @@ namespace Wetware.Host.Services.Crawling;
 /// <param name="logger">The logger for the start and end of crawls.</param>
 internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader roms, ILogger logger) : IAsyncDisposable
 {
+    /// <summary>The eighths of the descriptors at which connections of crawls wait. The rest is for peers, clients and files.</summary>
+    private const int DescriptorEighthsMax = 5;
+
     /// <summary>The shortest interval between two checks, unless this node has changed the state of a crawl.</summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(50);
 
@@ -23,9 +26,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
     private static readonly TimeSpan s_intervalMax = TimeSpan.FromSeconds(1);
     private readonly CancellationTokenSource _stop = new();
     private readonly Dictionary<ulong, CrawlWork> _works = [];
-
-    /// <summary>Peers and clients can still connect beyond this limit, and downloads can have files.</summary>
-    private readonly Network _network = Network.Within(new(Descriptors.Max / 8 * 5, () => Log.DescriptorsScarce(logger, Descriptors.Max)));
+    private readonly Network _network = NewNetwork(logger);
     private Task _loop = Task.CompletedTask;
 
     public void Start()
@@ -44,6 +45,20 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
         }
 
         _stop.Dispose();
+    }
+
+    private static Network NewNetwork(ILogger logger)
+    {
+        var pace = new LogPace(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+        return Network.Within(new(Descriptors.Max / 8 * DescriptorEighthsMax, Tell));
+
+        void Tell()
+        {
+            if (pace.TryTake(out _))
+            {
+                Log.DescriptorsScarce(logger, Descriptors.Max);
+            }
+        }
     }
 
     private async Task RunAsync()
