@@ -55,28 +55,13 @@ internal sealed class RaftGroups
     /// <summary>Handles the events, ticks if necessary, and does the work that the cores ask for.</summary>
     /// <param name="log">Where the groups' jobs go.</param>
     /// <param name="queues">Where their messages go.</param>
-    /// <param name="arrived">The events in the order of their arrival.</param>
+    /// <param name="arrived">The events in the order of their arrival. It removes those that it handles, also if one throws.</param>
     /// <param name="isTick">Whether a tick is over.</param>
     /// <param name="now">The time in milliseconds, on the clock of the deadlines.</param>
     /// <returns>Whether the turn ended before all work was done, so that another one must follow at once.</returns>
     public bool Turn(ILogWriter log, PeerQueues queues, List<RaftEvent> arrived, bool isTick, long now)
     {
-        foreach (ref readonly var happened in CollectionsMarshal.AsSpan(arrived))
-        {
-            if (happened.Kind == RaftEventKind.Flushed)
-            {
-                log.Flushed();
-            }
-            else if (happened.Kind == RaftEventKind.Carried)
-            {
-                queues.Carried(happened.Node, happened.HasFailed);
-            }
-            else
-            {
-                Handle(happened, now);
-            }
-        }
-
+        HandleAll(log, queues, arrived, now);
         if (isTick)
         {
             log.Tick();
@@ -115,6 +100,34 @@ internal sealed class RaftGroups
     }
 
     private static string Absence(GroupId group) => $"this node has no replica of group {group}";
+
+    private void HandleAll(ILogWriter log, PeerQueues queues, List<RaftEvent> arrived, long now)
+    {
+        var begun = 0;
+        try
+        {
+            foreach (ref readonly var happened in CollectionsMarshal.AsSpan(arrived))
+            {
+                begun++;
+                if (happened.Kind == RaftEventKind.Flushed)
+                {
+                    log.Flushed();
+                }
+                else if (happened.Kind == RaftEventKind.Carried)
+                {
+                    queues.Carried(happened.Node, happened.HasFailed);
+                }
+                else
+                {
+                    Handle(happened, now);
+                }
+            }
+        }
+        finally
+        {
+            arrived.RemoveRange(0, begun);
+        }
+    }
 
     private void Handle(in RaftEvent happened, long now)
     {

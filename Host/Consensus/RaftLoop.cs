@@ -40,6 +40,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>Why the loop ended by itself; null if it did not.</summary>
     public Exception? Failure => Ended.Exception?.InnerException;
 
+    /// <inheritdoc cref="EventLoop{T}.IsStopping"/>
+    public bool IsStopping => _loop.IsStopping;
+
     /// <summary>Milliseconds since the loop was created. Deadlines use this clock.</summary>
     public long Now => _loop.Now;
 
@@ -183,7 +186,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     {
         number = 0;
         return bytes > Limits.CommandBytesMax ? $"a command has at most {Limits.CommandBytesMax} bytes, not {bytes}"
-            : _loop.IsStopping ? "the node is stopping"
+            : IsStopping ? "the node is stopping"
             : !_completions.TryBegin(out number) ? "the node has too many proposals in progress"
             : null;
     }

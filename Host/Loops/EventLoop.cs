@@ -100,24 +100,25 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
 
     bool ILoop.TakeTurn()
     {
+        if (_isStopping)
+        {
+            End(null);
+            return false;
+        }
+
         try
         {
-            if (_isStopping)
-            {
-                _body.End(_mailbox.Close(), null);
-                _ended.TrySetResult();
-                return false;
-            }
-
             _body.BeforeTurn(Thread.CurrentThread == _thread);
-            _body.Turn(_mailbox.Take(), IsTick());
+            var arrived = _mailbox.Take();
+            _body.Turn(arrived, IsTick());
+            arrived.Clear();
             return !_mailbox.TryEnd();
         }
 #pragma warning disable CA1031 // The body may be in an inconsistent state, so the loop ends.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            Fail(failure);
+            End(failure);
             return false;
         }
     }
@@ -151,21 +152,22 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
         return true;
     }
 
-    private void Fail(Exception failure)
+    /// <summary>Runs once, because this thread keeps the loop for good. The body must end even if a turn fails during a stop.</summary>
+    private void End(Exception? failure)
     {
-        var hasEnded = _isStopping;
         _isStopping = true;
         try
         {
-            if (!hasEnded)
-            {
-                _body.End(_mailbox.Close(), failure);
-            }
+            _body.End(_mailbox.Close(), failure);
         }
-        finally
+#pragma warning disable CA1031 // The owner of the loop learns of it.
+        catch (Exception another)
+#pragma warning restore CA1031
         {
-            _ended.TrySetException(failure);
+            failure ??= another;
         }
+
+        _ = failure is null ? _ended.TrySetResult() : _ended.TrySetException(failure);
     }
 
     private void Run()

@@ -9,12 +9,14 @@ internal interface ILoopBody<T>
     void BeforeTurn(bool isOwnThread) { }
 
     /// <summary>Runs one turn.</summary>
-    /// <param name="arrived">The events in the order of their arrival. Valid during the call.</param>
+    /// <param name="arrived">
+    /// The events in the order of their arrival. Valid during the call. If it throws, those that it has left go to <see cref="End"/>.
+    /// </param>
     /// <param name="isTick">Whether a tick is over.</param>
     void Turn(List<T> arrived, bool isTick);
 
     /// <summary>Ends the body. There is no turn after this.</summary>
-    /// <param name="rest">The events that no turn has taken.</param>
+    /// <param name="rest">The events that a failed turn has left, and those that no turn has taken.</param>
     /// <param name="failure">The exception of a turn; null if the loop was stopped.</param>
     void End(List<T> rest, Exception? failure);
 }

@@ -69,8 +69,19 @@ internal sealed class Mailbox<T>(int offersMax)
     }
 
     /// <summary>Takes all events; there may be none. Only for the thread that owns the loop.</summary>
-    /// <returns>Valid until the next call.</returns>
-    public List<T> Take() => Swap(close: false);
+    /// <returns>A list that the caller empties before the next call.</returns>
+    public List<T> Take()
+    {
+        lock (_gate)
+        {
+            Invariant.Check(_isBusy && !_isClosed && _taken.Count == 0);
+            (_filling, _taken) = (_taken, _filling);
+            _handedOut += _taken.Count;
+            Invariant.Check(_arrived == _handedOut);
+            Volatile.Write(ref _count, 0);
+            return _taken;
+        }
+    }
 
     /// <summary>Releases the loop, unless an event has arrived.</summary>
     public bool TryEnd()
@@ -83,8 +94,17 @@ internal sealed class Mailbox<T>(int offersMax)
         }
     }
 
-    /// <summary>Takes the remaining events. Afterwards, nothing can be posted.</summary>
-    public List<T> Close() => Swap(close: true);
+    /// <summary>Takes the remaining events, after those that are left in the last list. Afterwards, nothing can be posted.</summary>
+    public List<T> Close()
+    {
+        lock (_gate)
+        {
+            Invariant.Check(_isBusy && !_isClosed);
+            _isClosed = true;
+            Volatile.Write(ref _count, 0);
+            return [.. _taken, .. _filling];
+        }
+    }
 
     private bool Add(ReadOnlySpan<T> items, out bool isIdle)
     {
@@ -99,21 +119,5 @@ internal sealed class Mailbox<T>(int offersMax)
         Volatile.Write(ref _count, _filling.Count);
         _isBusy = true;
         return true;
-    }
-
-    private List<T> Swap(bool close)
-    {
-        _taken.Clear();
-        lock (_gate)
-        {
-            Invariant.Check(_isBusy && !_isClosed);
-            (_filling, _taken) = (_taken, _filling);
-            _handedOut += _taken.Count;
-            Invariant.Check(_filling.Count == 0 && _arrived == _handedOut);
-            Volatile.Write(ref _count, 0);
-            _isClosed = close;
-        }
-
-        return _taken;
     }
 }

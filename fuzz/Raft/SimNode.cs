@@ -288,7 +288,6 @@ internal sealed class SimNode : IPeerLinks, IMessageCarrier
         try
         {
             var isCutShort = _groups.Turn(_log, _queues, _arrived, isTick, Milliseconds);
-            _arrived.Clear();
             if (isCutShort && !_isTurnPlanned)
             {
                 PlanTurn();

@@ -96,8 +96,8 @@ internal sealed class PlacedNode : ILogWork, IMessageCarrier, IDisposable
 
     public Carriage Carry(MessageBatch batch)
     {
-        List<RaftEvent> messages = [.. batch.Messages];
-        _world.Transmit(Id, batch.To, node => node.Turn(messages));
+        RaftEvent[] messages = [.. batch.Messages];
+        _world.Transmit(Id, batch.To, node => node.Turn([.. messages]));
         return Carriage.Gone;
     }
 

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using Wetware.Core;
+using Wetware.Host.Consensus;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Tests.Consensus;
@@ -65,6 +67,35 @@ public class RaftLoopTests
                 Assert.Equal((ulong)i, seen);
             }
         }
+    }
+
+    [Fact]
+    public async Task A_turn_that_fails_ends_the_events_that_it_has_not_reached()
+    {
+        using var cluster = new MemoryCluster(1);
+        var (loop, read) = ((await cluster.LeaderAsync()).Loop, new LinearRead(long.MaxValue));
+        loop.Post([
+            new RaftEvent(RaftEventKind.Call, MemoryCluster.Group) { Subject = (Action)(static () => throw new IOException("lost")) },
+            new RaftEvent(RaftEventKind.Read, MemoryCluster.Group) { Subject = read },
+        ]);
+        await Assert.ThrowsAsync<IOException>(() => loop.Ended.WaitAsync(s_patience, TestContext.Current.CancellationToken));
+        Assert.IsType<WetwareException>(read.Done.Exception?.InnerException);
+    }
+
+    [Fact]
+    public async Task A_turn_that_fails_while_the_loop_is_stopped_ends_its_reads()
+    {
+        using var cluster = new MemoryCluster(1);
+        var (loop, stopping) = ((await cluster.LeaderAsync()).Loop, Task.CompletedTask);
+        var read = loop.ReadAsync(MemoryCluster.Group, s_patience, () =>
+        {
+            stopping = Task.Run(loop.Dispose);
+            SpinWait.SpinUntil(() => loop.IsStopping, s_patience);
+            throw new IOException("lost");
+        });
+        await Assert.ThrowsAsync<IOException>(() => loop.Ended.WaitAsync(s_patience, TestContext.Current.CancellationToken));
+        await stopping;
+        Assert.IsType<WetwareException>(read.Exception?.InnerException);
     }
 
     [Fact]
