@@ -11,12 +11,26 @@ namespace Wetware.Host.Tests.PubSub;
 public sealed class SubscriptionCostTests(ITestOutputHelper output)
 {
     private const int Count = 2_000;
+    private const int Rounds = 3;
 
     /// <summary>What the connection charges for the call of a subscription, at least.</summary>
     private const int CallBytes = 2_048;
 
     [Fact]
     public async Task A_subscription_takes_no_more_than_its_charge_with_both_ends_together()
+    {
+        // Objects of earlier tests can become garbage during a round, and hide its cost.
+        var rounds = new List<long>();
+        while (rounds.Count < Rounds)
+        {
+            rounds.Add(await MeasureAsync());
+        }
+
+        output.WriteLine($"{string.Join(", ", rounds)} bytes each");
+        Assert.InRange(rounds.Max(), 1, Host.Services.PubSub.Limits.SubscriptionBytes + CallBytes);
+    }
+
+    private static async Task<long> MeasureAsync()
     {
         var limit = TestContext.Current.CancellationToken;
         using var hub = new TopicHub(static (_, _) => Task.CompletedTask);
@@ -41,9 +55,8 @@ public sealed class SubscriptionCostTests(ITestOutputHelper output)
         hub.Deliver(new(new Wetware.Membership.Gossip.MessageId(1, 1), "t", new byte[100], default));
         Assert.True(arrived.Wait(TimeSpan.FromSeconds(60), limit));
         var each = (GC.GetTotalMemory(forceFullCollection: true) - before) / Count;
-        output.WriteLine($"{each} bytes each");
         all.ForEach(static one => one.Dispose());
-        Assert.InRange(each, 0, Host.Services.PubSub.Limits.SubscriptionBytes + CallBytes);
+        return each;
     }
 
     private sealed class Counting(CountdownEvent arrived) : Topic.Consumer.IServer
