@@ -14,7 +14,9 @@ internal sealed class Backlog(BlockStore blocks)
 
     public BlockStore Blocks { get; } = blocks;
 
-    /// <summary>They are frozen together with the lists.</summary>
+    /// <summary>The memory of the lists' tails.</summary>
+    public CellStore Tails { get; private set; } = new(Limits.TailCellBytes);
+
     public KeySet Keys { get; private set; } = new(blocks, Limits.RecentKeysMax);
 
     /// <summary>The lists, by the number of the lane times <see cref="Priorities"/>, plus the priority. Without lanes, only 0.</summary>
@@ -49,7 +51,7 @@ internal sealed class Backlog(BlockStore blocks)
         var number = lane == 0 ? 0 : (lane * Priorities) + priority;
         ref var list = ref CollectionsMarshal.GetValueRefOrAddDefault(Lists, number, out _);
         TailBytes -= list.Tail.Count;
-        list.Add(payload, Blocks, lane == 0 ? Limits.ScannedBlockBytesMax : Limits.LaneBlockBytesMax, Keys.IsFrozen);
+        list.Add(payload, Tails, Blocks, lane == 0 ? Limits.ScannedBlockBytesMax : Limits.LaneBlockBytesMax);
         TailBytes += list.Tail.Count;
         (Count, Bytes) = (Count + 1, Bytes + (uint)payload.Length);
         History = StateHash.Mix(History ^ (uint)number, StateHash.Of(payload));
@@ -67,7 +69,7 @@ internal sealed class Backlog(BlockStore blocks)
 
         ref var list = ref CollectionsMarshal.GetValueRefOrNullRef(Lists, number);
         TailBytes -= list.Tail.Count;
-        var payload = list.Take(Blocks);
+        var payload = list.Take(Tails, Blocks);
         TailBytes += list.Tail.Count;
         Invariant.Check(list.Count > 0 || Lists.Remove(number));
         (Count, Bytes, History) = (Count - 1, Bytes - (uint)payload.Length, StateHash.Mix(History, (uint)number));
@@ -86,7 +88,7 @@ internal sealed class Backlog(BlockStore blocks)
         var found = new List<byte[]>();
         for (ReadOnlySpan<byte> rest = []; index < Count && found.Count < countMax; index++)
         {
-            rest = rest.IsEmpty ? Lists[0].ReadFrom((uint)index, Blocks) : rest;
+            rest = rest.IsEmpty ? Lists[0].ReadFrom((uint)index, Tails, Blocks) : rest;
             var payload = PackedList.Next(ref rest);
             bytesMax -= payload.Length;
             if (found.Count > 0 && bytesMax < 0)
@@ -101,7 +103,8 @@ internal sealed class Backlog(BlockStore blocks)
     }
 
     /// <summary>Forgets all messages and keys at once. Their blocks stay until they are purged.</summary>
-    public void Clear() => (Keys, Lists, Count, Bytes, TailBytes) = (new(Blocks, Limits.RecentKeysMax), [], 0, 0, 0);
+    public void Clear() =>
+        (Keys, Tails, Lists, Count, Bytes, TailBytes) = (new(Blocks, Limits.RecentKeysMax), new(Limits.TailCellBytes), [], 0, 0, 0);
 
     /// <summary>Adds a list from a snapshot. Returns false if its number is taken.</summary>
     public bool TryRestore(int number, in PackedList list)

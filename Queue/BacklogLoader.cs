@@ -49,7 +49,7 @@ internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, Lane
             Taken = reader.UInt32(),
             Position = (int)reader.UInt32(),
             Blocks = Read<PackedList.BlockEnd>(),
-            Tail = Read<byte>(),
+            Tail = Read(backlog.Tails),
         };
         var (end, position) = (list.Taken, (uint)list.Position);
         foreach (var block in list.Blocks.Items)
@@ -70,19 +70,30 @@ internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, Lane
 
     private KeyBucket LoadBucket()
     {
-        var bucket = new KeyBucket
-        {
-            Blocks = Read<uint>(),
-            Tags = Read<ushort>(),
-            Newest = Read<UInt128>(),
-        };
-        SnapshotReader.Require(bucket.Tags.Count == (long)bucket.Blocks.Count * Limits.BlockKeys, Damage);
+        var bucket = new KeyBucket { Blocks = Read<uint>(), Tags = Read(backlog.Keys.Cells) };
+        var newest = reader.Bytes(KeyBucket.BlockBytes - 1);
+        SnapshotReader.Require(
+            bucket.Tags.Count == (long)bucket.Blocks.Count * KeyBucket.BlockTagBytes && newest.Length % KeyBucket.KeyBytes == 0,
+            Damage
+        );
+        bucket.Add(MemoryMarshal.Cast<byte, UInt128>(newest), backlog.Keys.Cells, backlog.Blocks);
         foreach (var block in bucket.Blocks.Items)
         {
-            SnapshotReader.Require(backlog.Blocks.LengthOf(block) == Limits.BlockKeys * Unsafe.SizeOf<UInt128>(), Damage);
+            SnapshotReader.Require(backlog.Blocks.LengthOf(block) == KeyBucket.BlockBytes, Damage);
         }
 
         return bucket;
+    }
+
+    private CellList Read(CellStore cells)
+    {
+        var (list, bytes) = (default(CellList), reader.Count(Array.MaxLength, bytesEach: 1));
+        while (list.Count < bytes)
+        {
+            list.Add(reader.Take(Math.Min(bytes - list.Count, Limits.ArenaChunkBytes)), cells);
+        }
+
+        return list;
     }
 
     private AppendList<T> Read<T>()

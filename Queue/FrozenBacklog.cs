@@ -10,8 +10,8 @@ internal sealed class FrozenBacklog(Backlog backlog)
 
     public readonly uint BlockCount = (uint)backlog.Blocks.Count;
 
-    public readonly FrozenKeys Keys = new(backlog.Keys);
-
+    private readonly FrozenKeys _keys = new(backlog.Keys);
+    private readonly (CellStore Live, CellStore Copy) _tails = (backlog.Tails, backlog.Tails.Freeze());
     private readonly uint _nextBlock = backlog.Blocks.Next;
     private readonly ulong[] _counters = [backlog.Bytes, backlog.KeysAccepted, backlog.History];
     private readonly KeyValuePair<int, PackedList>[] _lists = [.. backlog.Lists];
@@ -37,15 +37,28 @@ internal sealed class FrozenBacklog(Backlog backlog)
             writer.UInt32(list.Taken);
             writer.UInt32((uint)list.Position);
             writer.Bytes(MemoryMarshal.AsBytes(list.Blocks.Items));
-            writer.Bytes(list.Tail.Items);
+            Write(ref writer, list.Tail, list.Tail.Count, _tails.Copy);
         }
 
-        writer.UInt32((uint)Keys.BucketCount);
-        foreach (var bucket in Keys.Buckets)
+        writer.UInt32((uint)_keys.BucketCount);
+        foreach (var bucket in _keys.Buckets)
         {
             writer.Bytes(MemoryMarshal.AsBytes(bucket.Blocks.Items));
-            writer.Bytes(MemoryMarshal.AsBytes(bucket.Tags.Items));
-            writer.Bytes(MemoryMarshal.AsBytes(bucket.Newest.Items));
+            Write(ref writer, bucket.Tags, bucket.Blocks.Count * KeyBucket.BlockTagBytes, _keys.Cells);
+            Write(ref writer, bucket.Newest, bucket.Newest.Count, _keys.Cells);
         }
+    }
+
+    /// <summary>Ends the use of this copy.</summary>
+    public void Release()
+    {
+        _keys.Release();
+        _tails.Live.Release();
+    }
+
+    private static void Write(ref SnapshotWriter writer, in CellList list, int count, CellStore cells)
+    {
+        writer.UInt32((uint)count);
+        writer.Put(list.Read(count, cells));
     }
 }

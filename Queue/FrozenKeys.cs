@@ -9,9 +9,12 @@ internal sealed class FrozenKeys(KeySet keys)
 
     public readonly int BucketCount = keys.BucketCount;
 
-    private readonly PagedArray<KeyBucket> _buckets = keys.Freeze();
+    private readonly (PagedArray<KeyBucket> Buckets, CellStore Cells) _copy = keys.Freeze();
 
-    public IEnumerable<KeyBucket> Buckets => Enumerable.Range(0, BucketCount).Select(i => i < _buckets.Length ? _buckets[i] : default);
+    public CellStore Cells => _copy.Cells;
+
+    public IEnumerable<KeyBucket> Buckets =>
+        Enumerable.Range(0, BucketCount).Select(i => i < _copy.Buckets.Length ? _copy.Buckets[i] : default);
 
     /// <summary>Ends the use of this copy.</summary>
     public void Release() => keys.Release();

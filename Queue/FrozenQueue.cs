@@ -19,7 +19,7 @@ internal sealed class FrozenQueue(LiveQueue queue)
     /// <summary>Ends the use of this copy.</summary>
     public void Release()
     {
-        Backlog?.Keys.Release();
+        Backlog?.Release();
         foreach (var keys in Keys)
         {
             keys.Release();

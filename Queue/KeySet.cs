@@ -6,8 +6,8 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// An exact set of keys on disk, by linear hashing (Litwin, 1980): one bucket after another is split, so their average size stays the same.
-/// At any size, a known key takes about one read, and one of fifty new keys takes one. Each key is stored as the first 128 bits of its
-/// SHA-256, for which no collision can be constructed. Invariant: equal sets have the same keys in each bucket.
+/// At any size, a known key takes about one read, and one of a thousand new keys takes one. Each key is stored as the first 128 bits of
+/// its SHA-256, for which no collision can be constructed. Invariant: equal sets have the same keys in each bucket.
 /// </summary>
 /// <param name="store">Stores the keys.</param>
 /// <param name="recentMax">The number of answers that it remembers, a power of two.</param>
@@ -18,6 +18,7 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     private static IncrementalHash? t_sha;
 
     private readonly PagedArray<KeyBucket> _buckets = new(0);
+    private readonly KeyFilter _filter = new();
 
     /// <summary>Recent keys and whether they are in the set. Not replicated. Invariant: each answer is right.</summary>
     private UInt128[] _recent = new UInt128[1];
@@ -27,8 +28,8 @@ internal sealed class KeySet(IBlocks store, int recentMax)
 
     public int BucketCount { get; private set; } = 1;
 
-    /// <summary>Whether a frozen copy is in use.</summary>
-    public bool IsFrozen { get; private set; }
+    /// <summary>The memory of the tags and of the newest keys.</summary>
+    public CellStore Cells { get; } = new(Limits.KeyCellBytes);
 
     /// <summary>The sum of the hashes of the keys that were added, which does not depend on their order.</summary>
     public ulong HashSum { get; private set; }
@@ -49,7 +50,8 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     {
         if (Count > 0 && _recent[PlaceOf(key)] != key)
         {
-            Remember(key, _buckets[BucketOf(key)].Contains(key, store));
+            var bucket = BucketOf(key);
+            Remember(key, _filter.Passes(bucket, key) && _buckets[bucket].Contains(key, Cells, store));
         }
 
         return Count > 0 && _answers[PlaceOf(key)];
@@ -60,7 +62,12 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     public void Add(UInt128 key)
     {
         Invariant.Check(key != UInt128.Zero && Count < int.MaxValue);
-        Own(BucketOf(key)).Add([key], store);
+        for (var i = 0; Count == 0 && i < BucketCount; i++)
+        {
+            _filter.Reset(i, isEmpty: true);
+        }
+
+        Add(BucketOf(key), [key]);
         Remember(key, isKnown: true);
         HashSum += StateHash.Mix((ulong)key, (ulong)(key >> 64));
         if (++Count / Limits.BucketKeys >= BucketCount)
@@ -71,7 +78,7 @@ internal sealed class KeySet(IBlocks store, int recentMax)
 
     /// <summary>The keys of a bucket, in any order.</summary>
     /// <exception cref="IOException">A block cannot be read from the disk.</exception>
-    public UInt128[] KeysOf(int bucket) => Count == 0 || bucket >= BucketCount ? [] : _buckets[bucket].ReadAll(store);
+    public UInt128[] KeysOf(int bucket) => Count == 0 || bucket >= BucketCount ? [] : _buckets[bucket].ReadAll(Cells, store);
 
     /// <summary>Makes the buckets of an empty set, into which exactly so many keys are added or restored next.</summary>
     public void Reserve(int count)
@@ -86,7 +93,8 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     {
         Invariant.Check(number == BucketCount || Count == 0);
         Own(number) = bucket;
-        (BucketCount, Count) = (number + 1, Count + bucket.Tags.Count + bucket.Newest.Count);
+        _filter.Reset(number, isEmpty: bucket.Count == 0);
+        (BucketCount, Count) = (number + 1, Count + bucket.Count);
     }
 
     /// <summary>Frees the blocks. The set must not be used afterwards.</summary>
@@ -94,20 +102,16 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     {
         for (var i = 0; i < _buckets.Length; i++)
         {
-            _buckets[i].Free(store);
+            _buckets.Own(i).Clear(Cells, store);
         }
     }
 
-    /// <summary>Returns a copy of the buckets that can be read until <see cref="Release"/>. It can lack empty ones.</summary>
-    public PagedArray<KeyBucket> Freeze()
-    {
-        IsFrozen = true;
-        return _buckets.Freeze();
-    }
+    /// <summary>Returns a copy that can be read until <see cref="Release"/>. It can lack empty buckets.</summary>
+    public (PagedArray<KeyBucket> Buckets, CellStore Cells) Freeze() => (_buckets.Freeze(), Cells.Freeze());
 
     public void Release()
     {
-        IsFrozen = false;
+        Cells.Release();
         _buckets.Release();
     }
 
@@ -119,6 +123,15 @@ internal sealed class KeySet(IBlocks store, int recentMax)
         }
 
         return ref _buckets.Own(bucket);
+    }
+
+    private void Add(int bucket, ReadOnlySpan<UInt128> keys)
+    {
+        Own(bucket).Add(keys, Cells, store);
+        foreach (var key in keys)
+        {
+            _filter.Add(bucket, key);
+        }
     }
 
     private int PlaceOf(UInt128 key) => (int)(key >> 64) & (_recent.Length - 1);
@@ -149,9 +162,8 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     {
         var bit = 1 << BitOperations.Log2((uint)BucketCount);
         ref var old = ref Own(BucketCount - bit);
-        var (keys, staying) = (old.ReadAll(store), 0);
-        old.Free(store);
-        old = default;
+        var (keys, staying) = (old.ReadAll(Cells, store), 0);
+        old.Clear(Cells, store);
         for (var i = 0; i < keys.Length; i++)
         {
             if (((int)keys[i] & bit) == 0)
@@ -161,7 +173,9 @@ internal sealed class KeySet(IBlocks store, int recentMax)
             }
         }
 
-        old.Add(keys.AsSpan(0, staying), store);
-        Own(BucketCount++).Add(keys.AsSpan(staying), store);
+        _filter.Reset(BucketCount - bit, isEmpty: true);
+        _filter.Reset(BucketCount, isEmpty: true);
+        Add(BucketCount - bit, keys.AsSpan(0, staying));
+        Add(BucketCount++, keys.AsSpan(staying));
     }
 }

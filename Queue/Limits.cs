@@ -41,7 +41,7 @@ internal static class Limits
     /// <summary>Pages whose gaps one command closes, so that it copies less than a quarter of a megabyte.</summary>
     internal const int SweptPagesMax = 16;
 
-    /// <summary>Bytes of memory that a dedupe key takes in a large set: its tag, and a share of the newest keys and the blocks.</summary>
+    /// <summary>Bytes of memory that a dedupe key takes in a large set: its tag, and a share of filter, newest keys and blocks.</summary>
     internal const int DedupeKeyBytes = 5;
 
     /// <summary>Dedupe keys for which a queue of clients caches its answers, because a command asks twice for each.</summary>
@@ -85,6 +85,15 @@ internal static class Limits
 
     /// <summary>Keys of a bucket on average. Then one is split, so that a tag of 16 bits rarely matches by chance.</summary>
     internal const int BucketKeys = 1024;
+
+    /// <summary>Bytes of the filter of a bucket: 8 bits for a key on average, so that few new keys pass.</summary>
+    internal const int FilterBytes = BucketKeys;
+
+    /// <summary>Bytes of a cell for tags and keys. A search follows few links, and a bucket leaves little unused.</summary>
+    internal const int KeyCellBytes = 512;
+
+    /// <summary>Bytes of a cell for the tails of lists: about one URL, because many hosts have no more.</summary>
+    internal const int TailCellBytes = 256;
 
     /// <summary>Keys for which a packed queue caches its answers, in 17 bytes each. A new one replaces another.</summary>
     internal const int RecentKeysMax = 1 << 20;

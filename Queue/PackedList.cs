@@ -11,7 +11,7 @@ internal struct PackedList
 {
     /// <summary>Each block, with the number of payloads that were added up to its end.</summary>
     public AppendList<BlockEnd> Blocks;
-    public AppendList<byte> Tail;
+    public CellList Tail;
     public uint Added;
     public uint Taken;
 
@@ -20,78 +20,52 @@ internal struct PackedList
 
     private const int LengthBytes = sizeof(int);
 
-    /// <summary>Tails have few sizes, so that each serves for many blocks, and another one fits its place.</summary>
-    private const int TailBytesStep = 1 << 10;
-
     public readonly uint Count => Added - Taken;
 
     /// <summary>Returns the first payload of a block, and leaves the others.</summary>
     /// <exception cref="IOException">The block is damaged.</exception>
     public static ReadOnlySpan<byte> Next(scoped ref ReadOnlySpan<byte> rest)
     {
-        if (!BinaryPrimitives.TryReadUInt32LittleEndian(rest, out var length) || length > rest.Length - LengthBytes)
-        {
-            throw new IOException("a block of queued messages is damaged");
-        }
-
-        var payload = rest.Slice(LengthBytes, (int)length);
+        var payload = rest.Slice(LengthBytes, LengthOf(rest, rest.Length));
         rest = rest[(LengthBytes + payload.Length)..];
         return payload;
     }
 
     /// <summary>Appends a payload. Blocks grow with the list, so that its tail and the index of its blocks take similar memory.</summary>
     /// <param name="payload">The payload.</param>
+    /// <param name="cells">Has the tail.</param>
     /// <param name="store">Stores the blocks.</param>
     /// <param name="blockBytesMax">The size at which blocks stop growing.</param>
-    /// <param name="isFrozen">Whether a frozen copy may be in use.</param>
-    public void Add(ReadOnlySpan<byte> payload, BlockStore store, int blockBytesMax, bool isFrozen)
+    public void Add(ReadOnlySpan<byte> payload, CellStore cells, BlockStore store, int blockBytesMax)
     {
         Invariant.Check(Added < uint.MaxValue);
-        var blockBytes = (int)Math.Min(Limits.BlockBytesMin + ((long)Blocks.Count * Limits.BlockBytesStep), blockBytesMax);
-        var room = ((blockBytes + payload.Length) / TailBytesStep * TailBytesStep) + TailBytesStep;
-        var entry = Tail.Extend(LengthBytes + payload.Length, Blocks.Count > 0 ? room : null);
-        BinaryPrimitives.WriteInt32LittleEndian(entry, payload.Length);
-        payload.CopyTo(entry[LengthBytes..]);
+        Span<byte> length = stackalloc byte[LengthBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(length, payload.Length);
+        Tail.Add(length, cells);
+        Tail.Add(payload, cells);
         Added++;
-        if (Tail.Count >= blockBytes)
+        if (Tail.Count >= Math.Min(Limits.BlockBytesMin + ((long)Blocks.Count * Limits.BlockBytesStep), blockBytesMax))
         {
-            Blocks.Add(new(store.AddMessages(Tail.Items), Added));
-            // A large payload must not keep its room.
-            Tail = isFrozen || Tail.Count > 2 * blockBytes ? default : Tail;
-            Tail.Reuse();
+            var (rented, bytes) = (ByteArrays.Rent(Tail.Count), Tail.Count);
+            Tail.Take(rented.AsSpan(0, bytes), cells);
+            Blocks.Add(new(store.AddMessages(rented.AsSpan(0, bytes)), Added));
+            ByteArrays.Return(rented);
         }
     }
 
     /// <summary>Removes the oldest payload, and returns a copy.</summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
-    public byte[] Take(BlockStore store)
+    public byte[] Take(CellStore cells, BlockStore store)
     {
         Invariant.Check(Count > 0);
-        var rest = Blocks.Count == 0 ? Tail.Items : store.ReadMessages(Blocks.Items[0].Number);
-        rest = rest[Math.Min(Position, rest.Length)..];
-        var payload = Next(ref rest).ToArray();
+        var payload = Blocks.Count == 0 ? TakeFromTail(cells) : TakeFromBlock(store);
         Taken++;
-        if (Blocks.Count == 0)
-        {
-            Tail.RemoveFirst(LengthBytes + payload.Length);
-        }
-        else if (rest.IsEmpty)
-        {
-            store.Free(Blocks.Items[0].Number);
-            Blocks.RemoveFirst(1);
-            Position = 0;
-        }
-        else
-        {
-            Position += LengthBytes + payload.Length;
-        }
-
         return payload;
     }
 
     /// <summary>The payloads from an index to the end of its block, for <see cref="Next"/>. None must have been taken.</summary>
     /// <exception cref="IOException">They cannot be read from the disk.</exception>
-    public readonly ReadOnlySpan<byte> ReadFrom(uint index, BlockStore store)
+    public readonly ReadOnlySpan<byte> ReadFrom(uint index, CellStore cells, BlockStore store)
     {
         Invariant.Check(Taken == 0 && index < Added);
         var (low, high) = (0, Blocks.Count);
@@ -101,7 +75,7 @@ internal struct PackedList
             (low, high) = Blocks.Items[middle].End <= index ? (middle + 1, high) : (low, middle);
         }
 
-        var rest = low == Blocks.Count ? Tail.Items : store.ReadMessages(Blocks.Items[low].Number);
+        var rest = low == Blocks.Count ? CopyTail(cells) : store.ReadMessages(Blocks.Items[low].Number);
         for (var at = low == 0 ? 0 : Blocks.Items[low - 1].End; at < index; at++)
         {
             Next(ref rest);
@@ -109,6 +83,44 @@ internal struct PackedList
 
         return rest;
     }
+
+    private readonly byte[] CopyTail(CellStore cells)
+    {
+        var copy = GC.AllocateUninitializedArray<byte>(Tail.Count);
+        Tail.CopyTo(copy, cells);
+        return copy;
+    }
+
+    private byte[] TakeFromTail(CellStore cells)
+    {
+        Span<byte> field = stackalloc byte[LengthBytes];
+        Tail.CopyTo(field[..Math.Min(Tail.Count, LengthBytes)], cells);
+        var payload = new byte[LengthOf(field, Tail.Count)];
+        Tail.Remove(LengthBytes, cells);
+        Tail.Take(payload, cells);
+        return payload;
+    }
+
+    private byte[] TakeFromBlock(BlockStore store)
+    {
+        var rest = store.ReadMessages(Blocks.Items[0].Number);
+        rest = rest[Math.Min(Position, rest.Length)..];
+        var payload = Next(ref rest).ToArray();
+        Position = rest.IsEmpty ? 0 : Position + LengthBytes + payload.Length;
+        if (rest.IsEmpty)
+        {
+            store.Free(Blocks.Items[0].Number);
+            Blocks.RemoveFirst(1);
+        }
+
+        return payload;
+    }
+
+    /// <summary>Reads the length in front of a payload. Both must fit in so many bytes.</summary>
+    private static int LengthOf(ReadOnlySpan<byte> field, int bytesMax) =>
+        BinaryPrimitives.TryReadUInt32LittleEndian(field, out var length) && length <= bytesMax - LengthBytes
+            ? (int)length
+            : throw new IOException("a block of queued messages is damaged");
 
     internal readonly record struct BlockEnd(uint Number, uint End);
 }

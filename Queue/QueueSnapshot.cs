@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -158,7 +157,7 @@ internal static class QueueSnapshot
                 writer.Put(cold.Read(block));
             }
 
-            writer.Put(MemoryMarshal.AsBytes(bucket.Newest.Items));
+            writer.Put(bucket.Newest.Read(bucket.Newest.Count, keys!.Cells));
         }
     }
 

@@ -65,4 +65,13 @@ internal struct SnapshotWriter(IBufferWriter<byte> output)
         _crc = Crc32C.Append(_crc, bytes);
         output.Write(bytes);
     }
+
+    /// <inheritdoc cref="Put(ReadOnlySpan{byte})"/>
+    public void Put(CellList.Pieces bytes)
+    {
+        foreach (var piece in bytes)
+        {
+            Put(piece);
+        }
+    }
 }

@@ -21,11 +21,12 @@ public sealed class KeySetTests : IDisposable
         var (frozen, blocks) = (new FrozenKeys(set), _cold.Freeze());
         Array.ForEach(all[6_000..30_000], set.Add);
         var copied = frozen.Buckets.SelectMany(bucket =>
-            bucket
-                .Blocks.Items.ToArray()
-                .SelectMany(block => System.Runtime.InteropServices.MemoryMarshal.Cast<byte, UInt128>(blocks.Read(block)).ToArray())
-                .Concat(bucket.Newest.Items.ToArray())
-        );
+        {
+            var newest = new byte[bucket.Newest.Count];
+            bucket.Newest.CopyTo(newest, frozen.Cells);
+            byte[] bytes = [.. bucket.Blocks.Items.ToArray().SelectMany(block => blocks.Read(block).ToArray()), .. newest];
+            return System.Runtime.InteropServices.MemoryMarshal.Cast<byte, UInt128>(bytes).ToArray();
+        });
         Assert.True(copied.Order().SequenceEqual(all[..6_000].Order()));
         frozen.Release();
         _cold.Release();
@@ -35,11 +36,49 @@ public sealed class KeySetTests : IDisposable
     }
 
     [Fact]
-    public void Keys_with_the_same_bucket_and_tag_are_told_apart()
+    public void The_reads_for_a_new_key_do_not_grow_with_the_set()
+    {
+        const int Step = 128 << 10;
+        var blocks = new CountedBlocks();
+        var set = new KeySet(blocks, recentMax: 16);
+        for (var step = 0; step < 8; step++)
+        {
+            var keys = Enumerable.Range(step * Step, Step).Select(i => KeySet.Fingerprint(BitConverter.GetBytes(i))).ToArray();
+            blocks.Reads = 0;
+            Assert.DoesNotContain(keys, set.Contains);
+            Assert.InRange(blocks.Reads, 0, Step / 400);
+            Array.ForEach(keys, set.Add);
+            Assert.InRange(blocks.Reads, 1, Step / 50);
+        }
+    }
+
+    [Fact]
+    public void Keys_with_the_same_bucket_filter_and_tag_are_told_apart()
     {
         var keys = new KeySet(_cold, recentMax: 16);
-        var all = Enumerable.Range(1, 2500).Select(static i => (UInt128)i << 32).ToList();
+        var all = Enumerable.Range(1, 2500).Select(static i => (UInt128)i << 88).ToList();
         all[..2200].ForEach(keys.Add);
         Assert.Equal(all[..2200], all.Where(keys.Contains));
+    }
+
+    private sealed class CountedBlocks : IBlocks
+    {
+        private readonly List<byte[]> _blocks = [];
+
+        public int Reads { get; set; }
+
+        public uint Add(ReadOnlySpan<byte> bytes)
+        {
+            _blocks.Add(bytes.ToArray());
+            return (uint)_blocks.Count - 1;
+        }
+
+        public ReadOnlySpan<byte> Read(uint number)
+        {
+            Reads++;
+            return _blocks[(int)number];
+        }
+
+        public void Free(uint number) => _blocks[(int)number] = [];
     }
 }

@@ -4,11 +4,12 @@ namespace Wetware.Host.Services.Queues;
 
 /// <summary>
 /// A thread that reads for a machine, and ends when it is idle. The machine can run on the thread pool, and must not wait for work that is
-/// queued there. Both sides spin for a moment, because a read from the system's cache takes less time than waking a thread.
+/// queued there.
 /// </summary>
 internal sealed class PayloadReader
 {
-    private const int Spins = 50;
+    /// <summary>A read from the system's cache takes less time than waking a thread. On Linux, the machine does those itself.</summary>
+    private static readonly int s_spins = OperatingSystem.IsLinux() ? 0 : 50;
     private static readonly TimeSpan s_idleMax = TimeSpan.FromSeconds(1);
 
     private readonly object _gate = new();
@@ -61,7 +62,7 @@ internal sealed class PayloadReader
 
     private bool WaitUntil(bool isReading, TimeSpan patience)
     {
-        for (var i = 0; i < Spins && _isReading != isReading; i++)
+        for (var i = 0; i < s_spins && _isReading != isReading; i++)
         {
             Thread.SpinWait(8);
         }
