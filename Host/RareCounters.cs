@@ -18,6 +18,7 @@ internal static class RareCounters
         Membership.Metrics.Twins,
         Net.Metrics.ConnectionsRefused,
         Net.Metrics.Pauses,
+        Services.Crawling.Metrics.DescriptorWaits,
         Services.Crawling.Metrics.PagesRetried,
         Services.Processes.Metrics.OutputsLost,
         Services.PubSub.Metrics.MessagesLost,

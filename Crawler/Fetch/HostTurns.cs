@@ -8,7 +8,7 @@ namespace Wetware.Crawler.Fetch;
 /// Lets crawls take turns at a host for which they have different lanes (decision 0515). A key exists from before a request until the delay
 /// after it is over. A crawl that finds it leaves its name in a second key, and is next. Both keys expire. Safe for concurrent use.
 /// </summary>
-internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore store)
+internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore store, TimeProvider time)
 {
     /// <summary>How long a lane rests if the end of the other crawl's turn is not known yet.</summary>
     private const uint LookMilliseconds = 100;
@@ -57,7 +57,7 @@ internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore stor
         while (true)
         {
             // The visit ends by the same token, and must not outlive this call.
-            Task waited = visit.WaitAsync(TimeSpan.FromMilliseconds(LifeMilliseconds / 3), CancellationToken.None);
+            Task waited = visit.WaitAsync(TimeSpan.FromMilliseconds(LifeMilliseconds / 3), time, CancellationToken.None);
             await waited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (visit.IsCompleted)
             {

@@ -28,7 +28,7 @@ internal sealed class Visitor
         Step = new CrawlStep(plan);
         Cookies = new SharedCookies(plan, store, fetcher, _time);
         _robots = new SharedRobots(plan, Step, store, Cookies, _time);
-        _turns = new HostTurns(plan, Step, store);
+        _turns = new HostTurns(plan, Step, store, TimeProvider.System);
     }
 
     public CrawlStep Step { get; }

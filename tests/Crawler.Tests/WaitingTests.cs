@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
@@ -49,7 +50,7 @@ public class WaitingTests
     [Fact]
     public async Task Repeated_attempts_get_half_of_the_room_and_are_never_broken_off()
     {
-        var time = new Later();
+        var time = new FakeTimeProvider();
         using var room = new VisitRoom(new(Parallelism: 1, SocketsMax: 0), time);
         using var deadline = new FetchDeadline(TimeSpan.FromMinutes(5), TimeProvider.System, default);
         var visits = new List<RunningVisit>();
@@ -63,7 +64,7 @@ public class WaitingTests
 
         room.BreakOff(4);
         Assert.Equal((0, false), (room.Free, deadline.Token.IsCancellationRequested));
-        time.Seconds = 1;
+        time.Advance(TimeSpan.FromSeconds(1));
         room.BreakOff(4);
         Assert.Equal(
             [(false, true), (false, true), (true, true), (false, false)],
@@ -159,20 +160,29 @@ public class WaitingTests
         using var queue = new LocalQueue(() => now);
         var url = Samples.Url("http://a.example/");
         var plan = queue.Plan(new([]) { Fetch = Patient.Settings }, url);
-        var (turns, turn) = (new HostTurns(plan, new(plan), queue), plan.TurnOf(default, new(url, 0, "")));
+        var (turns, turn) = (new HostTurns(plan, new(plan), queue, TimeProvider.System), plan.TurnOf(default, new(url, 0, "")));
         Assert.Null(await turns.TakeAsync(turn, delay: 1000, now, Limit));
         Assert.NotNull(await turns.TakeAsync(turn, delay: 1000, now += 6000, Limit));
         Assert.Null(await turns.TakeAsync(turn, delay: 1000, now += 1000, Limit));
     }
 
-    private static CanonicalUrl Host(RawServer server, int number) => Samples.Url($"http://h{number}.localhost:{server.Address.Port}/");
-
-    private sealed class Later : TimeProvider
+    [Fact]
+    public async Task A_slow_visit_keeps_its_turn()
     {
-        public long Seconds { get; set; }
+        var (time, visit) = (new FakeTimeProvider(), new TaskCompletionSource<CrawlDecision>());
+        using var queue = new LocalQueue(Now);
+        var url = Samples.Url("http://a.example/");
+        var plan = queue.Plan(new([]) { Fetch = Patient.Settings }, url);
+        var (turns, turn) = (new HostTurns(plan, new(plan), queue, time), plan.TurnOf(default, new(url, 0, "")));
+        Assert.Null(await turns.TakeAsync(turn, delay: 1000, Now(), Limit));
+        _ = turns.KeepAsync(turn, delay: 1000, visit.Task, Limit);
 
-        public override long TimestampFrequency => 1;
+        // Without a synchronization context, the renewal runs within the call that moves the time.
+        await Task.Run(() => time.Advance(TimeSpan.FromSeconds(2)), Limit);
+        Assert.NotNull(await turns.TakeAsync(turn, delay: 1000, Now() + 6000, Limit));
 
-        public override long GetTimestamp() => Seconds;
+        ulong Now() => (ulong)time.GetUtcNow().ToUnixTimeMilliseconds();
     }
+
+    private static CanonicalUrl Host(RawServer server, int number) => Samples.Url($"http://h{number}.localhost:{server.Address.Port}/");
 }

@@ -17,7 +17,11 @@ internal sealed class CrawlBook(CrawlStore store)
     /// </summary>
     private static readonly RetryPolicy s_retry = RetryPolicy.Default with { AttemptsMax = RetryPolicy.Default.AttemptsMax + 2 };
 
+    /// <summary>How long the status tells of a wait for descriptors: longer than the pauses of a connection that waits.</summary>
+    private static readonly TimeSpan s_scarceFor = TimeSpan.FromSeconds(2);
+
     private TaskCompletionSource _announced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _scarceAt;
 
     public CrawlStore Store => store;
 
@@ -28,6 +32,9 @@ internal sealed class CrawlBook(CrawlStore store)
     public ConcurrentDictionary<ulong, string> Stalls { get; } = new();
 
     public CrawlLayouts Layouts { get; } = new(TimeProvider.System);
+
+    /// <summary>Says that a new connection waits for a file descriptor.</summary>
+    public void NoteDescriptorWait() => Volatile.Write(ref _scarceAt, TimeProvider.System.GetTimestamp());
 
     /// <summary>Says that this node has begun, paused or resumed a crawl, so that its workers need not wait for the next check.</summary>
     public void Announce() => Interlocked.Exchange(ref _announced, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
@@ -46,7 +53,14 @@ internal sealed class CrawlBook(CrawlStore store)
         var hosts = (int)Math.Min(hostsMax, QueueLimits.LaneAnswerCountMax);
         if (await CountAsync(status, hosts).ConfigureAwait(false) is { } counted)
         {
-            return counted.State == CrawlState.Running && Stalls.TryGetValue(id, out var why) ? counted with { Reason = why } : counted;
+            return counted.State != CrawlState.Running ? counted
+                : Stalls.TryGetValue(id, out var why) ? counted with { Reason = why }
+                : Volatile.Read(ref _scarceAt) is not 0 and var at && TimeProvider.System.GetElapsedTime(at) < s_scarceFor
+                    ? counted with
+                    {
+                        Reason = "it waits for file descriptors; raise the limit of this node (ulimit -n)",
+                    }
+                : counted;
         }
 
         var (last, _) = await FindAsync(id, isLinear: false).ConfigureAwait(false);

@@ -26,7 +26,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
     private static readonly TimeSpan s_intervalMax = TimeSpan.FromSeconds(1);
     private readonly CancellationTokenSource _stop = new();
     private readonly Dictionary<ulong, CrawlWork> _works = [];
-    private readonly Network _network = NewNetwork(logger);
+    private readonly Network _network = NewNetwork(book, logger);
     private Task _loop = Task.CompletedTask;
 
     public void Start()
@@ -47,13 +47,15 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
         _stop.Dispose();
     }
 
-    private static Network NewNetwork(ILogger logger)
+    private static Network NewNetwork(CrawlBook book, ILogger logger)
     {
         var pace = new LogPace(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
         return Network.Within(new(Descriptors.Max / 8 * DescriptorEighthsMax, Tell));
 
         void Tell()
         {
+            Metrics.DescriptorWaits.Add(1);
+            book.NoteDescriptorWait();
             if (pace.TryTake(out _))
             {
                 Log.DescriptorsScarce(logger, Descriptors.Max);

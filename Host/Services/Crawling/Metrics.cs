@@ -14,6 +14,13 @@ internal static class Metrics
             "Visits of this node without a result. Their URLs are visited again."
         );
 
+    public static Counter<long> DescriptorWaits { get; } =
+        WetwareTelemetry.Meter.CreateCounter<long>(
+            "wetware.crawl.descriptor_waits",
+            "{wait}",
+            "Pauses of new connections because this node has few file descriptors left."
+        );
+
     public static Counter<long> PagesFetched { get; } =
         WetwareTelemetry.Meter.CreateCounter<long>("wetware.crawl.results", "{page}", "Results of this node's visits, by outcome.");
 

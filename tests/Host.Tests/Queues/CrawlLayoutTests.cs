@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Wetware.Host.Services.Crawling;
 using Wetware.Protocol.Crawls;
 
@@ -9,22 +10,13 @@ public sealed class CrawlLayoutTests
     [Fact]
     public void A_crawl_with_other_lanes_is_remembered_after_its_end()
     {
-        var (time, plain) = (new Later(), new CrawlRequest([]));
+        var (time, plain) = (new FakeTimeProvider(), new CrawlRequest([]));
         var layouts = new CrawlLayouts(time);
         layouts.Begin(1, plain);
         Assert.Equal((double.PositiveInfinity, 0), (layouts.SinceOther(plain), layouts.SinceOther(plain with { Partitions = 2 })));
         layouts.Begin(2, plain with { ByDomain = true });
         layouts.Stop(2);
-        time.Seconds = 31;
+        time.Advance(TimeSpan.FromSeconds(31));
         Assert.Equal(31_000, layouts.SinceOther(plain));
-    }
-
-    private sealed class Later : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
     }
 }

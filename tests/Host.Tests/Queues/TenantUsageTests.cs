@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Wetware.Core;
 using Wetware.Host.Services.Queues;
 
@@ -22,20 +23,12 @@ public sealed class TenantUsageTests
     [Fact]
     public async Task After_a_pause_a_client_sees_what_others_have_stored()
     {
-        var (time, stored) = (new Later(), 0L);
+        var (time, stored) = (new FakeTimeProvider(), 0L);
         var usage = new TenantUsage(_ => Task.FromResult((stored, 0L)), time);
         await usage.MeasureAsync();
-        (time.Seconds, stored) = (2, 1_000);
+        time.Advance(TimeSpan.FromSeconds(2));
+        stored = 1_000;
         var refusal = await Assert.ThrowsAsync<WetwareException>(() => usage.BeginAsync(bytes: 10, quota: 1_000, 0, usage.Now).AsTask());
         Assert.Equal(FailureReason.Exhausted, refusal.Reason);
-    }
-
-    private sealed class Later : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
     }
 }
