@@ -36,6 +36,10 @@ internal sealed class Backlog(BlockStore blocks)
     /// <summary>Bytes of the lists that are not in blocks yet.</summary>
     public long TailBytes { get; private set; }
 
+    /// <summary>About how many bytes of memory it takes, without the slots of its blocks. Each block is in an index of its list.</summary>
+    public long BytesHeld =>
+        Tails.Bytes + Keys.BytesHeld + ((long)Lists.Count * Limits.ListOverheadBytes) + ((long)Blocks.Count * 2 * sizeof(uint));
+
     /// <summary>A part of the digest.</summary>
     public ulong Hash =>
         StateHash.Mix(StateHash.Mix(History ^ Count, Bytes) ^ KeysAccepted, ((ulong)Keys.Count << 32) | Blocks.Next) + (ulong)TailBytes;

@@ -31,6 +31,10 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     /// <summary>The memory of the tags and of the newest keys.</summary>
     public CellStore Cells { get; } = new(Limits.KeyCellBytes);
 
+    /// <summary>About how many bytes of memory it takes.</summary>
+    public long BytesHeld =>
+        Cells.Bytes + ((long)BucketCount * (Limits.FilterBytes + Limits.ListOverheadBytes)) + (_recent.Length * (KeyBucket.KeyBytes + 1L));
+
     /// <summary>The sum of the hashes of the keys that were added, which does not depend on their order.</summary>
     public ulong HashSum { get; private set; }
 

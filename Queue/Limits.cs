@@ -86,6 +86,12 @@ internal static class Limits
     /// <summary>Keys of a bucket on average. Then one is split, so that a tag of 16 bits rarely matches by chance.</summary>
     internal const int BucketKeys = 1024;
 
+    /// <summary>Bytes of memory that a packed list or a bucket of keys takes beside its cells, with its place in a table.</summary>
+    internal const int ListOverheadBytes = 128;
+
+    /// <summary>Bytes of memory that a lane takes, with a usual label and its places in the tables.</summary>
+    internal const int LaneBytes = 448;
+
     /// <summary>Bytes of the filter of a bucket: 8 bits for a key on average, so that few new keys pass.</summary>
     internal const int FilterBytes = BucketKeys;
 

@@ -71,6 +71,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>The number of its dedupe keys when it was sealed.</summary>
     public int KeysSealed;
 
+    /// <summary><see cref="PackedBytes"/> when it was sealed.</summary>
+    public long PackedBytesSealed;
+
     public bool Dirty;
 
     /// <summary>Whether the queue was deleted, and is no longer part of the state.</summary>
@@ -78,6 +81,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     private ulong _hash;
 
     public bool IsServing => Phase == QueuePhase.Serving;
+
+    /// <summary>About how many bytes of memory its lanes and its backlog take.</summary>
+    public long PackedBytes => IsRemoved ? 0 : ((long)(Lanes?.All.Count ?? 0) * Limits.LaneBytes) + (Backlog?.BytesHeld ?? 0);
 
     // Every accepted message has an offset or is in the backlog.
     public ulong Accepted => NextOffset + Packed;

@@ -42,15 +42,20 @@ internal struct PackedList
         Span<byte> length = stackalloc byte[LengthBytes];
         BinaryPrimitives.WriteInt32LittleEndian(length, payload.Length);
         Tail.Add(length, cells);
-        Tail.Add(payload, cells);
         Added++;
-        if (Tail.Count >= Math.Min(Limits.BlockBytesMin + ((long)Blocks.Count * Limits.BlockBytesStep), blockBytesMax))
+        var bytes = Tail.Count + payload.Length;
+        if (bytes < Math.Min(Limits.BlockBytesMin + ((long)Blocks.Count * Limits.BlockBytesStep), blockBytesMax))
         {
-            var (rented, bytes) = (ByteArrays.Rent(Tail.Count), Tail.Count);
-            Tail.Take(rented.AsSpan(0, bytes), cells);
-            Blocks.Add(new(store.AddMessages(rented.AsSpan(0, bytes)), Added));
-            ByteArrays.Return(rented);
+            Tail.Add(payload, cells);
+            return;
         }
+
+        // The last payload takes no cells, because it can be much larger than a tail.
+        var block = ByteArrays.Rent(bytes);
+        payload.CopyTo(block.AsSpan(Tail.Count));
+        Tail.Take(block.AsSpan(0, Tail.Count), cells);
+        Blocks.Add(new(store.AddMessages(block.AsSpan(0, bytes)), Added));
+        ByteArrays.Return(block);
     }
 
     /// <summary>Removes the oldest payload, and returns a copy.</summary>

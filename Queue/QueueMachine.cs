@@ -60,6 +60,7 @@ public sealed class QueueMachine : IDisposable
         _state.Payloads.BytesHeld
         + _state.Cold.BytesHeld
         + _state.IndexBytes
+        + _state.PackedBytes
         + _state.Keys.BytesHeld
         + _sessions.BytesHeld
         + _state.Payloads.SpareBytes;

@@ -44,6 +44,9 @@ internal sealed partial class QueueState : IDisposable
         + ((long)Timers.Count * sizeof(int))
         + (_dedupeKeys * Limits.DedupeKeyBytes);
 
+    /// <summary>The sum of <see cref="LiveQueue.PackedBytes"/> after the last command.</summary>
+    public long PackedBytes { get; private set; }
+
     /// <summary>The keys with values.</summary>
     public KeyTable Keys { get; }
 
@@ -150,6 +153,7 @@ internal sealed partial class QueueState : IDisposable
         {
             var keys = queue.IsRemoved ? 0 : queue.Keys?.Count ?? 0;
             (_dedupeKeys, queue.KeysSealed) = (_dedupeKeys + keys - queue.KeysSealed, keys);
+            (PackedBytes, queue.PackedBytesSealed) = (PackedBytes + queue.PackedBytes - queue.PackedBytesSealed, queue.PackedBytes);
             _queueHash += queue.Seal();
             Changed.Add(new QueueId((uint)queue.Number));
         }

@@ -22,7 +22,7 @@ public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long 
             ? CachedShare(state, blocks.Index, blocks.Next)
             : CachedShare(state, queue.Index, queue.NextOffset);
         return new(
-            queue.Index.Measure(SamplesMax) + (keys * Limits.DedupeKeyBytes) + (long)(bytes * cached),
+            queue.Index.Measure(SamplesMax) + (keys * Limits.DedupeKeyBytes) + queue.PackedBytes + (long)(bytes * cached),
             bytes + (live * (PayloadRecord.HeaderBytes + SavedMessageFormat.BytesMin)) + (keys * QueueLimits.DedupeKeyBytes),
             LagOf(state, queue)
         );

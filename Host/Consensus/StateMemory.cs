@@ -15,8 +15,9 @@ internal static class StateMemory
     private static readonly long s_clientsBytesMax = Heap.Limit(long.MaxValue, share: 4);
     private static readonly long s_bytesMax = Heap.Limit(long.MaxValue, share: 3);
 
-    // Each group has a least share of the caches, and its own limit for replies. With many groups, these add up.
+    // Each group has a least share of the caches, and its own limit for replies. With many groups, these add up. So do frontiers.
     private static readonly long s_heldBytesMax = Heap.Limit(long.MaxValue, share: 5) * 3;
+    private static readonly long s_fullHeldBytes = Heap.Limit(long.MaxValue, share: 3) * 2;
     private static readonly long s_replyBytesMax = Math.Max(Heap.Limit(long.MaxValue, share: 8), QueueLimits.SessionBytesTotalMax);
     private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(1);
     private static readonly ChangeSignal s_short = new();
@@ -33,7 +34,7 @@ internal static class StateMemory
     public static bool IsShort => Alarms != MemoryAlarms.None;
 
     /// <summary>Whether the cluster itself can add no data either.</summary>
-    public static bool IsFull => Volatile.Read(ref s_bytes) > s_bytesMax;
+    public static bool IsFull => Volatile.Read(ref s_bytes) > s_bytesMax || Volatile.Read(ref s_heldBytes) > s_fullHeldBytes;
 
     /// <summary>Why data is refused, and what to do.</summary>
     public static string Refusal =>
@@ -41,7 +42,7 @@ internal static class StateMemory
             ? $"the node takes no more leases: their replies need more than {s_replyBytesMax >> 20} MiB; "
                 + "stop some consumers, or give all nodes more memory"
         : Volatile.Read(ref s_heldBytes) > s_heldBytesMax
-            ? $"the node takes no more data: its groups and their caches hold {s_heldBytesMax >> 20} MiB; "
+            ? $"the node takes no more data: its groups, caches and crawls hold {s_heldBytesMax >> 20} MiB; "
                 + "delete some data, or give all nodes more memory"
         : $"the node takes no more data: keys and the index of messages need a quarter of its memory ({s_clientsBytesMax >> 20} MiB); "
             + "delete some, or give all nodes more memory";

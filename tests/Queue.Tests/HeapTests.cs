@@ -60,6 +60,29 @@ public sealed class HeapTests
         Assert.Equal(digest, _replica.Machine.Digest);
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(100_000)]
+    public void A_frontier_counts_for_the_memory_alarm_with_what_it_takes(int hosts)
+    {
+        var queue = _replica.Queue("q", new(Dedupe: true) { Lanes = new(0, 0), IsPacked = true });
+        var (heap, held) = (GC.GetTotalMemory(true), _replica.Machine.BytesHeld);
+        foreach (var numbers in Enumerable.Range(0, 4 * Batch * Batches).Chunk(Batch))
+        {
+            var links = numbers.Select(i =>
+                QueueOperation.Enqueue(queue, BitConverter.GetBytes(i), new byte[8]) with
+                {
+                    Group = (ulong)(i % hosts) + 1,
+                }
+            );
+            Assert.Equal(QueueStatus.Ok, _replica.Do(QueueCommand.Transact([.. links])).Status);
+        }
+
+        (heap, held) = (GC.GetTotalMemory(true) - heap, _replica.Machine.BytesHeld - held);
+        TestContext.Current.TestOutputHelper!.WriteLine($"{heap} bytes, counted {held}");
+        Assert.InRange(held, heap * 0.8, heap * 1.25);
+    }
+
     [Fact]
     public void Dedupe_keys_count_for_the_memory_alarm_until_they_are_forgotten_or_deleted()
     {
