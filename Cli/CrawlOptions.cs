@@ -208,7 +208,7 @@ internal sealed class CrawlOptions
         {
             if (!CanonicalUrl.TryParse(token.Value, out _))
             {
-                result.AddError($"'{token.Value}' is not an http or https URL.");
+                result.AddError($"'{token.Value}' is not an http or https URL{UrlList.Hint(token.Value)}.");
             }
         }
     }

@@ -40,9 +40,13 @@ internal static class UrlList
                 yield return CanonicalUrl.TryParse(text, out var url)
                     ? new CrawlSeed(url.Text)
                     : throw new WetwareOptionsException(
-                        $"line {number} of {(path == "-" ? "the input" : path)} is not an http or https URL"
+                        $"line {number} of {(path == "-" ? "the input" : path)} is not an http or https URL{Hint(text)}"
                     );
             }
         }
     }
+
+    /// <summary>Names the limit if a text can have been refused for its length. An escaped character takes up to nine.</summary>
+    public static string Hint(string text) =>
+        9L * text.Length > Crawler.Limits.UrlCharactersMax ? $" of at most {Crawler.Limits.UrlCharactersMax} characters" : "";
 }

@@ -17,9 +17,10 @@ internal sealed class CrawlStep(CrawlPlan plan)
     /// <summary>The URL has a response, or its request has failed.</summary>
     /// <param name="turn">The URL.</param>
     /// <param name="visit">The response.</param>
+    /// <param name="page">What the response says.</param>
     /// <param name="rules">The robots.txt of its host.</param>
     /// <param name="sitemaps">The sitemaps in that file, if the crawl reads them.</param>
-    public CrawlDecision Decide(Turn turn, Visit visit, RobotsRules rules, IReadOnlySet<string>? sitemaps = null)
+    public CrawlDecision Decide(Turn turn, Visit visit, PageLinks page, RobotsRules rules, IReadOnlySet<string>? sitemaps = null)
     {
         var pace = PaceAfter(turn, visit, rules);
         if (plan.Retry.ShouldRetry(visit, turn.Lease.Attempts, turn.Task.Url, out var delay))
@@ -27,7 +28,6 @@ internal sealed class CrawlStep(CrawlPlan plan)
             return Retry(turn, pace, delay, Rest(visit));
         }
 
-        var page = PageReader.Read(turn.Task.Url, visit, plan.Request.Fetch);
         var twin = visit.IsPage ? _similar?.FindOrAdd(visit.FinalUrl, visit.Body.Span) : null;
         var refusal =
             twin is not null ? $"trap: nearly the same as {twin}"

@@ -77,6 +77,9 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
         }
     }
 
+    /// <summary>Takes the turn for a large body if it is free.</summary>
+    public bool TryHoldLarge() => _isDecoding = _isDecoding || s_decoder.Wait(0, CancellationToken.None);
+
     public void Dispose()
     {
         _buffers.ForEach(PageBuffers.Return);

@@ -75,19 +75,18 @@ internal sealed class CookieJar
     private Cookie? Parse(string header, CanonicalUrl url)
     {
         var pair = header.Split(';')[0];
-        if (string.IsNullOrWhiteSpace(pair) || pair.Length > Limits.CookieCharactersMax || pair.AsSpan().ContainsAnyInRange('\0', '\u001F'))
+        if (string.IsNullOrWhiteSpace(pair) || pair.Length > Limits.CookieCharactersMax || pair.Any(static c => c is < ' ' and not '\t'))
         {
             return null;
         }
 
         var attributes = header.AsSpan(pair.Length);
-        var date = HeaderText.Parameter(attributes, "Expires")?.Split(',')[^1].Replace('-', ' ');
-        var expires =
-            int.TryParse(HeaderText.Parameter(attributes, "Max-Age"), CultureInfo.InvariantCulture, out var age) ? _now.AddSeconds(age)
-            : DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) ? at
-            : DateTimeOffset.MaxValue;
+        var seconds = HeaderText.Parameter(attributes, "Max-Age");
+        var expires = Int128.TryParse(seconds, CultureInfo.InvariantCulture, out var age)
+            ? _now.AddSeconds(int.CreateSaturating(age))
+            : CookieDate.Parse(HeaderText.Parameter(attributes, "Expires") ?? "") ?? DateTimeOffset.MaxValue;
         return new Cookie(
-            string.Join('=', pair.Split('=', 2).Select(part => part.Trim(' '))),
+            string.Join('=', pair.Split('=', 2).Select(part => part.Trim(' ', '\t'))),
             HeaderText.Parameter(attributes, "Path") is ['/', ..] path
                 ? path
                 : url.Path[..Math.Max(url.Path.LastIndexOf('/'), 1)].ToString(),

@@ -54,6 +54,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
     public async ValueTask<FetchResponse> FetchAsync(FetchRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
+        using var counted = await _sockets.EnterAsync(cancellationToken).ConfigureAwait(false);
         using var watch = request.IsWatched ? FetchWatch.Begin(request.Url) : default;
         using var deadline = new FetchDeadline(_settings.Timeout, _time, cancellationToken);
         request.Permit?.Deadline = deadline;

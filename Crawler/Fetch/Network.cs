@@ -45,7 +45,7 @@ internal sealed record Network(
 
     private static async Task<Stream> OpenAsync(SocketLimit sockets, IPEndPoint server, CancellationToken cancellationToken)
     {
-        var socket = await sockets.OpenAsync(server.AddressFamily, cancellationToken).ConfigureAwait(false);
+        var socket = sockets.Open(server.AddressFamily);
         try
         {
             await socket.ConnectAsync(server, cancellationToken).ConfigureAwait(false);

@@ -123,7 +123,28 @@ internal sealed class Visitor
             visit = visit with { Extract = await _processor.ProcessAsync(task, visit, cancellationToken).ConfigureAwait(false) };
         }
 
-        return Step.Decide(turn, visit, site.Rules, site.Sitemaps);
+        var page = TryRead(task, visit, permit);
+        if (page is null)
+        {
+            await permit.HoldAsync(isLarge: true).ConfigureAwait(false);
+            page = PageReader.Read(task.Url, visit, _plan.Request.Fetch);
+        }
+
+        return Step.Decide(turn, visit, page, site.Rules, site.Sitemaps);
+    }
+
+    /// <summary>
+    /// Links that need several commands take as much memory as a large body. If another visit has the turn for that, this returns null,
+    /// so that they are not held during the wait.
+    /// </summary>
+    private PageLinks? TryRead(UrlTask task, Visit visit, BodyPermit permit)
+    {
+        var page = PageReader.Read(task.Url, visit, _plan.Request.Fetch);
+        var links = page.Links.Concat((visit.Extract.Links ?? []).Select(static link => link.Url));
+        var isSmall =
+            page.Links.Count + (visit.Extract.Links?.Count ?? 0) <= CrawlLimits.CommandLinksMax
+            && links.Sum(link => (2L * link.Text.Length) + task.Url.Text.Length) <= CrawlLimits.CommandLinkBytesMax;
+        return isSmall || permit.TryHoldLarge() ? page : null;
     }
 
     /// <summary>Returns the last response, and the rest of the task if a redirect needs another turn.</summary>

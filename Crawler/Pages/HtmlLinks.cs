@@ -1,18 +1,20 @@
 using System.Buffers;
+using System.Text.RegularExpressions;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Pages;
 
 /// <summary>Reads the links, title, language and robots directives of HTML and XHTML.</summary>
-internal static class HtmlLinks
+internal static partial class HtmlLinks
 {
     private static readonly SearchValues<string> s_base = SearchValues.Create(["<base"], StringComparison.OrdinalIgnoreCase);
 
     public static void Read(ReadOnlySpan<char> html, Markup markup, PageDraft page)
     {
-        ReadBase(html, markup, page);
+        var prefix = markup == Markup.Xml ? PrefixOf(html) : "";
+        ReadBase(new(prefix.Length > 0 || html.ContainsAny(s_base) ? html : [], markup) { Prefix = prefix }, page);
         var forms = page.Follows(LinkKinds.Forms) ? new FormLinks(page) : null;
-        var scanner = new HtmlScanner(html, markup);
+        var scanner = new HtmlScanner(html, markup) { Prefix = prefix };
         Span<char> buffer = stackalloc char[8];
         while (scanner.MoveNext())
         {
@@ -28,10 +30,19 @@ internal static class HtmlLinks
         forms?.Submit();
     }
 
-    /// <summary>The first base element also applies to the links before it.</summary>
-    private static void ReadBase(ReadOnlySpan<char> html, Markup markup, PageDraft page)
+    /// <summary>The first prefix that XML declares for XHTML; empty if there is none.</summary>
+    private static string PrefixOf(ReadOnlySpan<char> xml)
     {
-        var scanner = new HtmlScanner(html.ContainsAny(s_base) ? html : [], markup);
+        var found = Declaration().EnumerateMatches(xml);
+        return found.MoveNext() ? $"{HtmlText.Before(xml[(found.Current.Index + "xmlns:".Length)..], HtmlText.White + "=")}:" : "";
+    }
+
+    [GeneratedRegex("""xmlns:[\w.-]{1,64}\s{0,8}=\s{0,8}["']http://www\.w3\.org/1999/xhtml["']""", RegexOptions.None, Timeout.Infinite)]
+    private static partial Regex Declaration();
+
+    /// <summary>The first base element also applies to the links before it.</summary>
+    private static void ReadBase(HtmlScanner scanner, PageDraft page)
+    {
         while (scanner.MoveNext())
         {
             if (scanner.Tag.Is("base") && !scanner.IsForeign && scanner.Tag["href"] is { } reference)

@@ -17,6 +17,9 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
     private ReadOnlySpan<char> _rawText;
     private Nesting _nesting;
 
+    /// <summary>Is left out of the names of tags. It ends with a colon.</summary>
+    public ReadOnlySpan<char> Prefix { get; init; }
+
     /// <summary>The last start tag that was found.</summary>
     public HtmlTag Tag { get; private set; }
 
@@ -85,6 +88,11 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
 
     private HtmlTag ReadTag(int nameStart)
     {
+        if (!Prefix.IsEmpty && _rest[nameStart..].StartsWith(Prefix) && _rest[(nameStart + Prefix.Length)..] is [>= 'a' and <= 'z', ..])
+        {
+            nameStart += Prefix.Length;
+        }
+
         var tag = new HtmlTag(_rest[nameStart..]);
         _rest = tag.Length == 0 ? [] : _rest[(nameStart + tag.Length)..];
         return tag;

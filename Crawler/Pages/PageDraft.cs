@@ -55,9 +55,11 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
             return;
         }
 
-        // Every reference is charged, so that short references to a long base cannot multiply the page's cost.
+        // Every reference is charged, so that short references to a long base cannot multiply the page's cost. Nor can a long
+        // URL of the page, which is stored with each link.
         var link = _room > 0 ? CanonicalUrl.Of(Resolve(reference)) : null;
-        _room = Math.Max(_room - (link?.Text.Length ?? (Base.Path.Length + (Base.Query?.Length ?? 0))), 0);
+        var cost = link?.Text.Length ?? (Base.Path.Length + (Base.Query?.Length ?? 0));
+        _room = Math.Max(_room - Math.Max(cost, url.Text.Length), 0);
         if (_room == 0 || (link is not null && _links.Count == settings.LinksMax && !_known.Contains(link)))
         {
             _cut++;
@@ -109,7 +111,10 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
             var namesCrawler =
                 parts is [not ("unavailable_after" or ['m', 'a', 'x', '-', ..]) and var name, _, ..] && HeaderText.IsToken(name);
             isForUs = namesCrawler ? parts[0] == "*" || IsOurName(parts[0]) : isForUs;
-            foreach (var word in isForUs ? HtmlText.Words(parts[namesCrawler ? 1 : 0]) : [])
+
+            // The first word after a further colon is a value, as in "max-image-preview: none".
+            var words = parts.Skip(namesCrawler ? 1 : 0).SelectMany(static (part, i) => HtmlText.Words(part).Skip(i == 0 ? 0 : 1));
+            foreach (var word in isForUs ? words : [])
             {
                 _noIndex |= word is "noindex" or "none";
                 _noFollow |= word is "nofollow" or "none";

@@ -33,6 +33,7 @@ public class PageReaderTests
     [InlineData("Content-Type: */*", "<a href=a>", "a")]
     [InlineData("X-Content-Type-Options: nosniff", "<a href=a>", "")]
     [InlineData("Content-Type: text/plain\nContent-Type: TEXT/HTML", "x<a href=a>", "a")]
+    [InlineData("Content-Type: text/xml", "<r xmlns:h='http://www.w3.org/1999/xhtml'><h:a href='a'/><x:a href='no'/></r>", "a")]
     [InlineData("Content-Type: application/xhtml+xml", "<html><script src='x'/><![CDATA[><a href='no'/>]]><a href='a'/>", "a")]
     [InlineData("Link: <a,b>; title=\"x, <no>; rel=next\"; rel=\"next\", <no>; rel=preconnect\nRefresh: 1;c", "<p><base href=/>", "c a,b")]
     [InlineData("", "<?xml?><urlset><url><loc> a?b&amp;c&d </loc><image:loc>no</image:loc><x:link rel='alternate' href='e'/>", "a?b&c&d e")]
@@ -50,6 +51,7 @@ public class PageReaderTests
     [InlineData("otherbot: noindex, nofollow", false, false, false)]
     [InlineData("otherbot: nofollow\nX-Robots-Tag: NoIndex", true, false, false)]
     [InlineData("otherbot: none, WetWare: noarchive, noindex", true, false, true)]
+    [InlineData("max-snippet:-1 nofollow max-image-preview:none", false, true, false)]
     [InlineData("max-image-preview: none, unavailable_after: Fri, 25 Jun 2100 15:00:00 GMT, noarchive", false, false, true)]
     public void A_robots_header_applies_to_the_crawler_that_it_names(string header, bool noIndex, bool noFollow, bool noArchive)
     {
@@ -82,6 +84,14 @@ public class PageReaderTests
         );
         Assert.InRange(page.Links.Sum(link => link.Text.Length), 1, Limits.LinkCharactersPerPageMax);
         Assert.Equal(20_000, page.Links.Count + page.LinksCut);
+    }
+
+    [Fact]
+    public void A_long_referrer_does_not_multiply_the_memory_of_links()
+    {
+        var page = new Pages.PageDraft(Samples.Url($"http://site.example/{new string('x', 4000)}"), FetchSettings.Default);
+        Array.ForEach([.. Enumerable.Range(0, 20_000)], n => page.Add(LinkKinds.Pages, $"/{n}"));
+        Assert.InRange(page.Finish().Links.Count * 4000, 1, Limits.LinkCharactersPerPageMax);
     }
 
     [Theory]

@@ -33,18 +33,47 @@ public class WaitingTests
     }
 
     [Fact]
-    public async Task Workers_do_not_multiply_the_room_of_the_process()
+    public void Workers_do_not_multiply_the_room_of_the_process()
     {
         using var room = new VisitRoom(new(Parallelism: 256, SocketsMax: 100), TimeProvider.System);
         Assert.InRange(room.Free, CrawlLimits.WorkerBodiesMax, 100);
+    }
 
-        var waits = new TaskCompletionSource();
-        using var stop = new CancellationTokenSource();
+    [Fact]
+    public async Task A_request_that_waits_for_a_descriptor_does_not_time_out_and_some_never_wait()
+    {
+        var (time, waits, others) = (new FakeTimeProvider(), new TaskCompletionSource(), new List<SocketLimit.Request>());
         var sockets = new SocketLimit(descriptorsMax: 0, () => waits.TrySetResult());
-        var opening = sockets.OpenAsync(System.Net.Sockets.AddressFamily.InterNetwork, stop.Token);
-        Assert.True(waits.Task.IsCompleted && sockets.IsTight);
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => opening);
+        using var server = new RawServer(_ => RawServer.Response("A: b"));
+        using var fetcher = new HttpFetcher(Patient, time, Network.Within(sockets));
+        Assert.Equal(200, (await fetcher.FetchAsync(new(server.Url()), Limit)).Status);
+        while (others.Count < SocketLimit.RequestsMin)
+        {
+            others.Add(await sockets.EnterAsync(Limit));
+        }
+
+        Assert.True(sockets.IsTight && !waits.Task.IsCompleted);
+        var fetch = fetcher.FetchAsync(new(server.Url()), Limit);
+        Assert.True(waits.Task.IsCompleted);
+        time.Advance(2 * Patient.Settings.Timeout);
+        others[0].Dispose();
+        Assert.Equal(200, (await fetch).Status);
+    }
+
+    [Fact]
+    public async Task A_page_with_many_links_takes_turns_with_large_bodies()
+    {
+        const int Links = CrawlLimits.CommandLinksMax + 1;
+        using var queue = new LocalQueue(static () => 1000);
+        var html = string.Concat(Enumerable.Range(0, Links).Select(static i => $"<a href={i}>"));
+        using var server = new RawServer(_ => RawServer.Response("Content-Type: text/html", html));
+        using var fetcher = new HttpFetcher(Patient);
+        var plan = queue.Plan(new([]) { IgnoreRobots = true }, server.Url());
+        using BodyPermit permit = new(Limit),
+            other = new(Limit);
+        var turn = plan.TurnOf(default, new(server.Url(), 0, ""));
+        var decision = await new Visitor(plan, queue, fetcher, Patient).VisitAsync(turn, 1000, permit, Limit);
+        Assert.Equal(((uint)Links, false), (decision.Item!.Links, other.TryHoldLarge()));
     }
 
     [Fact]

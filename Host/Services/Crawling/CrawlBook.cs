@@ -17,7 +17,7 @@ internal sealed class CrawlBook(CrawlStore store)
     /// </summary>
     private static readonly RetryPolicy s_retry = RetryPolicy.Default with { AttemptsMax = RetryPolicy.Default.AttemptsMax + 2 };
 
-    /// <summary>How long the status tells of a wait for descriptors: longer than the pauses of a connection that waits.</summary>
+    /// <summary>How long the status tells of a wait for descriptors: longer than the pauses of a request that waits.</summary>
     private static readonly TimeSpan s_scarceFor = TimeSpan.FromSeconds(2);
 
     private TaskCompletionSource _announced = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -33,7 +33,7 @@ internal sealed class CrawlBook(CrawlStore store)
 
     public CrawlLayouts Layouts { get; } = new(TimeProvider.System);
 
-    /// <summary>Says that a new connection waits for a file descriptor.</summary>
+    /// <summary>Says that a new request waits for a file descriptor.</summary>
     public void NoteDescriptorWait() => Volatile.Write(ref _scarceAt, TimeProvider.System.GetTimestamp());
 
     /// <summary>Says that this node has begun, paused or resumed a crawl, so that its workers need not wait for the next check.</summary>

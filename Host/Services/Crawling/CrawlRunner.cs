@@ -16,7 +16,7 @@ namespace Wetware.Host.Services.Crawling;
 /// <param name="logger">The logger for the start and end of crawls.</param>
 internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader roms, ILogger logger) : IAsyncDisposable
 {
-    /// <summary>The eighths of the descriptors at which connections of crawls wait. The rest is for peers, clients and files.</summary>
+    /// <summary>The eighths of the descriptors at which requests of crawls wait. The rest is for peers, clients and files.</summary>
     private const int DescriptorEighthsMax = 5;
 
     /// <summary>The shortest interval between two checks, unless this node has changed the state of a crawl.</summary>

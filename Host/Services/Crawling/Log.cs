@@ -17,10 +17,6 @@ internal static partial class Log
     [LoggerMessage(33, LogLevel.Debug, "the queue is unavailable: {Reason}")]
     public static partial void QueueUnavailable(ILogger logger, string reason);
 
-    [LoggerMessage(
-        34,
-        LogLevel.Warning,
-        "crawls wait for file descriptors, and their requests can time out; raise the limit of {Max} (ulimit -n)"
-    )]
+    [LoggerMessage(34, LogLevel.Warning, "crawls wait for file descriptors; raise the limit of {Max} (ulimit -n)")]
     public static partial void DescriptorsScarce(ILogger logger, int max);
 }

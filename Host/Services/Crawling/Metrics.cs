@@ -18,7 +18,7 @@ internal static class Metrics
         WetwareTelemetry.Meter.CreateCounter<long>(
             "wetware.crawl.descriptor_waits",
             "{wait}",
-            "Pauses of new connections because this node has few file descriptors left."
+            "Pauses of new requests because this node has few file descriptors left."
         );
 
     public static Counter<long> PagesFetched { get; } =
