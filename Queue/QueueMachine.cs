@@ -71,6 +71,9 @@ public sealed class QueueMachine : IDisposable
     /// <summary>About how many bytes of memory keys, dedupe keys and the index of messages need, beside what is on disk.</summary>
     public long BytesNeeded => _state.Keys.BytesNeeded + _state.IndexBytes;
 
+    /// <summary>About how many bytes of memory lanes and packed queues need, beside <see cref="BytesNeeded"/>.</summary>
+    public long PackedBytes => _state.PackedBytes;
+
     /// <summary>The queues that the last command changed. Valid until the next command.</summary>
     public IReadOnlyList<QueueId> Changed => _state.Changed;
 

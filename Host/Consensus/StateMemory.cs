@@ -15,40 +15,49 @@ internal static class StateMemory
     private static readonly long s_clientsBytesMax = Heap.Limit(long.MaxValue, share: 4);
     private static readonly long s_bytesMax = Heap.Limit(long.MaxValue, share: 3);
 
-    // Each group has a least share of the caches, and its own limit for replies. With many groups, these add up. So do frontiers.
+    // Frontiers can take a second third, less 128 MiB for the log and the commands of a busy crawl (decision 0516).
+    private static readonly long s_crawlBytesMax = Math.Max(s_bytesMax, (2 * s_bytesMax) - (128 << 20));
+
+    // Each group has a least share of the caches, and its own limit for replies. With many groups, these add up.
     private static readonly long s_heldBytesMax = Heap.Limit(long.MaxValue, share: 5) * 3;
-    private static readonly long s_fullHeldBytes = Heap.Limit(long.MaxValue, share: 3) * 2;
     private static readonly long s_replyBytesMax = Math.Max(Heap.Limit(long.MaxValue, share: 8), QueueLimits.SessionBytesTotalMax);
     private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(1);
     private static readonly ChangeSignal s_short = new();
     private static long s_bytes;
+    private static long s_packedBytes;
     private static long s_heldBytes;
     private static long s_replyBytes;
 
     /// <summary>What clients cannot add.</summary>
     public static MemoryAlarms Alarms =>
-        (Volatile.Read(ref s_bytes) > s_clientsBytesMax || Volatile.Read(ref s_heldBytes) > s_heldBytesMax ? MemoryAlarms.Data : 0)
+        (Volatile.Read(ref s_bytes) > s_clientsBytesMax || HoldsTooMuch ? MemoryAlarms.Data : 0)
         | (Volatile.Read(ref s_replyBytes) > s_replyBytesMax ? MemoryAlarms.Replies : 0);
 
     /// <summary>Whether there is an alarm.</summary>
     public static bool IsShort => Alarms != MemoryAlarms.None;
 
     /// <summary>Whether the cluster itself can add no data either.</summary>
-    public static bool IsFull => Volatile.Read(ref s_bytes) > s_bytesMax || Volatile.Read(ref s_heldBytes) > s_fullHeldBytes;
+    public static bool IsFull => Volatile.Read(ref s_bytes) > s_bytesMax || BytesWithCrawls > s_crawlBytesMax;
 
     /// <summary>Why data is refused, and what to do.</summary>
     public static string Refusal =>
         Alarms == MemoryAlarms.Replies
             ? $"the node takes no more leases: their replies need more than {s_replyBytesMax >> 20} MiB; "
                 + "stop some consumers, or give all nodes more memory"
-        : Volatile.Read(ref s_heldBytes) > s_heldBytesMax
-            ? $"the node takes no more data: its groups, caches and crawls hold {s_heldBytesMax >> 20} MiB; "
+        : HoldsTooMuch
+            ? $"the node takes no more data: its groups, caches and crawls hold {Volatile.Read(ref s_heldBytes) >> 20} MiB; "
                 + "delete some data, or give all nodes more memory"
         : $"the node takes no more data: keys and the index of messages need a quarter of its memory ({s_clientsBytesMax >> 20} MiB); "
             + "delete some, or give all nodes more memory";
 
     /// <summary>The refusal while it applies; otherwise empty.</summary>
     public static string Trouble => IsShort ? Refusal : "";
+
+    private static long BytesWithCrawls => Volatile.Read(ref s_bytes) + Volatile.Read(ref s_packedBytes);
+
+    private static bool HoldsTooMuch =>
+        Volatile.Read(ref s_heldBytes) > s_heldBytesMax
+        || (Volatile.Read(ref s_packedBytes) > 0 && BytesWithCrawls > s_crawlBytesMax / 8 * 7);
 
     /// <summary>Refuses a client's command.</summary>
     /// <param name="alarms">The alarms of all members that concern it.</param>
@@ -66,6 +75,7 @@ internal static class StateMemory
     public static void Change(MemoryUse before, MemoryUse now)
     {
         Invariant.Check(Interlocked.Add(ref s_bytes, now.Needed - before.Needed) >= 0);
+        Invariant.Check(Interlocked.Add(ref s_packedBytes, now.Packed - before.Packed) >= 0);
         Invariant.Check(Interlocked.Add(ref s_heldBytes, now.Held - before.Held) >= 0);
         Invariant.Check(Interlocked.Add(ref s_replyBytes, now.Replies - before.Replies) >= 0);
         if (IsShort)

@@ -38,7 +38,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public long BytesHeld => _machine.BytesHeld;
 
-    private MemoryUse Use => new(_machine.BytesNeeded, _machine.BytesHeld, _machine.ReplyBytes);
+    private MemoryUse Use => new(_machine.BytesNeeded, _machine.PackedBytes, _machine.BytesHeld, _machine.ReplyBytes);
 
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
