@@ -73,21 +73,25 @@ internal struct CellList
         _start = Count == 0 ? 0 : unused;
     }
 
-    internal ref struct Pieces(CellStore cells, int cell, int start, int left)
+    internal ref struct Pieces(CellStore cells, int cell, int start, int count)
     {
+        private int _cell = cell;
+        private int _start = start;
+        private int _left = count;
+
         public ReadOnlySpan<byte> Current { readonly get; private set; }
 
         public readonly Pieces GetEnumerator() => this;
 
         public bool MoveNext()
         {
-            if (left == 0)
+            if (_left == 0)
             {
                 return false;
             }
 
-            Current = cells[cell].Slice(start, Math.Min(left, cells.CellBytes - start));
-            (cell, start, left) = (cells.Next(cell), 0, left - Current.Length);
+            Current = cells[_cell].Slice(_start, Math.Min(_left, cells.CellBytes - _start));
+            (_cell, _start, _left) = (cells.Next(_cell), 0, _left - Current.Length);
             return true;
         }
     }
