@@ -6,7 +6,7 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// An exact set of keys on disk, by linear hashing (Litwin, 1980): one bucket after another is split, so their average size stays the same.
-/// At any size, a known key takes about one read, and one of a thousand new keys takes one. Each key is stored as the first 128 bits of
+/// At any size, a known key takes about one read, and few new keys take one. Each key is stored as the first 128 bits of
 /// its SHA-256, for which no collision can be constructed. Invariant: equal sets have the same keys in each bucket.
 /// </summary>
 /// <param name="store">Stores the keys.</param>

@@ -11,12 +11,18 @@ namespace Wetware.Host.Consensus;
 /// </summary>
 internal static class StateMemory
 {
+    /// <summary>Bytes that frontiers leave for the log and the commands of a busy crawl.</summary>
+    private const long CrawlReserveBytes = 128 << 20;
+
+    /// <summary>The eighths of the limit for frontiers at which clients are refused, so that they are the first.</summary>
+    private const int ClientsEighthsMax = 7;
+
     // A state is in memory twice while a snapshot replaces it. Clients are refused first, so that keys can still be revoked.
     private static readonly long s_clientsBytesMax = Heap.Limit(long.MaxValue, share: 4);
     private static readonly long s_bytesMax = Heap.Limit(long.MaxValue, share: 3);
 
-    // Frontiers can take a second third, less 128 MiB for the log and the commands of a busy crawl (decision 0516).
-    private static readonly long s_crawlBytesMax = Math.Max(s_bytesMax, (2 * s_bytesMax) - (128 << 20));
+    // Frontiers can take a second third, less the reserve (decision 0516).
+    private static readonly long s_crawlBytesMax = Math.Max(s_bytesMax, (2 * s_bytesMax) - CrawlReserveBytes);
 
     // Each group has a least share of the caches, and its own limit for replies. With many groups, these add up.
     private static readonly long s_heldBytesMax = Heap.Limit(long.MaxValue, share: 5) * 3;
@@ -57,7 +63,7 @@ internal static class StateMemory
 
     private static bool HoldsTooMuch =>
         Volatile.Read(ref s_heldBytes) > s_heldBytesMax
-        || (Volatile.Read(ref s_packedBytes) > 0 && BytesWithCrawls > s_crawlBytesMax / 8 * 7);
+        || (Volatile.Read(ref s_packedBytes) > 0 && BytesWithCrawls > s_crawlBytesMax / 8 * ClientsEighthsMax);
 
     /// <summary>Refuses a client's command.</summary>
     /// <param name="alarms">The alarms of all members that concern it.</param>
