@@ -207,7 +207,7 @@ internal static class Catalogue
         // The host.
         new(
             "ack-before-sync",
-            "Host/Consensus/RaftGroup.cs",
+            "Node/Host/Consensus/RaftGroup.cs",
             "            Apply(ready);\n            if (ready.NeedsAppend)",
             "            Apply(ready);\n            foreach (ref readonly var early in ready.AfterAppend)\n            {\n"
                 + "                if (early.To != _node.Id)\n                {\n                    _links.Send(Id, early);\n"
@@ -215,65 +215,65 @@ internal static class Catalogue
         ),
         new(
             "damaged-node-votes",
-            "Host/Consensus/ConsensusStore.cs",
+            "Node/Host/Consensus/ConsensusStore.cs",
             "LostUpTo = stored.HasUnknown ? stored.StoredLast : LogIndex.Zero,",
             "LostUpTo = LogIndex.Zero,"
         ),
         new(
             "unknown-vote-ignored",
-            "Host/Consensus/ConsensusStore.cs",
+            "Node/Host/Consensus/ConsensusStore.cs",
             "if (group.IsHardStateUnknown || group.IsTailUncertain)",
             "if (folder.Length == 0)"
         ),
         new(
             "snapshot-before-commit-index",
-            "Host/Consensus/ConsensusStore.cs",
+            "Node/Host/Consensus/ConsensusStore.cs",
             "&& latest.Index > group.HardState.Commit &&",
             "&& latest.Index == LogIndex.Zero &&"
         ),
         new(
             "commit-index-before-entries",
-            "Host/Consensus/LogWriter.cs",
+            "Node/Host/Consensus/LogWriter.cs",
             "Commit = state.Commit > group.StoredLast ? before.Commit : state.Commit,",
             "Commit = state.Commit,",
             World.Rot
         ),
         new(
             "timeout-called-dropped",
-            "Host/Consensus/PendingProposals.cs",
+            "Node/Host/Consensus/PendingProposals.cs",
             "proposal.Complete(Outcome.Unknown(\"it was not committed in time\"));",
             "proposal.Complete(Outcome.Dropped(\"it was not committed in time\"));"
         ),
         new(
             "snapshot-of-wrong-index",
-            "Host/Consensus/GroupSnapshots.cs",
+            "Node/Host/Consensus/GroupSnapshots.cs",
             "new SnapshotMetadata(applied, term, node.ConfState)",
             "new SnapshotMetadata(applied.Previous, term, node.ConfState)"
         ),
-        new("compacts-past-snapshot", "Host/Consensus/LogWriter.cs", "log.Compact(keepFrom.Previous);", "log.Compact(log.LastIndex);"),
-        new("installed-snapshot-not-loaded", "Host/Consensus/GroupSnapshots.cs", "place();\n                Log", "Log"),
+        new("compacts-past-snapshot", "Node/Host/Consensus/LogWriter.cs", "log.Compact(keepFrom.Previous);", "log.Compact(log.LastIndex);"),
+        new("installed-snapshot-not-loaded", "Node/Host/Consensus/GroupSnapshots.cs", "place();\n                Log", "Log"),
         new(
             "reads-before-applied",
-            "Host/Consensus/PendingReads.cs",
+            "Node/Host/Consensus/PendingReads.cs",
             "if (read.Index != LogIndex.Zero && read.Index <= applied)",
             "if (read.Index != LogIndex.Zero)"
         ),
         new(
             "read-numbers-start-over",
-            "Host/Consensus/PendingReads.cs",
+            "Node/Host/Consensus/PendingReads.cs",
             "private ulong _number = from;",
             "private ulong _number = Math.Min(from, 0);",
             World.Restarts
         ),
         new(
             "outcome-by-index-alone",
-            "Host/Consensus/PendingProposals.cs",
+            "Node/Host/Consensus/PendingProposals.cs",
             "if (first.Index == index && first.Header == header)",
             "if (first.Index == index)"
         ),
         new(
             "promoted-without-entries",
-            "Host/Consensus/MemberPlan.cs",
+            "Node/Host/Consensus/MemberPlan.cs",
             "&& progress.RecentActive\n        && progress.Match > LogIndex.Zero\n"
                 + "        && progress.Match + Limits.CaughtUpEntries >= node.LastIndex;",
             ";",
@@ -281,13 +281,13 @@ internal static class Catalogue
         ),
         new(
             "snapshot-one-entry-ahead",
-            "Host/Consensus/GroupSnapshots.cs",
+            "Node/Host/Consensus/GroupSnapshots.cs",
             "new SnapshotMetadata(applied, term, node.ConfState)",
             "new SnapshotMetadata(applied.Next, term, node.ConfState)"
         ),
         new(
             "forward-sent-twice",
-            "Protocol/Outcome.cs",
+            "Node/Protocol/Outcome.cs",
             "public bool MayBeRepeated => Kind is OutcomeKind.Dropped or OutcomeKind.Refused;",
             "public bool MayBeRepeated => Kind != OutcomeKind.Committed;"
         ),

@@ -3,9 +3,9 @@ namespace Wetware.Fuzz.Mutants;
 /// <summary>Bugs in outboxes and in the moves of placement groups, which <c>fuzz groups</c> must find.</summary>
 internal static class GroupMutants
 {
-    private const string Outbox = "Host/Services/Queues/Outbox.cs";
-    private const string Splitter = "Host/Services/Queues/Splitter.cs";
-    private const string Replicas = "Host/Placement/Replicas.cs";
+    private const string Outbox = "Node/Host/Services/Queues/Outbox.cs";
+    private const string Splitter = "Node/Host/Services/Queues/Splitter.cs";
+    private const string Replicas = "Node/Host/Placement/Replicas.cs";
 
     public static readonly Mutant[] All =
     [
@@ -16,7 +16,7 @@ internal static class GroupMutants
         Bug("partition-moved-with-two-leaders", Replicas, "&& !place.IsFounded", "&& log.Group(place.Id).StoredLast == LogIndex.Zero"),
         Bug(
             "deleted-replica-votes",
-            "Host/Consensus/GroupSettings.cs",
+            "Node/Host/Consensus/GroupSettings.cs",
             "message.Type is MessageType.MsgVote or MessageType.MsgPreVote ||",
             ""
         ),

@@ -6,7 +6,7 @@ namespace Wetware.Fuzz.Mutants;
 
 /// <summary>A bug that is planted in the source: a passage is replaced by another one, in a copy that is compiled in memory.</summary>
 /// <param name="Name">The name on the command line.</param>
-/// <param name="File">The path from the root of the sources. The first folder is the project.</param>
+/// <param name="File">The path from the root of the sources.</param>
 /// <param name="Before">The original passage, which must occur exactly once.</param>
 /// <param name="After">The new passage.</param>
 /// <param name="World">The kind of world in which it can be found.</param>
@@ -15,7 +15,23 @@ internal sealed record Mutant(string Name, string File, string Before, string Af
     /// <summary>Whether it is searched for among placement groups that move, and not in a kind of world.</summary>
     public bool IsPlaced { get; init; }
 
-    public string Project => File[..File.IndexOf('/', StringComparison.Ordinal)];
+    /// <summary>The name of the project that contains the file.</summary>
+    public string Project => Path.GetFileName(ProjectFolder);
+
+    /// <summary>The full path of the nearest folder above the file that has a project.</summary>
+    public string ProjectFolder
+    {
+        get
+        {
+            var folder = Path.GetDirectoryName(Path.Combine(Sources.Root(), File))!;
+            while (!Directory.EnumerateFiles(folder, "*.csproj").Any())
+            {
+                folder = Path.GetDirectoryName(folder) ?? throw new MutantException($"{Name}: {File} is in no project");
+            }
+
+            return folder;
+        }
+    }
 
     /// <summary>The changed content of the file.</summary>
     /// <exception cref="MutantException">The passage does not occur exactly once.</exception>

@@ -17,7 +17,7 @@ internal static class MutantCompiler
             mutant,
             "Wetware." + mutant.Project,
             OutputKind.DynamicallyLinkedLibrary,
-            FilesOf(Path.Combine(Sources.Root(), mutant.Project)),
+            FilesOf(mutant.ProjectFolder),
             []
         );
 

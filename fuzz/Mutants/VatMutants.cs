@@ -8,18 +8,18 @@ internal static class VatMutants
 {
     private static readonly Mutant[] s_all =
     [
-        new("relay-writes-to-one-peer", "Rpc/Link/LinkCore.cs", "_relayedTo[i].Flush();", "_relayedTo[0].Flush();"),
-        new("end-forgets-deferred-writes", "Rpc/Link/LinkCore.cs", "loop?.SendRelayed();", "loop?._relayedTo?.Clear();"),
+        new("relay-writes-to-one-peer", "Rpc/Rpc/Link/LinkCore.cs", "_relayedTo[i].Flush();", "_relayedTo[0].Flush();"),
+        new("end-forgets-deferred-writes", "Rpc/Rpc/Link/LinkCore.cs", "loop?.SendRelayed();", "loop?._relayedTo?.Clear();"),
         new(
             "deferred-writes-overtake",
-            "Rpc/Vat/Outbox.cs",
+            "Rpc/Rpc/Vat/Outbox.cs",
             "_filling.Add(message);",
             "_filling.Insert(Math.Min(_filling.Count, 4), message);"
         ),
-        new("relay-keeps-its-target", "Rpc/Link/CallTraffic.cs", "tail.SendFor(call);", "hook.AddReference(); tail.SendFor(call);"),
+        new("relay-keeps-its-target", "Rpc/Rpc/Link/CallTraffic.cs", "tail.SendFor(call);", "hook.AddReference(); tail.SendFor(call);"),
         new(
             "rest-inside-a-frame",
-            "Rpc/Transport/FrameAssembler.cs",
+            "Rpc/Rpc/Transport/FrameAssembler.cs",
             "if (!IsInsideFrame &&",
             "if (_direct is null && _end - _start < 8 &&"
         ),

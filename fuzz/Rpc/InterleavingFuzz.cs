@@ -27,7 +27,7 @@ internal static class InterleavingFuzz
             "pipelined",
             new(
                 "looks-into-another-call",
-                "Rpc/CallContext.cs",
+                "Rpc/Rpc/CallContext.cs",
                 "return Version == version ? Pipeline(path).Hook.AddReference() : null;",
                 "return Pipeline(path).Hook.AddReference();"
             )
@@ -36,7 +36,7 @@ internal static class InterleavingFuzz
             "canceled",
             new(
                 "cancels-without-owning",
-                "Rpc/Hooks/OutgoingCall.cs",
+                "Rpc/Rpc/Hooks/OutgoingCall.cs",
                 "Interlocked.Increment(ref _owners); link = _link; } Cancel(); "
                     + "var isOurs = link is not null && link.Abandon(this, version);"
                     + " DropOwner(); return isOurs;",
@@ -47,7 +47,7 @@ internal static class InterleavingFuzz
             "ordered",
             new(
                 "returns-before-pipelined",
-                "Rpc/Hooks/IncomingCall.cs",
+                "Rpc/Rpc/Hooks/IncomingCall.cs",
                 "SettleAll(waiting, results, kept); _link!.Return(this, results, error);",
                 "_link!.Return(this, results, error); SettleAll(waiting, results, kept);"
             )

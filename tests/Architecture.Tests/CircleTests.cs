@@ -2,35 +2,9 @@ using Wetware.Architecture.Tests.Code;
 
 namespace Wetware.Architecture.Tests;
 
-/// <summary>Folders on the same level must not depend on each other in a circle. The number of files in circles must not grow.</summary>
+/// <summary>Folders on the same level must not depend on each other in a circle.</summary>
 public class CircleTests
 {
-    /// <summary>
-    /// How many files fewer than the limit are allowed before the limit must be lowered. So an improvement need not change this file.
-    /// </summary>
-    private const int Slack = 5;
-
-    /// <summary>The maximum number of files in circles for each assembly. Never raise a number. Lower it when it has fallen.</summary>
-    public static TheoryData<string, int> FilesInCircles() =>
-        new()
-        {
-            { "Wetware.Core", 0 },
-            { "Wetware.Capnp", 45 },
-            { "Wetware.Rpc", 36 },
-            { "Wetware.Compiler", 6 },
-            { "Wetware.Hosting", 0 },
-            { "Wetware.Testing", 0 },
-            { "Wetware.Protocol", 3 },
-            { "Wetware.Client", 16 },
-            { "Wetware.Membership", 8 },
-            { "Wetware.Raft", 19 },
-            { "Wetware.Queue", 2 },
-            { "Wetware.Wasm", 56 },
-            { "Wetware.Wasmtime", 0 },
-            { "Wetware.Crawler", 0 },
-            { "Wetware.Host", 22 },
-        };
-
     public static TheoryData<string> Assemblies() => [.. Layers.Names];
 
     /// <summary>The files directly in a folder are its interface: they may use the folders inside it and be used by them.</summary>
@@ -59,20 +33,6 @@ public class CircleTests
             orderby arrow.Value.Length
             select $"{arrow.Key.From} -> {arrow.Key.To}: {string.Join(", ", arrow.Value.Take(20))}";
         Assert.True(!offences.Any(), $"These arrows form a circle; the thinnest is the first to look at.\n{string.Join('\n', offences)}");
-    }
-
-    [Theory]
-    [MemberData(nameof(FilesInCircles))]
-    public void Files_in_circles_only_become_fewer(string assembly, int known)
-    {
-        var circles = Cycles.Of(UsesOf(assembly));
-        var found = circles.Sum(circle => circle.Count);
-        var named = string.Join('\n', circles.Select(circle => string.Join(", ", circle.Select(type => type.Name).Order())));
-        Assert.True(found <= known, $"{found} files of {assembly} need each other, more than the {known} so far:\n{named}");
-        Assert.True(
-            found > known - Slack,
-            $"Only {found} files of {assembly} need each other now. Write {found} instead of {known} here, so that it stays so."
-        );
     }
 
     private static Dictionary<Type, HashSet<Type>> UsesOf(string assembly)

@@ -23,7 +23,7 @@ public partial class DeadCodeTests
     public void Every_internal_member_is_used_by_what_ships()
     {
         // The compiler has no public members. Its users are two programs.
-        var tools = Words("Cli/Schemas/", "Generator/");
+        var tools = Words("Cli/Schemas/", "Rpc/Generator/");
         var live = new Liveness(CodeGraph.Instance, method =>
             method.Module.Name == "Wetware.Compiler.dll"
             && tools.Contains(method.DeclaringType!.Name)

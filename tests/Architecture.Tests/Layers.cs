@@ -19,7 +19,7 @@ internal static class Layers
         ["Wetware.Queue"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Protocol"],
         ["Wetware.Wasm"] = ["Wetware.Core"],
         ["Wetware.Wasmtime"] = ["Wetware.Core", "Wetware.Wasm"],
-        ["Wetware.Crawler"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Protocol", "Wetware.Queue"],
+        ["Wetware.Crawler"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Protocol"],
         ["Wetware.Host"] =
         [
             "Wetware.Core",

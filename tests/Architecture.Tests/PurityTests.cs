@@ -16,7 +16,7 @@ public class PurityTests
             .Select(line => Prefix(line[..line.IndexOf(';', StringComparison.Ordinal)])),
     ];
 
-    /// <summary>The pool of messages. Its lock protects a list of spare objects and does not change any result (decision 0132).</summary>
+    /// <summary>The pool of messages. Its lock protects a list of spare objects and does not change any result.</summary>
     private const string Exempt = "Wetware.Rpc.ObjectPool`1";
 
     /// <summary>Each pure namespace, with the inner namespaces that may do I/O.</summary>
@@ -27,7 +27,7 @@ public class PurityTests
             { "Wetware.Capnp", [] },
             { "Wetware.Rpc.Vat", [] },
             { "Wetware.Rpc.Flow", [] },
-            { "Wetware.Membership", ["Wetware.Membership.Boot.Sockets"] },
+            { "Wetware.Membership", [] },
             { "Wetware.Raft", ["Wetware.Raft.Log.Files"] },
             { "Wetware.Queue", [] },
             { "Wetware.Crawler", ["Wetware.Crawler.Fetch"] },

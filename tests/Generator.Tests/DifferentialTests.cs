@@ -82,7 +82,7 @@ public sealed class DifferentialTests
     [InlineData("""{"id":7,"params":{"a":[1.5,null,true,"x",[],{}],"":false,"a":{"null":1}}}""")]
     [InlineData("""{"id":null,"result":null}""")]
     [InlineData("""{"id":"x","error":{"code":1,"data":[[2]]}}""")]
-    public void AJsonValueIsAnyJson(string json) => ReadAndWriteAlike(new("../schemas/capnp/compat/json-rpc.capnp", "RpcMessage"), json);
+    public void AJsonValueIsAnyJson(string json) => ReadAndWriteAlike(new("../Node/Protocol/schemas/capnp/compat/json-rpc.capnp", "RpcMessage"), json);
 
     [Theory]
     [InlineData("""{"nested":{"b":null},"flat":"d"}""")]
@@ -165,7 +165,7 @@ public sealed class DifferentialTests
         {
             var path = Path.Combine(Conformance.Root, "tests", file);
             _type = new LoadedSchema(new SchemaCompiler([], []).Compile([path])).Struct(name);
-            _arguments = ["--quiet", "--short", "-I" + Path.Combine(Conformance.Root, "schemas"), path, name];
+            _arguments = ["--quiet", "--short", "-I" + Path.Combine(Conformance.Root, "Node/Protocol/schemas"), path, name];
         }
 
         public byte[] Random(ulong seed, string format)

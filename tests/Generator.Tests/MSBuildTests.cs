@@ -79,7 +79,7 @@ public sealed class MSBuildTests : IDisposable
                 <Reference Include="{Path.Combine(built, "Wetware.Core.dll")}" />
                 <Reference Include="{Path.Combine(built, "Wetware.Capnp.dll")}" />
               </ItemGroup>
-              <Import Project="{Path.Combine(Conformance.Root, "Generator", "build", "Wetware.Rpc.targets")}" />
+              <Import Project="{Path.Combine(Conformance.Root, "Rpc/Generator", "build", "Wetware.Rpc.targets")}" />
             </Project>
             """
         );

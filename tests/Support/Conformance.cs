@@ -5,7 +5,7 @@ namespace Wetware.Testing;
 /// </summary>
 internal static class Conformance
 {
-    /// <summary>The root folder of the repository, which contains Native.slnx.</summary>
+    /// <summary>The root folder of the repository, which contains Native.sln.</summary>
     public static string Root { get; } = FindRoot();
 
     /// <summary>The full path of a file or folder below <c>../shared</c>. Skips the running test if it is missing.</summary>
@@ -20,12 +20,12 @@ internal static class Conformance
     {
         for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
         {
-            if (File.Exists(Path.Combine(folder.FullName, "Native.slnx")))
+            if (File.Exists(Path.Combine(folder.FullName, "Native.sln")))
             {
                 return folder.FullName;
             }
         }
 
-        throw new InvalidOperationException("Native.slnx was not found above " + AppContext.BaseDirectory);
+        throw new InvalidOperationException("Native.sln was not found above " + AppContext.BaseDirectory);
     }
 }

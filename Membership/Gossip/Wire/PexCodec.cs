@@ -7,7 +7,7 @@ using Wetware.Membership.Gossip.Pex;
 
 namespace Wetware.Membership.Gossip.Wire;
 
-/// <summary>Encodes a sample of peers as a file, and decodes it (schemas/pex.capnp). The records stay sealed.</summary>
+/// <summary>Encodes a sample of peers as a file, and decodes it (Node/Protocol/schemas/pex.capnp). The records stay sealed.</summary>
 internal static class PexCodec
 {
     private const int HeaderBytes = 12;

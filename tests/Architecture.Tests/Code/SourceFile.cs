@@ -7,7 +7,4 @@ internal sealed record SourceFile(string FullPath, string Root, SyntaxTree Tree)
 {
     /// <summary>The path from the root of the repository, with slashes.</summary>
     public string Path { get; } = System.IO.Path.GetRelativePath(Root, FullPath).Replace('\\', '/');
-
-    /// <summary>The position of a node, as editors open it: "path:line".</summary>
-    public string Place(SyntaxNode node) => $"{Path}:{node.GetLocation().GetLineSpan().StartLinePosition.Line + 1}";
 }

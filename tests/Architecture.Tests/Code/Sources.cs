@@ -29,9 +29,9 @@ internal static class Sources
     private static string FindRoot()
     {
         var folder = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(folder, "Native.slnx")))
+        while (!File.Exists(Path.Combine(folder, "Native.sln")))
         {
-            folder = Path.GetDirectoryName(folder) ?? throw new DirectoryNotFoundException("No folder above the tests holds Native.slnx.");
+            folder = Path.GetDirectoryName(folder) ?? throw new DirectoryNotFoundException("No folder above the tests holds Native.sln.");
         }
 
         return folder;

@@ -10,7 +10,7 @@ namespace Wetware.Cli.Tests.Packages;
 /// <summary>The client package, used by a program outside this repository, from a feed.</summary>
 public sealed class PackageTests : IDisposable
 {
-    private static readonly string[] s_packed = ["Core", "Capnp", "Rpc", "Protocol", "Client"];
+    private static readonly string[] s_packed = ["Core", "Rpc/Capnp", "Rpc/Rpc", "Node/Protocol", "Node/Client"];
     private readonly Folder _folder = new();
 
     private string Feed => Path.Combine(_folder.FullPath, "feed");
@@ -32,7 +32,7 @@ public sealed class PackageTests : IDisposable
         // The feed is the only source, so a dependency on another package fails the restore.
         File.Copy(BouncyCastle(), Path.Combine(Feed, Path.GetFileName(BouncyCastle())));
         Assert.Equal(
-            s_packed.Order().Select(static name => "Wetware." + name).Prepend("BouncyCastle.Cryptography"),
+            s_packed.Select(static folder => "Wetware." + Path.GetFileName(folder)).Order().Prepend("BouncyCastle.Cryptography"),
             Dependencies("Wetware.Client").Append("Wetware.Client").Order()
         );
         var program = Path.Combine(_folder.FullPath, "program");

@@ -100,7 +100,7 @@ public class RustGuestTests
     private static string Root()
     {
         var folder = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(folder, "Native.slnx")))
+        while (!File.Exists(Path.Combine(folder, "Native.sln")))
         {
             folder = Path.GetDirectoryName(folder)!;
         }

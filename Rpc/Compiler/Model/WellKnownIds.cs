@@ -6,9 +6,9 @@ internal static class WellKnownIds
     /// <summary>stream.capnp's StreamResult: the result type of <c>-> stream</c>.</summary>
     public const ulong StreamResult = 0x995f9a3377c0b16e;
 
-    /// <summary>schemas/csharp.capnp's <c>namespace</c>.</summary>
+    /// <summary>Node/Protocol/schemas/csharp.capnp's <c>namespace</c>.</summary>
     public const ulong CSharpNamespace = 0xeb0d831668c6eda0;
 
-    /// <summary>schemas/csharp.capnp's <c>name</c>.</summary>
+    /// <summary>Node/Protocol/schemas/csharp.capnp's <c>name</c>.</summary>
     public const ulong CSharpName = 0xeb0d831668c6eda1;
 }

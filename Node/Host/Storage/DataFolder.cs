@@ -7,7 +7,7 @@ namespace Wetware.Host.Storage;
 
 /// <summary>
 /// The data folder of a node: its identity, the remembered peers, and the log. One process at a time uses it. Only its user can read it.
-/// Layout: <c>identity.pem</c> (PKCS #8), <c>peers</c> (a sample of the cluster, see schemas/pex.capnp), <c>revocations</c> (lines of
+/// Layout: <c>identity.pem</c> (PKCS #8), <c>peers</c> (a sample of the cluster, see pex.capnp), <c>revocations</c> (lines of
 /// base64), <c>policy</c> (of the cluster), <c>alone</c> (when this node was last the only voter),
 /// <c>log/</c>, <c>payloads/</c> (scratch space, deleted at each start), <c>lock</c>.
 /// </summary>
