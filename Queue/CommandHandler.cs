@@ -1,4 +1,5 @@
 using Wetware.Capnp;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
@@ -14,6 +15,9 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
 {
     private readonly TransactHandler _transact = new(state, reply, incoming);
     private readonly LeaseHandler _lease = new(state, reply);
+
+    /// <inheritdoc cref="QueueMachine.UnsupportedLevel"/>
+    public int UnsupportedLevel { get; private set; }
 
     /// <summary>Executes a command, or repeats the reply if the session has sent the command before.</summary>
     public void Execute(scoped in CommandReader command)
@@ -107,10 +111,26 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
             case CommandKind.Transfer:
                 new TransferHandler(state, reply).Execute(command.Transfer);
                 break;
+            case CommandKind.RaiseLevel when command.Account == 0:
+                RaiseLevel(command.Level);
+                break;
             default:
                 Refuse(QueueStatus.Malformed);
                 break;
         }
+    }
+
+    private void RaiseLevel(int level)
+    {
+        if (level > ClusterLevel.Max)
+        {
+            UnsupportedLevel = level;
+            Refuse(QueueStatus.LevelUnsupported);
+            return;
+        }
+
+        state.Level = Math.Max(state.Level, level);
+        reply.Status(QueueStatus.Ok, 0, state.Clock);
     }
 
     private void OpenSession(ulong within, ulong secret, uint account)

@@ -49,6 +49,8 @@ internal readonly ref struct CommandReader
 
     public QueueId DeletedQueue => new(_raw.DeleteQueue);
 
+    public int Level => _raw.RaiseLevel;
+
     public Wire.Command.Reader Transfer => _raw;
 
     /// <exception cref="DecodeException">The message is malformed.</exception>

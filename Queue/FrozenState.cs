@@ -1,6 +1,7 @@
 namespace Wetware.Queue;
 
 /// <summary>A copy of the queues, messages and keys that any thread can read until it is released.</summary>
+/// <param name="Level">The cluster level.</param>
 /// <param name="Clock">The replicated clock.</param>
 /// <param name="LastNumber">The last number that a queue got.</param>
 /// <param name="Queues">The queues in the order of their numbers.</param>
@@ -12,6 +13,7 @@ namespace Wetware.Queue;
 /// <param name="Cold">What the indexes have on disk.</param>
 /// <param name="Payloads">The payloads of the messages, and the large values.</param>
 internal sealed record FrozenState(
+    int Level,
     ulong Clock,
     int LastNumber,
     FrozenQueue[] Queues,
@@ -45,6 +47,7 @@ internal sealed record FrozenState(
     {
         var pages = state.Messages.Freeze();
         return new(
+            state.Level,
             state.Clock,
             state.Queues.LastNumber,
             [.. state.Queues.All.Select(queue => new FrozenQueue(queue))],

@@ -43,6 +43,15 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The replicated clock in Unix milliseconds.</summary>
     public ulong Clock => _state.Clock;
 
+    /// <summary>The <see cref="Protocol.ClusterLevel"/> of the state. An empty machine has level 1.</summary>
+    public int Level => _state.Level;
+
+    /// <summary>
+    /// A level that a command has asked for, and that this release does not support; 0 if there is none. Replicas that support it have
+    /// another state from that command on, so this one must stop.
+    /// </summary>
+    public int UnsupportedLevel => _commands.UnsupportedLevel;
+
     /// <summary>A hash of the replicated state. Each command updates it, so reading it is free.</summary>
     public ulong Digest => StateHash.Mix(_state.Digest, _sessions.Digest);
 

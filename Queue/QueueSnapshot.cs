@@ -1,5 +1,6 @@
 using System.Buffers;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
@@ -12,8 +13,12 @@ namespace Wetware.Queue;
 /// </summary>
 internal static class QueueSnapshot
 {
-    public const uint Magic = 0x3751_5757; // "WWQ7"
-    public const int Format = (int)(Magic >> 24) - '0';
+    /// <summary>The format of level 1, and of the steps of a split. A snapshot starts with "WWQ" and the digit of its format.</summary>
+    public const int Format = 7;
+
+    /// <summary>The format from level 2 on. It has the level after the digest.</summary>
+    public const int FormatWithLevel = 8;
+
     public const int QueueBytesMin = 80;
     public const int SpanBytes = 24;
 
@@ -30,14 +35,19 @@ internal static class QueueSnapshot
     public static void Save(LogIndex applied, FrozenState state, FrozenSessions sessions, ulong digest, IBufferWriter<byte> output)
     {
         var writer = new SnapshotWriter(output);
-        Span<byte> magic = stackalloc byte[sizeof(uint)];
-        System.Buffers.Binary.BinaryPrimitives.WriteUInt32LittleEndian(magic, Magic);
+        var hasLevel = state.Level > ClusterLevel.First;
+        ReadOnlySpan<byte> magic = [.. "WWQ"u8, (byte)('0' + (hasLevel ? FormatWithLevel : Format))];
         writer.Unchecked(magic);
         var lengths = new List<int>();
         var chunks = state.Payloads.WriteChunks(output as IPartWriter, lengths);
         var start = magic.Length + lengths.Sum(static length => (long)length) + SaveRecords(writer, state, chunks);
         writer.UInt64(applied.Value);
         writer.UInt64(digest);
+        if (hasLevel)
+        {
+            writer.UInt32((uint)state.Level);
+        }
+
         writer.UInt32((uint)lengths.Count);
         foreach (var length in lengths)
         {

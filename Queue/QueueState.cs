@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
@@ -71,6 +72,9 @@ internal sealed partial class QueueState : IDisposable
     /// <summary>The replicated clock in Unix milliseconds: the latest time of any command.</summary>
     public ulong Clock { get; private set; }
 
+    /// <summary>The cluster level, which decides what commands do. Invariant: it never falls.</summary>
+    public int Level { get; set; } = ClusterLevel.First;
+
     /// <summary>The digest of all queues, messages and keys.</summary>
     public ulong Digest
     {
@@ -79,7 +83,8 @@ internal sealed partial class QueueState : IDisposable
             Invariant.Check(_dirty.Count == 0);
             // The numbers of deleted queues are state too: they decide the number of the next queue.
             var queues = _queueHash + (ulong)(Queues.LastNumber - Queues.All.Count);
-            return StateHash.Mix(Clock, Messages.HashSum) + queues + StateHash.Mix(Keys.Revision, Keys.HashSum);
+            var level = (ulong)(Level - ClusterLevel.First);
+            return StateHash.Mix(Clock, Messages.HashSum) + queues + StateHash.Mix(Keys.Revision, Keys.HashSum) + (level << 48);
         }
     }
 

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
@@ -40,6 +41,15 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         var start = Begin();
         var applied = new LogIndex(_reader.UInt64());
         ulong? digest = HasPayloadsFirst ? _reader.UInt64() : null;
+        if (_format >= QueueSnapshot.FormatWithLevel)
+        {
+            state.Level = (int)_reader.UInt32();
+            SnapshotReader.Require(
+                state.Level > ClusterLevel.First && state.Level <= ClusterLevel.Max,
+                $"the snapshot has cluster level {state.Level}, and this release supports levels {ClusterLevel.Min} to {ClusterLevel.Max}"
+            );
+        }
+
         if (HasChunks)
         {
             _payloads.LoadChunks(_reader);
@@ -85,7 +95,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         bytes.Read(0, magic);
         _format = magic[^1] - '0';
         SnapshotReader.Require(
-            magic.StartsWith("WWQ"u8) && _format > 0 && magic[^1] <= QueueSnapshot.Magic >> 24,
+            magic.StartsWith("WWQ"u8) && _format > 0 && _format <= QueueSnapshot.FormatWithLevel,
             "this is not a queue snapshot of a known version"
         );
         if (!HasPayloadsFirst)

@@ -29,4 +29,7 @@ public enum CommandKind
 
     /// <summary>A step of a split, which only the cluster itself can give.</summary>
     Transfer = 9,
+
+    /// <summary>Raises the cluster level of a group. Only the cluster itself can give it.</summary>
+    RaiseLevel = 10,
 }

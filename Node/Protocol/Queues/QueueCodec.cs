@@ -66,6 +66,9 @@ public static class QueueCodec
             case CommandKind.DeleteQueue:
                 wire.DeleteQueue = command.Queue.Value;
                 break;
+            case CommandKind.RaiseLevel:
+                wire.RaiseLevel = (ushort)command.Level;
+                break;
             default:
                 Encode(wire.InitLease(), command);
                 break;

@@ -37,6 +37,9 @@ public sealed record QueueCommand
     /// <summary>The first offset that Purge keeps.</summary>
     public ulong Below { get; private init; }
 
+    /// <summary>The cluster level for RaiseLevel.</summary>
+    internal int Level { get; private init; }
+
     /// <summary>Advances the clock, which ends expired leases and delays.</summary>
     public static QueueCommand Tick { get; } = new(CommandKind.Tick);
 
@@ -110,4 +113,12 @@ public sealed record QueueCommand
     /// status is <see cref="QueueStatus.QueueNotEmpty"/>.
     /// </summary>
     public static QueueCommand DeleteQueue(QueueId queue) => new(CommandKind.DeleteQueue) { Queue = queue };
+
+    /// <summary>Takes a group to a <see cref="ClusterLevel"/>, unless it has reached it. Clients cannot give this command.</summary>
+    public static QueueCommand RaiseLevel(int level)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(level, ClusterLevel.First);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(level, ushort.MaxValue);
+        return new(CommandKind.RaiseLevel) { Level = level };
+    }
 }

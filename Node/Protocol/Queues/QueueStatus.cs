@@ -68,4 +68,7 @@ public enum QueueStatus
 
     /// <summary>A split is taking the queue to another placement group. Try again.</summary>
     QueueMoving = 21,
+
+    /// <summary>The command needs a cluster level that this release does not support.</summary>
+    LevelUnsupported = 22,
 }

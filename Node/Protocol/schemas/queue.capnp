@@ -73,6 +73,9 @@ struct Command {
     }
 
     transfer @23 :Transfer;
+
+    raiseLevel @24 :UInt16;
+    # Takes the group to this cluster level, unless it has reached it. Only the cluster itself can give it, once every member supports it.
   }
 
   account @18 :UInt32;
@@ -81,7 +84,7 @@ struct Command {
 }
 
 struct Transfer {
-  # A step that takes a queue to a new placement group (decision 0532). Only the cluster itself can give it.
+  # A step that takes a queue to a new placement group. Only the cluster itself can give it.
 
   step @0 :UInt8;
   queue @1 :UInt32;
@@ -113,15 +116,15 @@ struct Retention {
   # Null if the queue has no lanes. Only the cluster itself can create one with lanes.
 
   isPacked @6 :Bool;
-  # Keys and waiting messages are in blocks on disk (decision 0512). Only the cluster itself can create such a queue. Its messages have no
+  # Keys and waiting messages are in blocks on disk. Only the cluster itself can create such a queue. Its messages have no
   # headers, delay or expiry. Without lanes, they can only be scanned. A purge of all messages removes the keys too.
 
   isCompressed @7 :Bool;
-  # The blocks with the messages of a packed queue are compressed (decision 0514).
+  # The blocks with the messages of a packed queue are compressed.
 }
 
 struct LaneOptions {
-  # In a queue with lanes, the group of a message names its lane. Lanes take turns, and each has its own pace (decision 0511).
+  # In a queue with lanes, the group of a message names its lane. Lanes take turns, and each has its own pace.
 
   delay @0 :UInt32;
   # The delay of a new lane.
@@ -287,6 +290,7 @@ enum Status {
   queueSpanFull @19;
   queueElsewhere @20;
   queueMoving @21;
+  levelUnsupported @22;
 }
 
 struct Reply {

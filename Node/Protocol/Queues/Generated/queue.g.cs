@@ -47,6 +47,9 @@ internal static class Command
 
         /// <summary>The member transfer.</summary>
         Transfer = 9,
+
+        /// <summary>Takes the group to this cluster level, unless it has reached it. Only the cluster itself can give it, once every member supports it.</summary>
+        RaiseLevel = 10,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -101,6 +104,9 @@ internal static class Command
 
         /// <summary>The field transfer.</summary>
         public global::Wetware.Protocol.Queues.Generated.Transfer.Reader Transfer => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Transfer.Reader>();
+
+        /// <summary>Takes the group to this cluster level, unless it has reached it. Only the cluster itself can give it, once every member supports it.</summary>
+        public ushort RaiseLevel => _raw.GetUInt16(10);
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -284,6 +290,17 @@ internal static class Command
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownTransfer() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Takes the group to this cluster level, unless it has reached it. Only the cluster itself can give it, once every member supports it.</summary>
+        public ushort RaiseLevel
+        {
+            get => _raw.GetUInt16(10);
+            set
+            {
+                _raw.SetUInt16(8, 10);
+                _raw.SetUInt16(10, value);
+            }
+        }
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -691,7 +708,7 @@ internal static class Command
     }
 }
 
-/// <summary>A step that takes a queue to a new placement group (decision 0532). Only the cluster itself can give it.</summary>
+/// <summary>A step that takes a queue to a new placement group. Only the cluster itself can give it.</summary>
 internal static class Transfer
 {
     /// <summary>The id of the type.</summary>
@@ -865,12 +882,12 @@ internal static class Retention
         public global::Wetware.Protocol.Queues.Generated.LaneOptions.Reader Lanes => _raw.GetPointer(1).Get<global::Wetware.Protocol.Queues.Generated.LaneOptions.Reader>();
 
         /// <summary>
-        /// Keys and waiting messages are in blocks on disk (decision 0512). Only the cluster itself can create such a queue. Its messages have no
+        /// Keys and waiting messages are in blocks on disk. Only the cluster itself can create such a queue. Its messages have no
         /// headers, delay or expiry. Without lanes, they can only be scanned. A purge of all messages removes the keys too.
         /// </summary>
         public bool IsPacked => _raw.GetBool(65);
 
-        /// <summary>The blocks with the messages of a packed queue are compressed (decision 0514).</summary>
+        /// <summary>The blocks with the messages of a packed queue are compressed.</summary>
         public bool IsCompressed => _raw.GetBool(66);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -954,7 +971,7 @@ internal static class Retention
         public global::Wetware.Capnp.Orphan DisownLanes() => _raw.GetPointer(1).Disown();
 
         /// <summary>
-        /// Keys and waiting messages are in blocks on disk (decision 0512). Only the cluster itself can create such a queue. Its messages have no
+        /// Keys and waiting messages are in blocks on disk. Only the cluster itself can create such a queue. Its messages have no
         /// headers, delay or expiry. Without lanes, they can only be scanned. A purge of all messages removes the keys too.
         /// </summary>
         public bool IsPacked
@@ -963,7 +980,7 @@ internal static class Retention
             set => _raw.SetBool(65, value);
         }
 
-        /// <summary>The blocks with the messages of a packed queue are compressed (decision 0514).</summary>
+        /// <summary>The blocks with the messages of a packed queue are compressed.</summary>
         public bool IsCompressed
         {
             get => _raw.GetBool(66);
@@ -981,7 +998,7 @@ internal static class Retention
     }
 }
 
-/// <summary>In a queue with lanes, the group of a message names its lane. Lanes take turns, and each has its own pace (decision 0511).</summary>
+/// <summary>In a queue with lanes, the group of a message names its lane. Lanes take turns, and each has its own pace.</summary>
 internal static class LaneOptions
 {
     /// <summary>The id of the type.</summary>
@@ -2446,6 +2463,9 @@ internal enum Status : ushort
 
     /// <summary>The value queueMoving.</summary>
     QueueMoving = 21,
+
+    /// <summary>The value levelUnsupported.</summary>
+    LevelUnsupported = 22,
 }
 
 /// <summary>The struct Reply.</summary>

@@ -1,0 +1,20 @@
+namespace Wetware.Protocol;
+
+/// <summary>
+/// The cluster levels. A level fixes everything that replicas compute and store, so two releases at one level always agree. Each change
+/// to a command, a limit or a file format takes a new level, and applies only once the cluster has reached it.
+/// </summary>
+public static class ClusterLevel
+{
+    /// <summary>The level of release 0.1.0, which reports none.</summary>
+    internal const int First = 1;
+
+    /// <summary>The level of release 0.2.0: commands do their work in bounded steps, and the data folder has format 4.</summary>
+    internal const int Second = 2;
+
+    /// <summary>The lowest level at which this release can run.</summary>
+    public static int Min => First;
+
+    /// <summary>The highest level at which this release can run. A new cluster starts at it.</summary>
+    public static int Max => Second;
+}
