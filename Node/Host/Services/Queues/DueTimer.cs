@@ -23,6 +23,9 @@ internal sealed class DueTimer : IDisposable
     private readonly ITimer _timer;
     private readonly byte[] _tick;
 
+    /// <summary>Guards changes of <see cref="_due"/>, <see cref="_set"/> and the timer, so that neither thread misses the other's.</summary>
+    private readonly Lock _lock = new();
+
     /// <summary>When the next lease or delay ends; 0 if there is none.</summary>
     private ulong _due;
 
@@ -48,23 +51,30 @@ internal sealed class DueTimer : IDisposable
     public void Observe(QueueMachine machine)
     {
         var due = machine.NextDue;
-        Volatile.Write(ref _due, due);
         Volatile.Write(ref _zero, machine.Clock - (ulong)Environment.TickCount64);
-        var set = Volatile.Read(ref _set);
-        if (due == 0 || (set != 0 && set <= due))
+
+        // Only this thread writes _due. If the timer fires meanwhile, it reads the same deadline and takes care of it.
+        if (due == _due && (due == 0 || Volatile.Read(ref _set) != 0))
         {
             return;
         }
 
-        Wait(due);
+        lock (_lock)
+        {
+            _due = due;
+            if (due != 0 && (_set == 0 || due < _set))
+            {
+                Wait(due);
+            }
+        }
     }
 
     public void Dispose() => _timer.Dispose();
 
-    /// <summary>Sets the timer for a time on the replicated clock.</summary>
+    /// <summary>Sets the timer for a time on the replicated clock. The caller holds the lock.</summary>
     private void Wait(ulong due)
     {
-        Volatile.Write(ref _set, due);
+        _set = due;
         var wait = Math.Clamp(Left(due), 0, (long)s_waitMax.TotalMilliseconds);
         _timer.Change(TimeSpan.FromMilliseconds(wait), Timeout.InfiniteTimeSpan);
     }
@@ -73,18 +83,20 @@ internal sealed class DueTimer : IDisposable
 
     private async Task TickAsync()
     {
-        Volatile.Write(ref _set, 0);
-        var due = Volatile.Read(ref _due);
-        if (due == 0)
-        {
-            return;
-        }
-
         var status = _group.Status;
-        if (status.IsLeader && status.Term == _sentIn && Left(due) > 0)
+        lock (_lock)
         {
-            Wait(due);
-            return;
+            _set = 0;
+            if (_due == 0)
+            {
+                return;
+            }
+
+            if (status.IsLeader && status.Term == _sentIn && Left(_due) > 0)
+            {
+                Wait(_due);
+                return;
+            }
         }
 
         var outcome = status.IsLeader
@@ -94,11 +106,16 @@ internal sealed class DueTimer : IDisposable
         {
             // The command itself has set the timer again if something is still due.
             _sentIn = status.Term;
+            return;
         }
-        else
+
+        lock (_lock)
         {
-            // This node can become the leader.
-            _timer.Change(s_retry, Timeout.InfiniteTimeSpan);
+            // This node can become the leader. A timer that a command has set meanwhile stays.
+            if (_set == 0)
+            {
+                _timer.Change(s_retry, Timeout.InfiniteTimeSpan);
+            }
         }
     }
 }
