@@ -8,7 +8,7 @@ namespace Wetware.Cli;
 
 /// <summary>
 /// The root of all anchors, for a program on a client. A path that starts with a peer id leads to that node over a connection of its own.
-/// So what the program starts there does not end with the client's first node (decision 0412). Other paths go through the first node.
+/// So what the program starts there does not end with the client's first node. Other paths go through the first node.
 /// </summary>
 /// <param name="first">The peer id of the first node.</param>
 /// <param name="root">The root anchor of the first node. Owned.</param>

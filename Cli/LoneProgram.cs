@@ -8,7 +8,7 @@ namespace Wetware.Cli;
 
 /// <summary>
 /// Runs a program without a socket directly on the streams of this process. It can have no children and no capabilities, so it needs no
-/// table of processes, no RPC and no tasks, which took half of the time of a start (decision 0420).
+/// table of processes, no RPC and no tasks, which took half of the time of a start.
 /// </summary>
 internal static class LoneProgram
 {

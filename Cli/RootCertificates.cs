@@ -4,7 +4,7 @@ namespace Wetware.Cli;
 
 /// <summary>
 /// The certificate authorities of the system. On Linux, the framework parses all of them at the first TLS handshake, although nodes prove
-/// their peer ids without them (decision 0610).
+/// their peer ids without them.
 /// </summary>
 internal static partial class RootCertificates
 {

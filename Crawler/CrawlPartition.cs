@@ -2,7 +2,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>The queues for some registrable domains of a crawl, in one placement group (decision 0513).</summary>
+/// <summary>The queues for some registrable domains of a crawl, in one placement group.</summary>
 /// <param name="Urls">Their frontier.</param>
 /// <param name="Archive">Their WARC records, if the crawl keeps them.</param>
 internal readonly record struct CrawlPartition(QueueId Urls, QueueId Archive = default)

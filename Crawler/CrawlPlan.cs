@@ -26,7 +26,7 @@ internal sealed record CrawlPlan(
     /// <summary>Changes nothing, but fails when the frontier is gone. So no key of its transaction outlives the crawl.</summary>
     public QueueOperation Guard => Pace(new LanePace(0, 0, 0));
 
-    /// <summary>Whether all pages of a depth come before those of the next, so that each URL gets its least one (decision 0515).</summary>
+    /// <summary>Whether all pages of a depth come before those of the next, so that each URL gets its least one.</summary>
     public bool HasRounds => Request is { DepthMax: < uint.MaxValue, Scores.Count: 0 } && Partitions.Count == 1;
 
     /// <summary>The milliseconds between a response of a host and the next request.</summary>

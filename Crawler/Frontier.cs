@@ -7,7 +7,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>The URLs of a crawl: a queue that accepts each once, with a lane for each host (decision 0511).</summary>
+/// <summary>The URLs of a crawl: a queue that accepts each once, with a lane for each host.</summary>
 internal static class Frontier
 {
     /// <summary>The options of the queues for results and archives.</summary>

@@ -5,7 +5,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The keys and the waiting messages of a packed queue, in blocks (decision 0512). With lanes, a message gets its slot and offset when its
+/// The keys and the waiting messages of a packed queue, in blocks. With lanes, a message gets its slot and offset when its
 /// turn comes. Without lanes, messages can only be scanned. Invariant: no list is empty, and <see cref="Count"/> is the sum of theirs.
 /// </summary>
 internal sealed class Backlog(BlockStore blocks)

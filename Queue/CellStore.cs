@@ -4,7 +4,7 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The memory of <see cref="CellList"/>s: cells of one size in large pages (decision 0516). Any free cell fits any list, so there are no
+/// The memory of <see cref="CellList"/>s: cells of one size in large pages. Any free cell fits any list, so there are no
 /// holes, and the garbage collector has no work for a list. Invariant: a cell that a frozen copy can read is not taken again.
 /// </summary>
 /// <param name="cellBytes">Bytes of a cell, a power of two.</param>

@@ -4,7 +4,7 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The parts of the indexes that have left memory: pages of messages, leaves of keys and dedupe keys (decision 0539). Each replica
+/// The parts of the indexes that have left memory: pages of messages, leaves of keys and dedupe keys. Each replica
 /// decides alone what is here, and no snapshot refers to these files. Numbers start at 1.
 /// Invariant: a number is free if and only if its place is empty.
 /// </summary>

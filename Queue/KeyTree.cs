@@ -4,7 +4,7 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The keys in the order of their bytes: a search tree in memory over leaves that can be on disk (decision 0539). The leaves are not
+/// The keys in the order of their bytes: a search tree in memory over leaves that can be on disk. The leaves are not
 /// replicated state. Each method can throw an <see cref="IOException"/> if a leaf cannot be read. No argument may lie in a leaf.
 /// Invariant: the ranges of the leaves cover all possible keys, and each large value has the leaf of its key as its owner.
 /// </summary>

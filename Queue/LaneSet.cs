@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The lanes of a queue (decision 0511). The next lease goes to the lane with the fewest leases, and among those to the one whose last
+/// The lanes of a queue. The next lease goes to the lane with the fewest leases, and among those to the one whose last
 /// lease is oldest. Lanes of several queues with the same group rest together, and take turns if both have a delay.
 /// Invariant: the place of a lane follows from the records, the messages and the clock, so a restored replica leases in the same order.
 /// </summary>
@@ -99,7 +99,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         return (ulong)lane.Number;
     }
 
-    /// <summary>Begins the next round if all messages are held (decision 0515). Called at the end of each command.</summary>
+    /// <summary>Begins the next round if all messages are held. Called at the end of each command.</summary>
     /// <param name="open">The number of messages of the queue.</param>
     public void EndRound(ulong open)
     {

@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The values of keys that are stored like payloads, and so can be on disk (decision 0537). Their records have the revision as offset.
+/// The values of keys that are stored like payloads, and so can be on disk. Their records have the revision as offset.
 /// Invariant: each stored value has one entry in the table of owners.
 /// </summary>
 internal sealed class LargeValues(PayloadStore payloads)

@@ -6,7 +6,7 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// The messages at consecutive offsets of a queue. The fields that most messages lack are in columns, which exist once a message of the
-/// page needs them (decision 0538). A page that has few left takes less memory.
+/// page needs them. A page that has few left takes less memory.
 /// Invariant: the places of removed messages are cleared.
 /// </summary>
 internal sealed partial class MessagePage

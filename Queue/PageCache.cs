@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>
-/// Decides which pages of messages are in memory (decision 0539). Pages that can leave wait in a line, and the first ones leave when the
+/// Decides which pages of messages are in memory. Pages that can leave wait in a line, and the first ones leave when the
 /// line takes too much memory. Invariant: a page is in the line only while it is in memory.
 /// </summary>
 /// <param name="cold">Stores the others.</param>

@@ -7,7 +7,7 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Queue;
 
 /// <summary>
-/// Executes the steps of a split (decision 0532). A queue passes through its phases once, and each step needs a certain phase. So a late
+/// Executes the steps of a split. A queue passes through its phases once, and each step needs a certain phase. So a late
 /// step changes nothing.
 /// </summary>
 /// <param name="state">The queues and messages.</param>

@@ -5,7 +5,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Lets crawls take turns at a host for which they have different lanes (decision 0515). A key exists from before a request until the delay
+/// Lets crawls take turns at a host for which they have different lanes. A key exists from before a request until the delay
 /// after it is over. A crawl that finds it leaves its name in a second key, and is next. Both keys expire. Safe for concurrent use.
 /// </summary>
 internal sealed class HostTurns(CrawlPlan plan, CrawlStep step, ICrawlStore store, TimeProvider time)

@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// The visits of a crawl's partition on one node (decision 0515). One that waits for a server lends its worker to a host without a request.
+/// The visits of a crawl's partition on one node. One that waits for a server lends its worker to a host without a request.
 /// If even the room for waiting is full, first attempts are broken off. Repeated ones get their whole time, but only half of the room. So
 /// silent hosts cannot keep out those that were not tried. Only the worker's loop uses it.
 /// </summary>

@@ -12,7 +12,7 @@ namespace Wetware.Host;
 
 /// <summary>
 /// Replaces a log that is so damaged that the node cannot start. If all groups work without this node, the others have all committed
-/// entries. Then the log is set aside, and the node joins as a new member, which has made no promises (decision 0208).
+/// entries. Then the log is set aside, and the node joins as a new member, which has made no promises.
 /// </summary>
 /// <param name="options">The options of the node.</param>
 /// <param name="folder">Its data folder.</param>

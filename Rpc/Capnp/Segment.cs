@@ -20,7 +20,7 @@ internal sealed class Segment(MessageArena arena, int id)
     public int End;
     public int Capacity;
 
-    /// <summary>Counts the messages that have ended here. Readers and builders keep a copy in their padding (decision 0116).</summary>
+    /// <summary>Counts the messages that have ended here. Readers and builders keep a copy in their padding.</summary>
     public ushort Generation;
 
     /// <summary>Bytes in use.</summary>

@@ -5,7 +5,7 @@ namespace Wetware.Wasm;
 
 /// <summary>
 /// Lets only a few guests run at a time. Hundreds of runnable threads would stop their process, because its other threads share locks of
-/// the runtime with them (decision 0426). Guests that have just started or waited have a queue of their own, so they pass the busy ones.
+/// the runtime with them. Guests that have just started or waited have a queue of their own, so they pass the busy ones.
 /// Safe for concurrent use.
 /// </summary>
 /// <param name="count">The guests of each queue that run at a time, such as the number of processors.</param>

@@ -7,7 +7,7 @@ using Wetware.Wasm.Wasi;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// Runs a component in a child process, because nothing else interrupts the waits of Wasmtime's WASI or bounds its handles (decision 0422).
+/// Runs a component in a child process, because nothing else interrupts the waits of Wasmtime's WASI or bounds its handles.
 /// </summary>
 internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstance
 {

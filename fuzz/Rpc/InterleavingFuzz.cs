@@ -20,7 +20,7 @@ internal static class InterleavingFuzz
         Path.Combine(AppContext.BaseDirectory, "../../../Interleavings/bin/Release/net10.0")
     );
 
-    /// <summary>Faults of decision 0129, each with the scenario that finds it.</summary>
+    /// <summary>Races between a pipelined call and its results, each with the scenario that finds it.</summary>
     private static readonly (string Scenario, Mutant Fault)[] s_planted =
     [
         (

@@ -107,7 +107,7 @@ public sealed class CompilerOracleTests
         }
     }
 
-    // The seed is fixed, because the compilers differ on some nonsense: decision 0113 lists it.
+    // The seed is fixed, because the compilers differ on some invalid schemas (docs/design/schema-compiler.md).
     [Fact]
     public void DamagedSchemasGetTheSameVerdict()
     {

@@ -3,7 +3,7 @@ using Wetware.Fuzz.Wasm;
 
 namespace Wetware.Wasm.Tests;
 
-/// <summary>Code for which the JIT of .NET 10 produces wrong results, unless the emitter prevents it (docs/decisions/0402).</summary>
+/// <summary>Code for which the JIT of .NET 10 produces wrong results, unless the emitter prevents it.</summary>
 public class MiscompilationTests
 {
     private const byte Eqz32 = 0x45;

@@ -8,7 +8,7 @@ namespace Wetware.Membership.Gossip.Wire;
 /// <summary>
 /// Encrypts frames, for one member each, and proves who they are from. The secret of two members follows from their session keys, which
 /// their signed records carry and which are replaced now and then. A frame to a member that may not know the sender carries the sender's
-/// session key, and is sealed for the receiver's identity (decision 0312).
+/// session key, and is sealed for the receiver's identity.
 /// </summary>
 internal sealed class FrameSeal : IDisposable
 {

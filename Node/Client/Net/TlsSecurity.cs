@@ -14,7 +14,7 @@ namespace Wetware.Client.Net;
 /// <summary>
 /// TLS 1.3 in which both sides prove their peer ids, as in libp2p's TLS specification. The application protocol, on which both must agree,
 /// contains this protocol's name, its major version and the cluster's namespace, so clusters do not mix. A resumed session
-/// contains the certificates of its first handshake, which are checked again (docs/decisions/0140).
+/// contains the certificates of its first handshake, which are checked again.
 /// </summary>
 internal sealed class TlsSecurity : IConnectionSecurity
 {

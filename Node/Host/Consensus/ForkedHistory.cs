@@ -5,7 +5,7 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// Keeps a member apart from a leader whose log lacks entries that the member has committed (decision 0218). The member keeps its data,
+/// Keeps a member apart from a leader whose log lacks entries that the member has committed. The member keeps its data,
 /// serves no client, and does not count for that leader. Both sides say so. Owned by the loop, except for the properties.
 /// </summary>
 internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks links, Func<bool> isConfirmed, ILogger logger)

@@ -21,7 +21,7 @@ internal static class StateMemory
     private static readonly long s_clientsBytesMax = Heap.Limit(long.MaxValue, share: 4);
     private static readonly long s_bytesMax = Heap.Limit(long.MaxValue, share: 3);
 
-    // Frontiers can take a second third, less the reserve (decision 0516).
+    // Frontiers can take a second third, less the reserve.
     private static readonly long s_crawlBytesMax = Math.Max(s_bytesMax, (2 * s_bytesMax) - CrawlReserveBytes);
 
     // Each group has a least share of the caches, and its own limit for replies. With many groups, these add up.

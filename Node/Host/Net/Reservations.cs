@@ -5,7 +5,7 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Net;
 
 /// <summary>
-/// The doors of peers that accept no connections, one for each peer (decision 0603). A door belongs to the session that has brought it.
+/// The doors of peers that accept no connections, one for each peer. A door belongs to the session that has brought it.
 /// Safe for concurrent use.
 /// </summary>
 internal sealed class Reservations

@@ -229,7 +229,7 @@ internal sealed class Planner
         /// <summary>The last part shuffles equal nodes. Otherwise, the same few would share all their groups.</summary>
         public (int, ulong, ulong) Rank => (Replicas, site.Traffic, site.Node.Value * ((2 * (ulong)Replicas) + 1) * 0x9E3779B97F4A7C15);
 
-        /// <summary>A received state is on the disk twice for a while (decision 0520).</summary>
+        /// <summary>A received state is on the disk twice for a while.</summary>
         public bool HasRoomFor(long bytes) => site.FreeBytes >= FreeBytesMin + (2 * (ComingBytes + bytes));
     }
 

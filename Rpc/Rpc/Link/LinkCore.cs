@@ -198,7 +198,7 @@ internal sealed class LinkCore : IVatLink
 
     /// <summary>
     /// Sends a call like <see cref="Flush"/>. Callers on the thread pool have no batch whose end could write, so many calls in flight make
-    /// a burst (docs/decisions/0141).
+    /// a burst.
     /// </summary>
     public void FlushCall()
     {

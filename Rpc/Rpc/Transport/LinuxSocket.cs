@@ -6,7 +6,7 @@ namespace Wetware.Rpc.Transport;
 
 /// <summary>
 /// A blocking socket that is called directly: receives wait in the kernel, and each send has a flag that prevents waiting. The base library
-/// can only set this for a whole socket, which costs a poll before every receive (docs/decisions/0121).
+/// can only set this for a whole socket, which costs a poll before every receive.
 /// </summary>
 internal sealed unsafe partial class LinuxSocket : StreamSocket
 {

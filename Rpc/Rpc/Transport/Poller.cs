@@ -6,7 +6,7 @@ using Wetware.Core;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// A thread that receives for many sockets, with the epoll of Linux (docs/decisions/0138). Each ready socket gets one receive in a round,
+/// A thread that receives for many sockets, with the epoll of Linux. Each ready socket gets one receive in a round,
 /// so a busy peer cannot starve the others. If a receiver blocks, a new thread takes over the other sockets.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A poller lives as long as its process.")]

@@ -5,7 +5,7 @@ namespace Wetware.Rpc.Transport;
 
 /// <summary>
 /// A transport over a TCP or Unix socket. It has its own receiving thread, or shares a <see cref="Poller"/>. Compared with asynchronous
-/// receives, this saves two thread switches per message (docs/decisions/0121). Where there is no poller, it shares the thread pool.
+/// receives, this saves two thread switches per message. Where there is no poller, it shares the thread pool.
 /// </summary>
 /// <param name="stream">Sends and receives; owned.</param>
 internal sealed class SocketTransport(StreamSocket stream) : FrameTransport

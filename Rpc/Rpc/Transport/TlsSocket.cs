@@ -6,7 +6,7 @@ namespace Wetware.Rpc.Transport;
 
 /// <summary>
 /// TLS over a stream socket. Receives decrypt on the receiver's thread, and sends encrypt on the sender's thread. So a message needs no
-/// more changes of threads than without TLS (docs/decisions/0136 and 0139).
+/// more changes of threads than without TLS.
 /// </summary>
 [SuppressMessage("Reliability", "CA2012", Justification = "The stored read is consumed once, after it has completed.")]
 internal sealed class TlsSocket : StreamSocket

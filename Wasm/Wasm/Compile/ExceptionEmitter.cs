@@ -5,7 +5,7 @@ using Wetware.Wasm.Runtime;
 
 namespace Wetware.Wasm.Compile;
 
-/// <summary>Emits throws and handlers. A handler is ordinary code that compares tags and branches (decision 0419).</summary>
+/// <summary>Emits throws and handlers. A handler is ordinary code that compares tags and branches.</summary>
 internal sealed class ExceptionEmitter(
     ModuleDefinition module,
     FunctionFrame frame,

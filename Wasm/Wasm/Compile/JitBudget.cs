@@ -4,7 +4,7 @@ namespace Wetware.Wasm.Compile;
 
 /// <summary>
 /// Bounds the IL of a module by <see cref="ModuleLimits.CompileBytesMax"/>, because nothing limits or stops the JIT within a function. Two
-/// bytes of WebAssembly can become 30 KB of IL, so the size of a module is no bound (decision 0425).
+/// bytes of WebAssembly can become 30 KB of IL, so the size of a module is no bound.
 /// </summary>
 internal sealed class JitBudget(long bytesMax)
 {

@@ -132,7 +132,7 @@ internal sealed class NumericEmitter
 
     /// <summary>
     /// Emits i32.shr_u as a shift of 64 bits, at no cost. The JIT combines x shl n and x shr (32 - n) to a rotation, which is wrong for n =
-    /// 0 and for comparisons of the result with zero (docs/decisions/0402).
+    /// 0 and for comparisons of the result with zero.
     /// </summary>
     private void ShiftRight()
     {

@@ -7,7 +7,7 @@ internal enum Pending
     Nothing,
 
     /// <summary>
-    /// An operation without effect. It hides a rotation that the JIT could otherwise compare with zero (docs/decisions/0402).
+    /// An operation without effect. It hides a rotation that the JIT could otherwise compare with zero.
     /// </summary>
     Disguise,
 

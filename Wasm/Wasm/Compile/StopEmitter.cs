@@ -6,7 +6,7 @@ namespace Wetware.Wasm.Compile;
 
 /// <summary>
 /// Emits the checks that end a guest when it is stopped or has used its stack. A stopped function returns zeros. Each call is followed by a
-/// check, so no instruction sees them (decision 0424).
+/// check, so no instruction sees them.
 /// </summary>
 internal sealed class StopEmitter(FunctionFrame frame, int function)
 {

@@ -4,7 +4,7 @@ using Wetware.Wasm.Validation;
 namespace Wetware.Wasm.Legacy;
 
 /// <summary>
-/// Translates try, catch, catch_all, delegate and rethrow to the final form of exceptions (decision 0427). The input may be hostile. The
+/// Translates try, catch, catch_all, delegate and rethrow to the final form of exceptions. The input may be hostile. The
 /// engine validates the result like any other module.
 /// </summary>
 internal static class LegacyExceptions

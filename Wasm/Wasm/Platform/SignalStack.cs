@@ -4,7 +4,7 @@ using Wetware.Core;
 namespace Wetware.Wasm.Platform;
 
 /// <summary>
-/// Lets a thread on Linux handle its signals in a part of its own stack, which saves four memory mappings (decision 0421). Wasmtime then
+/// Lets a thread on Linux handle its signals in a part of its own stack, which saves four memory mappings. Wasmtime then
 /// adds no signal stack. The one of the runtime is inaccessible meanwhile, so the kernel merges it with the guard pages beside it.
 /// </summary>
 internal readonly unsafe partial struct SignalStack : IDisposable

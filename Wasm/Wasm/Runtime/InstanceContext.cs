@@ -61,7 +61,7 @@ internal unsafe class InstanceContext
     public double DoubleOne = 1;
     public double DoubleMinusOne = -1;
 
-    /// <summary>Zero, hidden for the same reason; see docs/decisions/0402.</summary>
+    /// <summary>Zero, hidden from the JIT, which miscompiles rotations that are compared with a known zero.</summary>
     public long Zero;
 
     /// <summary>All memories. The first one is behind <see cref="MemoryBase"/>.</summary>

@@ -4,7 +4,7 @@ namespace Wetware.Wasm.Runtime;
 
 /// <summary>
 /// A store's part of the stack that all guests of the managed engine share. Every garbage collection visits all their frames, and stops the
-/// process meanwhile. When they have too many, the deepest guest ends, so it cannot take what modest ones need (decision 0424).
+/// process meanwhile. When they have too many, the deepest guest ends, so it cannot take what modest ones need.
 /// </summary>
 /// <param name="stackBytes">The store's own limit.</param>
 /// <param name="evict">Stops the store. Called on the thread of another guest.</param>

@@ -8,7 +8,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Tests.Processes;
 
 /// <summary>
-/// Nested leases of executors, and what ends with them (decision 0412). For several nodes, see <see cref="Stories.ProcessTreeTests"/>.
+/// Nested leases of executors, and what ends with them. For several nodes, see <see cref="Stories.ProcessTreeTests"/>.
 /// </summary>
 public sealed class LeaseTests : IAsyncDisposable
 {

@@ -4,7 +4,7 @@ using Wetware.Host.Tests.Processes;
 
 namespace Wetware.Host.Tests.Stories;
 
-/// <summary>The process tree over real nodes: all children of a program end with it, on every node (decision 0412).</summary>
+/// <summary>The process tree over real nodes: all children of a program end with it, on every node.</summary>
 public sealed class ProcessTreeTests : IAsyncLifetime
 {
     private const string Name = "tree";

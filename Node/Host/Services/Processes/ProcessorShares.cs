@@ -4,7 +4,7 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// Samples which programs want to run, and confines busy accounts to their processors (decision 0417). It serves all nodes of the process,
+/// Samples which programs want to run, and confines busy accounts to their processors. It serves all nodes of the process,
 /// and runs only while there are programs. Safe for concurrent use.
 /// </summary>
 internal static class ProcessorShares

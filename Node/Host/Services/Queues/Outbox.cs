@@ -12,7 +12,7 @@ namespace Wetware.Host.Services.Queues;
 /// <summary>
 /// A reserved queue with the messages for one queue of another group. A key in that group, the cursor, has the offset of the next message.
 /// One transaction there compares the cursor, publishes messages and advances it. So each message arrives once and in order, however
-/// many nodes deliver at a time (decision 0531).
+/// many nodes deliver at a time.
 /// </summary>
 /// <param name="Id">The outbox.</param>
 /// <param name="Target">The queue for its messages. The name of the outbox has the group in which that was created.</param>

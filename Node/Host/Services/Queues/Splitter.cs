@@ -6,7 +6,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>
-/// Carries out one stage of a split (decision 0532). All that it knows is in the groups, so another node can continue at any time, also
+/// Carries out one stage of a split. All that it knows is in the groups, so another node can continue at any time, also
 /// while this one still runs. It has no clock.
 /// </summary>
 /// <param name="plan">The split, from a linearizable read.</param>
