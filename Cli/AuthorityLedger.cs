@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Text;
 using Wetware.Core;
+using Wetware.Core.Files;
 
 namespace Wetware.Cli;
 
@@ -16,9 +18,9 @@ internal sealed class AuthorityLedger(string key)
     private readonly string _path = Path.ChangeExtension(key, ".issued");
 
     public void Add(PeerId peer, DateTimeOffset end, IEnumerable<string> roles) =>
-        File.AppendAllLines(_path, [string.Create(CultureInfo.InvariantCulture, $"{peer} {end:O} {string.Join(',', roles)}")]);
+        Append([string.Create(CultureInfo.InvariantCulture, $"{peer} {end:O} {string.Join(',', roles)}")]);
 
-    public void Revoke(PeerId peer) => File.AppendAllLines(_path, [$"{peer} {Revoked}"]);
+    public void Revoke(PeerId peer) => Append([$"{peer} {Revoked}"]);
 
     public bool IsRevoked(PeerId peer) => RevokedPeers().Contains(peer.ToString());
 
@@ -31,15 +33,12 @@ internal sealed class AuthorityLedger(string key)
 
     /// <summary>Copies the revocations and the roles of the key that this one replaces.</summary>
     public void Inherit(AuthorityLedger last) =>
-        File.AppendAllLines(
-            _path,
-            [
-                .. last.RevokedPeers().Except(RevokedPeers()).Select(static peer => $"{peer} {Revoked}"),
-                .. last.Roles()
-                    .ExceptBy(Roles().Keys, static one => one.Key)
-                    .Select(static one => $"{one.Key} {Inherited} {string.Join(',', one.Value)}"),
-            ]
-        );
+        Append([
+            .. last.RevokedPeers().Except(RevokedPeers()).Select(static peer => $"{peer} {Revoked}"),
+            .. last.Roles()
+                .ExceptBy(Roles().Keys, static one => one.Key)
+                .Select(static one => $"{one.Key} {Inherited} {string.Join(',', one.Value)}"),
+        ]);
 
     /// <summary>For each peer and its roles, the certificate that ends last. They are in the order of their first ones.</summary>
     public IEnumerable<(string Peer, string State, DateTimeOffset End, string Roles)> Read(DateTimeOffset now)
@@ -58,6 +57,14 @@ internal sealed class AuthorityLedger(string key)
                 same.Key.Roles
             );
         }
+    }
+
+    private void Append(IEnumerable<string> lines)
+    {
+        using var file = new FileStream(_path, FileMode.Append, FileAccess.Write, FileShare.Read);
+        file.Write(Encoding.UTF8.GetBytes(string.Concat(lines.Select(static line => line + Environment.NewLine))));
+        DiskSync.Sync(file);
+        DiskSync.SyncParent(_path);
     }
 
     private HashSet<string> RevokedPeers() => [.. Lines().Where(static line => line is [_, Revoked]).Select(static line => line[0])];

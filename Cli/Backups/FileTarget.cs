@@ -1,5 +1,6 @@
 using System.Globalization;
 using Wetware.Client;
+using Wetware.Core.Files;
 using Wetware.Raft.Log;
 
 namespace Wetware.Cli.Backups;
@@ -79,14 +80,25 @@ internal sealed class FileTarget : IBackupTarget
 
     public bool End(RemoteBackup backup)
     {
-        _output!.Flush(flushToDisk: true);
+        try
+        {
+            DiskSync.Sync(_output!);
+        }
+        catch (IOException)
+        {
+            // The next run must not resume from bytes that are only in the cache.
+            Dispose();
+            File.Delete(Partial);
+            throw;
+        }
+
         Dispose();
         using (var written = SnapshotFile.Open(Partial))
         {
             written.Verify();
         }
 
-        File.Move(Partial, _file);
+        DiskSync.Rename(Partial, _file);
         Console.WriteLine($"backup of index {backup.Index}: {backup.Bytes} bytes in {_file}");
         return true;
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Wetware.Core.Files;
 using Wetware.Crawler;
 using Wetware.Protocol.Crawls;
 
@@ -38,7 +39,7 @@ internal sealed class FolderSink : IResultSink
             ResultFormat.Csv => "csv",
             _ => "txt",
         };
-        Directory.CreateDirectory(Path.GetDirectoryName(_stem)!);
+        DiskSync.CreateFolder(Path.GetDirectoryName(_stem)!, isPrivate: false);
         _lock = new FileStream(
             $"{_stem}.{_extension}.lock",
             FileMode.OpenOrCreate,
@@ -92,8 +93,8 @@ internal sealed class FolderSink : IResultSink
     {
         if (_written != _saved)
         {
-            _files?.Data.Flush(flushToDisk: true);
-            _files?.Index?.Flush(flushToDisk: true);
+            Sync(_files?.Data);
+            Sync(_files?.Index);
             Replace(CheckpointPath, [JsonSerializer.Serialize(_written)]);
             (_saved, _savedAt) = (_written, TimeProvider.System.GetTimestamp());
         }
@@ -127,23 +128,30 @@ internal sealed class FolderSink : IResultSink
         var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read, 64 << 10);
         file.SetLength(length);
         file.Position = length;
+        DiskSync.SyncParent(path);
         return file;
     }
 
-    private static void Replace(string path, IEnumerable<string> lines)
+    private static void Sync(FileStream? file)
     {
-        using (var file = OpenAt(path + ".new", 0))
+        if (file is not null)
         {
-            foreach (var line in lines)
-            {
-                file.Write(Encoding.UTF8.GetBytes(line + "\n"));
-            }
-
-            file.Flush(flushToDisk: true);
+            DiskSync.Sync(file);
         }
-
-        File.Move(path + ".new", path, overwrite: true);
     }
+
+    private static void Replace(string path, IEnumerable<string> lines) =>
+        AtomicFile.Write(
+            path,
+            file =>
+            {
+                foreach (var line in lines)
+                {
+                    file.Write(Encoding.UTF8.GetBytes(line + "\n"));
+                }
+            },
+            isPrivate: false
+        );
 
     private Checkpoint? Load()
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
@@ -130,8 +131,8 @@ public sealed class ClusterRecovery : IDisposable
 
         _log.Dispose();
         KeptFolder = log + ".before-" + DateTime.UtcNow.ToString("yyyyMMddTHHmmssZ", CultureInfo.InvariantCulture);
-        Directory.Move(log + Begun, log + ConsensusStore.Recovered);
-        Directory.Move(log, KeptFolder);
+        DiskSync.Rename(log + Begun, log + ConsensusStore.Recovered);
+        DiskSync.Rename(log, KeptFolder);
         ConsensusStore.FinishRecovery(log);
         _folder.SaveAlone(DateTimeOffset.UtcNow);
     }

@@ -2,6 +2,7 @@ using BenchmarkDotNet.Attributes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Host;
 using Wetware.Protocol.Queues;
 
@@ -51,7 +52,7 @@ public class NodeEnqueue
     public void SyncedWrite()
     {
         _file!.Write(s_command);
-        _file.Flush(flushToDisk: true);
+        DiskSync.Sync(_file);
     }
 
     /// <summary>Starts the node with a telemetry listener.</summary>

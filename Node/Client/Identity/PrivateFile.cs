@@ -1,5 +1,5 @@
-using System.Runtime.Versioning;
 using System.Text;
+using Wetware.Core.Files;
 
 namespace Wetware.Client.Identity;
 
@@ -12,47 +12,10 @@ internal static class PrivateFile
     public static void Write(string path, string text) => Write(path, Encoding.UTF8.GetBytes(text));
 
     /// <summary>Writes a file, durably.</summary>
-    public static void Write(string path, ReadOnlySpan<byte> content)
-    {
-        var beside = path + ".new";
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            SetPrivate(options);
-        }
-
-        try
-        {
-            using var file = new FileStream(beside, options);
-            file.Write(content);
-            file.Flush(flushToDisk: true);
-        }
-        catch (ArgumentOutOfRangeException failure)
-        {
-            // The base library's exception if the system limits the size of files.
-            throw new IOException($"{beside} cannot grow: {failure.Message}", failure);
-        }
-
-        File.Move(beside, path, overwrite: true);
-    }
+    public static void Write(string path, ReadOnlyMemory<byte> content) => AtomicFile.Write(path, file => file.Write(content.Span));
 
     /// <summary>Creates the folder of a file if it does not exist. Only its owner can use it.</summary>
-    public static void CreateFolder(string file)
-    {
-        if (Path.GetDirectoryName(Path.GetFullPath(file)) is not { } folder || Directory.Exists(folder))
-        {
-            return;
-        }
-
-        if (OperatingSystem.IsWindows())
-        {
-            Directory.CreateDirectory(folder);
-        }
-        else
-        {
-            Directory.CreateDirectory(folder, Mode | UnixFileMode.UserExecute);
-        }
-    }
+    public static void CreateFolder(string file) => DiskSync.CreateFolder(Path.GetDirectoryName(Path.GetFullPath(file)) ?? file);
 
     /// <summary>Opens a file with an exclusive lock that lasts as long as the stream. Creates the file if necessary.</summary>
     /// <exception cref="IOException">Another process has locked it.</exception>
@@ -66,7 +29,7 @@ internal static class PrivateFile
         };
         if (!OperatingSystem.IsWindows())
         {
-            SetPrivate(options);
+            options.UnixCreateMode = Mode;
         }
 
         return new FileStream(path, options);
@@ -75,7 +38,4 @@ internal static class PrivateFile
     /// <summary>Whether other users than the file's owner can read or write it.</summary>
     public static bool IsShared(string path) =>
         !OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & ~(Mode | UnixFileMode.UserExecute)) != 0;
-
-    [UnsupportedOSPlatform("windows")]
-    private static void SetPrivate(FileStreamOptions options) => options.UnixCreateMode = Mode;
 }

@@ -5,6 +5,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
@@ -24,7 +25,7 @@ internal static class ConsensusStore
     {
         if (!Directory.Exists(folder) && Directory.Exists(folder + Recovered))
         {
-            Directory.Move(folder + Recovered, folder);
+            DiskSync.Rename(folder + Recovered, folder);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host.Storage;
@@ -94,7 +95,7 @@ internal sealed class DataFolder : IDisposable
 
         try
         {
-            FolderModes.Create(full);
+            DiskSync.CreateFolder(full);
             var hadLock = File.Exists(Path.Combine(full, LockName));
             var held = PrivateFile.Hold(Path.Combine(full, LockName));
             // Listed only after taking the lock. Otherwise, the files of another process could be taken for those of this one.
@@ -179,9 +180,9 @@ internal sealed class DataFolder : IDisposable
         }
         catch (Exception failure) when (failure is IOException or StorageException && File.Exists(SequenceFile))
         {
-            File.Delete(SequenceFile + ".new");
             using var file = File.OpenHandle(SequenceFile, FileMode.Open, FileAccess.Write);
             RandomAccess.Write(file, System.Text.Encoding.ASCII.GetBytes(number), 0);
+            DiskSync.SyncData(file, SequenceFile);
         }
     }
 
@@ -241,12 +242,12 @@ internal sealed class DataFolder : IDisposable
         var kept = $"{LogFolder}.damaged-{now.UtcDateTime.ToString("yyyyMMddTHHmmssZ", CultureInfo.InvariantCulture)}";
         // A start that fails later must not take it for a new folder, and remove it.
         _before.Add(kept);
-        Directory.Move(LogFolder, kept);
+        DiskSync.Rename(LogFolder, kept);
         return kept;
     }
 
     /// <summary>Saves the peers for the next start.</summary>
-    public void SavePeers(ReadOnlySpan<byte> peers) => PrivateFile.Write(PeersFile, peers);
+    public void SavePeers(ReadOnlySpan<byte> peers) => PrivateFile.Write(PeersFile, peers.ToArray());
 
     /// <summary>Loads the revocations that this node knew. They are signed, so the caller must check them.</summary>
     /// <exception cref="StorageException">The file cannot be read. Without it, the node could accept a revoked peer.</exception>
@@ -307,7 +308,6 @@ internal sealed class DataFolder : IDisposable
         }
     }
 
-    /// <summary>Removes as many entries as possible. Errors are ignored.</summary>
     /// <summary>Deletes the scratch files in which earlier versions kept copies of payloads.</summary>
     public void RemoveScratch()
     {
@@ -315,6 +315,7 @@ internal sealed class DataFolder : IDisposable
         Remove(WasUsed && Directory.Exists(scratch) ? Directory.GetDirectories(scratch, "????????.???") : [], isWhole: true);
     }
 
+    /// <summary>Removes as many entries as possible. Errors are ignored.</summary>
     private static void Remove(IEnumerable<string> entries, bool isWhole)
     {
         try

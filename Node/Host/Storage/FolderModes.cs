@@ -22,18 +22,6 @@ internal static class FolderModes
         AttributesToSkip = FileAttributes.ReparsePoint,
     };
 
-    /// <summary>Creates a folder that only this user can enter. Does nothing if it exists.</summary>
-    public static void Create(string folder)
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            Directory.CreateDirectory(folder);
-            return;
-        }
-
-        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-    }
-
     /// <summary>Removes the permissions of other users from files and folders, including the content of the folders.</summary>
     /// <returns>
     /// The number of files and folders that others could use, and why their permissions could not be changed, if that failed.

@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Wetware.Core.Files;
 
 namespace Wetware.Raft.Log.Files;
 
@@ -34,7 +35,7 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
 
     public void WriteAt(ReadOnlySpan<byte> source, long offset) => Write(handle, source, offset);
 
-    public void Sync() => NativeDisk.SyncData(handle, path);
+    public void Sync() => DiskSync.SyncData(handle, path);
 
     public unsafe void WriteDurably(ReadOnlySpan<byte> source, long offset)
     {

@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Wetware.Core.Files;
 
 namespace Wetware.Raft.Log.Files;
 
@@ -12,13 +13,7 @@ public sealed class DiskFileSystem : IFileSystem
     {
         ArgumentException.ThrowIfNullOrEmpty(folder);
         _folder = Path.GetFullPath(folder);
-        if (OperatingSystem.IsWindows())
-        {
-            Directory.CreateDirectory(_folder);
-            return;
-        }
-
-        Directory.CreateDirectory(_folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        DiskSync.CreateFolder(_folder);
     }
 
     /// <inheritdoc/>
@@ -91,7 +86,7 @@ public sealed class DiskFileSystem : IFileSystem
     public void Delete(string name) => Change(name, File.Delete);
 
     /// <inheritdoc/>
-    public void SyncFolder() => NativeDisk.SyncFolder(_folder);
+    public void SyncFolder() => DiskSync.SyncFolder(_folder);
 
     /// <inheritdoc/>
     public IDisposable Lock(string name)

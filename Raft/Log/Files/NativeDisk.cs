@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Wetware.Raft.Log.Files;
 
-/// <summary>Functions that the base library lacks: syncing data without metadata, syncing a folder, and detecting a full disk.</summary>
+/// <summary>Functions that the base library lacks: writing past the cache, and detecting a full disk.</summary>
 internal static partial class NativeDisk
 {
     // ENOSPC and EDQUOT of Linux, EDQUOT of macOS, ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL of Windows.
@@ -28,25 +28,6 @@ internal static partial class NativeDisk
     public static bool IsFull(IOException failure) =>
         failure.HResult is DiskFullWindows or HandleDiskFullWindows
         || (!OperatingSystem.IsWindows() && failure.HResult is NoSpace or QuotaLinux or QuotaMac);
-
-    /// <summary>
-    /// Syncs a file's data. On Linux, this omits the inode's times, which would cost a journal write. On other systems, it uses the base
-    /// library.
-    /// </summary>
-    public static void SyncData(SafeFileHandle handle, string path)
-    {
-        if (!OperatingSystem.IsLinux())
-        {
-            RandomAccess.FlushToDisk(handle);
-            return;
-        }
-
-        if (FdataSync(handle) != 0)
-        {
-            var error = Marshal.GetLastPInvokeError();
-            throw new IOException($"syncing {path} failed: {Marshal.GetPInvokeErrorMessage(error)}", error);
-        }
-    }
 
     /// <summary>
     /// Opens a file a second time, so that writes bypass the kernel's cache and are on disk when they return. This takes one call instead
@@ -76,50 +57,6 @@ internal static partial class NativeDisk
     /// <summary>Whether a write that bypasses the cache failed because of its alignment.</summary>
     public static bool IsRefused(IOException failure) => failure.HResult == Invalid;
 
-    /// <summary>
-    /// Makes renames, creations and deletions durable. Windows has no such call, and its journaled file system does not need one.
-    /// </summary>
-    public static void SyncFolder(string folder)
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            return;
-        }
-
-        var descriptor = Open(folder, 0);
-        if (descriptor < 0)
-        {
-            throw Failure(folder);
-        }
-
-        try
-        {
-            if (FSync(descriptor) != 0)
-            {
-                throw Failure(folder);
-            }
-        }
-        finally
-        {
-            _ = Close(descriptor);
-        }
-    }
-
-    private static IOException Failure(string folder)
-    {
-        var error = Marshal.GetLastPInvokeError();
-        return new($"syncing the folder {folder} failed: {Marshal.GetPInvokeErrorMessage(error)}", error);
-    }
-
-    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
-    private static partial int FdataSync(SafeFileHandle handle);
-
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int FSync(int descriptor);
-
-    [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
-    private static partial int Close(int descriptor);
 }

@@ -1,3 +1,4 @@
+using Wetware.Core.Files;
 using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
@@ -55,6 +56,8 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
             (Root, Inside) = (toRoot, [.. to, .. Inside[from.Length..]]);
         }
     }
+
+    public override void Flush() => DiskSync.SyncFolder(HostPath);
 
     public override void SetTimes(long? accessed, long? modified) => HostFiles.SetTimes(HostPath, accessed, modified);
 }

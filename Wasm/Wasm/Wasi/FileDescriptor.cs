@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Wetware.Core.Files;
 using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
@@ -50,7 +51,7 @@ internal sealed class FileDescriptor(SafeFileHandle handle, string openedAs) : D
 
     public override void SetTimes(long? accessed, long? modified) => HostFiles.SetTimes(handle, accessed, modified);
 
-    public override void Flush() => RandomAccess.FlushToDisk(handle);
+    public override void Flush() => DiskSync.Sync(handle, openedAs);
 
     public override void Close() => handle.Dispose();
 }

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Loops;
 using Wetware.Protocol.Blobs;
@@ -76,10 +77,15 @@ internal sealed class BlockFolder(string path, long bytesMax)
     {
         foreach (var cid in Locked(() => Tree(root).All(_blocks.ContainsKey) ? Adopt(root) : throw Full()))
         {
-            Locked(() => Sync(new FileStream(FileOf(cid), FileMode.Open)));
+            Locked(() => Sync(cid));
         }
 
-        Locked(() => Sync(Create(FileOf(root) + Held)));
+        Locked(() =>
+        {
+            // The names of the blocks must be on disk before the file that promises them.
+            DiskSync.SyncFolder(path);
+            AtomicFile.Write(FileOf(root) + Held, static _ => { });
+        });
     }
 
     /// <summary>Stops holding a blob, and deletes its blocks unless others need them.</summary>
@@ -100,11 +106,18 @@ internal sealed class BlockFolder(string path, long bytesMax)
 
     private static long Charge(long bytes) => Math.Max(bytes, Limits.BlockBytesMin);
 
-    private static void Sync(FileStream file)
+    /// <summary>Syncs a block. If that fails, the block is deleted, because a second sync would succeed without writing it.</summary>
+    private void Sync(Cid cid)
     {
-        using (file)
+        using var file = File.OpenHandle(FileOf(cid), FileMode.Open, FileAccess.Write, FileShare.Read | FileShare.Delete);
+        try
         {
-            file.Flush(flushToDisk: true);
+            DiskSync.Sync(file, FileOf(cid));
+        }
+        catch (IOException)
+        {
+            Delete(cid);
+            throw;
         }
     }
 
@@ -223,9 +236,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
 
     private FileStream Create(string file)
     {
-        _ = OperatingSystem.IsWindows()
-            ? Directory.CreateDirectory(path)
-            : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        DiskSync.CreateFolder(path);
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
         {

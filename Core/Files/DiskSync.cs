@@ -1,0 +1,150 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Wetware.Core.Files;
+
+/// <summary>
+/// Makes files and folders durable, and throws an <see cref="IOException"/> if the system reports a failure. The base library's calls
+/// ignore a failed fsync on Unix, and it has none for folders. After a failure, the system may have dropped the written data, so a second
+/// sync proves nothing: write the data again.
+/// </summary>
+internal static partial class DiskSync
+{
+    // EINTR, EACCES and EINVAL are the same on Linux and macOS.
+    private const int Interrupted = 4;
+    private const int AccessDenied = 13;
+    private const int Invalid = 22;
+    private const int InappropriateMac = 25;
+    private const int NotSupportedMac = 45;
+    private const int FullSyncMac = 51;
+    private const int CloseOnExecLinux = 0x80000;
+    private const int CloseOnExecMac = 0x1000000;
+    private const int AccessDeniedWindows = 5;
+
+    /// <summary>Writes the buffer of a stream, and syncs its file.</summary>
+    public static void Sync(FileStream file)
+    {
+        file.Flush();
+        Sync(file.SafeFileHandle, file.Name);
+    }
+
+    /// <summary>Syncs the data and the metadata of a file.</summary>
+    /// <param name="file">The file.</param>
+    /// <param name="path">Its name in the message of a failure.</param>
+    public static void Sync(SafeFileHandle file, string path) => Check(Flush(file, isDataOnly: false), path);
+
+    /// <summary>Syncs the data and the length of a file. On Linux, this omits its times, which would cost a journal write.</summary>
+    /// <param name="file">The file.</param>
+    /// <param name="path">Its name in the message of a failure.</param>
+    public static void SyncData(SafeFileHandle file, string path) => Check(Flush(file, isDataOnly: true), path);
+
+    /// <summary>
+    /// Makes the creations, renames and deletions in a folder durable. Does nothing where that is impossible, as in PostgreSQL: on
+    /// Windows, on file systems that cannot sync a folder, and for a folder that the user may write but not read.
+    /// </summary>
+    public static void SyncFolder(string folder)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return;
+        }
+
+        var descriptor = Open(
+            folder,
+            OperatingSystem.IsLinux() ? CloseOnExecLinux
+                : OperatingSystem.IsMacOS() ? CloseOnExecMac
+                : 0
+        );
+        var error = Marshal.GetLastPInvokeError();
+        if (descriptor >= 0)
+        {
+            using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
+            error = Flush(handle, isDataOnly: false);
+        }
+
+        Check(error == (descriptor < 0 ? AccessDenied : Invalid) ? 0 : error, "the folder " + folder);
+    }
+
+    /// <summary>Syncs the folder that contains a file or folder.</summary>
+    public static void SyncParent(string path) =>
+        SyncFolder(Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))) ?? path);
+
+    /// <summary>Creates a folder and those above it, durably. Does nothing if it exists.</summary>
+    /// <param name="folder">The folder.</param>
+    /// <param name="isPrivate">Whether only its owner can use it (mode 0700).</param>
+    public static void CreateFolder(string folder, bool isPrivate = true)
+    {
+        var absent = new List<string>();
+        for (var above = Path.GetFullPath(folder); above is not null && !Directory.Exists(above); above = Path.GetDirectoryName(above))
+        {
+            absent.Add(above);
+        }
+
+        _ =
+            isPrivate && !OperatingSystem.IsWindows()
+                ? Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute)
+                : Directory.CreateDirectory(folder);
+        absent.ForEach(SyncParent);
+    }
+
+    /// <summary>Renames a file or folder within its folder, durably. The new name must be free.</summary>
+    public static void Rename(string from, string to)
+    {
+        Directory.Move(from, to);
+        SyncParent(to);
+    }
+
+    /// <summary>Returns the error number of the system; 0 for success.</summary>
+    private static int Flush(SafeFileHandle file, bool isDataOnly)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            // Windows denies the call for a handle that cannot write, which has nothing to sync.
+            return FlushFileBuffers(file) || Marshal.GetLastPInvokeError() == AccessDeniedWindows ? 0 : Marshal.GetLastPInvokeError();
+        }
+
+        int error;
+        do
+        {
+            var result =
+                OperatingSystem.IsMacOS() ? FullSync(file)
+                : OperatingSystem.IsLinux() && isDataOnly ? FdataSync(file)
+                : FSync(file);
+            error = result == -1 ? Marshal.GetLastPInvokeError() : 0;
+        } while (error == Interrupted);
+
+        return error;
+    }
+
+    /// <summary>On macOS, fsync leaves the data in the drive's cache. Network file systems have nothing better.</summary>
+    private static int FullSync(SafeFileHandle file) =>
+        Fcntl(file, FullSyncMac) != -1 ? 0
+        : Marshal.GetLastPInvokeError() is NotSupportedMac or InappropriateMac or Invalid ? FSync(file)
+        : -1;
+
+    private static void Check(int error, string what)
+    {
+        if (error != 0)
+        {
+            // The same codes as in the base library's exceptions: errno on Unix, and an HRESULT on Windows.
+            var code = OperatingSystem.IsWindows() ? unchecked((int)0x80070000) | error : error;
+            throw new IOException($"syncing {what} failed: {Marshal.GetPInvokeErrorMessage(error)}", code);
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    private static partial int FSync(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
+    private static partial int FdataSync(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Fcntl(SafeFileHandle file, int command);
+
+    [LibraryImport("kernel32", SetLastError = true)]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool FlushFileBuffers(SafeFileHandle file);
+}
