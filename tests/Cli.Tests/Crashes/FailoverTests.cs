@@ -12,7 +12,7 @@ public sealed class FailoverTests
     private const int Publishers = 8;
 
     /// <summary>
-    /// How long a write may wait for a new leader. docs/client.md has measured times, all below 2 s, but a machine that runs other tests at
+    /// How long a write may wait for a new leader. It usually takes less than 2 s, but a machine that runs other tests at
     /// the same time takes longer. The test must detect a write that waits until the frozen leader continues.
     /// </summary>
     private static readonly TimeSpan s_gapMax = TimeSpan.FromSeconds(10);
