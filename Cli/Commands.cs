@@ -154,6 +154,7 @@ internal static class Commands
             new("restore", RestoreCommand.Create),
             new("verify", VerifyCommand.Create),
             new("crawl", CrawlCommand.Create),
+            new("cancel", CrawlControls.HiddenCancel),
             new("results", ResultsCommand.Create),
             new("run", RunCommand.Create),
             new("exec", ExecCommand.Create),

@@ -12,11 +12,20 @@ internal static class CrawlControls
         crawl.Add(Show());
         crawl.Add(Change("pause", "Stop fetching until the crawl is resumed.", "paused", static crawls => crawls.PauseAsync));
         crawl.Add(Change("resume", "Continue a paused crawl.", "resumed", static crawls => crawls.ResumeAsync));
-        crawl.Add(
-            Change("cancel", "End a crawl, and free its frontier. Its results remain.", "ended", static crawls => crawls.CancelAsync)
-        );
+        crawl.Add(Cancel());
         crawl.Add(Change("rm", "End a crawl, and remove it with its results.", "removed", static crawls => crawls.DeleteAsync));
     }
+
+    /// <summary><c>ww cancel</c>, a deprecated name of <c>ww crawl cancel</c>.</summary>
+    public static Command HiddenCancel()
+    {
+        var command = Cancel();
+        command.Hidden = true;
+        return command;
+    }
+
+    private static Command Cancel() =>
+        Change("cancel", "End a crawl, and free its frontier. Its results remain.", "ended", static crawls => crawls.CancelAsync);
 
     private static Argument<ulong> Number() => new("crawl") { Description = "The number of a crawl; 'ww crawl ls' lists them." };
 

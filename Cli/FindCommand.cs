@@ -91,6 +91,8 @@ internal static class FindCommand
                 meta = provider.Location.Meta,
                 name = NodeName.Of(provider.Node),
                 peer = provider.Node.ToString(),
+                // The deprecated name of "peer".
+                node = provider.Node.ToString(),
                 account = provider.Account.ToString(),
             }
         );

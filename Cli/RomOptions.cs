@@ -43,6 +43,9 @@ internal sealed class RomOptions
         HelpName = "function",
     };
 
+    private readonly Option<bool> _dial = new("--dial") { Description = "The same as --grant all.", Hidden = true };
+    private readonly Option<bool> _local = new("--local") { Description = "Grant nothing, which is the default.", Hidden = true };
+
     private RomOptions()
     {
         _environment.Validators.Add(Check);
@@ -63,6 +66,21 @@ internal sealed class RomOptions
         command.Add(options._grant);
         command.Add(options._invoke);
         return options;
+    }
+
+    /// <summary>Adds <c>--dial</c> and <c>--local</c>, which <c>--grant</c> replaces.</summary>
+    public void AddDeprecatedGrants(Command command)
+    {
+        command.Add(_dial);
+        command.Add(_local);
+        command.Validators.Add(result =>
+        {
+            bool[] given = [result.GetValue(_dial), result.GetValue(_local), result.GetResult(_grant) is not null];
+            if (given.Count(static isGiven => isGiven) > 1)
+            {
+                result.AddError("--local, --dial and --grant exclude each other.");
+            }
+        });
     }
 
     /// <summary>The program.</summary>
@@ -94,10 +112,10 @@ internal sealed class RomOptions
     }
 
     /// <summary>Whether the program gets any services of a session.</summary>
-    public bool IsGranted(ParseResult parsed) => parsed.GetValue(_grant) is { Length: > 0 };
+    public bool IsGranted(ParseResult parsed) => Grants(parsed) is { Length: > 0 };
 
     /// <summary>The grants for a limited session; empty if all services are granted as a whole.</summary>
-    public string[] LimitedGrants(ParseResult parsed) => parsed.GetValue(_grant) is { } grants && grants.Any(IsLimited) ? grants : [];
+    public string[] LimitedGrants(ParseResult parsed) => Grants(parsed) is { } grants && grants.Any(IsLimited) ? grants : [];
 
     /// <summary>Returns the session for the program's services, which is a limited one if a service is granted only in part.</summary>
     /// <param name="parsed">The command line.</param>
@@ -122,11 +140,13 @@ internal sealed class RomOptions
             Function = parsed.GetValue(_invoke) ?? "",
             Engine = parsed.GetValue(Engine) ?? "",
             Grant =
-                parsed.GetValue(_grant) is not { } names || session is null ? []
+                Grants(parsed) is not { } names || session is null ? []
                 : names.Contains("all") ? session.Granted
                 : [.. names.Select(static name => name.Split('.', '=')[0]).Distinct()],
             Environment = Variables(parsed.GetValue(_environment) ?? []),
         };
+
+    private string[]? Grants(ParseResult parsed) => parsed.GetValue(_dial) ? ["all"] : parsed.GetValue(_grant);
 
     private static bool IsLimited(string grant) => grant.AsSpan().ContainsAny('.', '=');
 

@@ -13,6 +13,14 @@ internal sealed class Completion
 {
     private const string Prefix = "WW_";
 
+    /// <summary>Variables that apply if the option's own variable is not set.</summary>
+    private static readonly Dictionary<string, string> s_deprecated = new(StringComparer.Ordinal)
+    {
+        ["data-folder"] = "WW_DATA",
+        ["identity-file"] = "WW_IDENTITY",
+        ["namespace"] = "WW_NS",
+    };
+
     private readonly Lazy<HashSet<string>> _known;
     private readonly Dictionary<string, string> _origins;
 
@@ -47,7 +55,9 @@ internal sealed class Completion
     /// <exception cref="WetwareOptionsException">The file cannot be used.</exception>
     public static Completion Of(string[] arguments, ParseResult parsed, Func<IEnumerable<Option>> configurable)
     {
-        var known = new Lazy<HashSet<string>>(() => configurable().Select(Name).ToHashSet(StringComparer.Ordinal));
+        var known = new Lazy<HashSet<string>>(() =>
+            configurable().Where(static option => !option.Hidden).Select(Name).ToHashSet(StringComparer.Ordinal)
+        );
         var path = parsed.GetValue(FileOption) ?? Environment.GetEnvironmentVariable(Variable(Name(FileOption)));
         // A context on the command line must not lose against a forgotten variable, or the command goes to another cluster.
         var isChosen = parsed.GetResult(Contexts.Option) is not null;
@@ -86,7 +96,7 @@ internal sealed class Completion
     /// <exception cref="WetwareOptionsException">A variable does not belong to an option. The message names the first one.</exception>
     public void CheckVariables()
     {
-        string[] known = [.. _known.Value.Append(Name(FileOption)).Append(Name(Contexts.Option)).Select(Variable)];
+        string[] known = [.. _known.Value.Append(Name(FileOption)).Append(Name(Contexts.Option)).Select(Variable), .. s_deprecated.Values];
         foreach (var name in Environment.GetEnvironmentVariables().Keys.OfType<string>().Order(StringComparer.Ordinal))
         {
             if (name.StartsWith(Prefix, StringComparison.Ordinal) && !known.Contains(name))
@@ -134,6 +144,11 @@ internal sealed class Completion
     private static GivenValue? FromEnvironment(Option option)
     {
         var variable = Variable(Name(option));
+        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(variable)))
+        {
+            variable = s_deprecated.GetValueOrDefault(Name(option), variable);
+        }
+
         return Environment.GetEnvironmentVariable(variable) is not { Length: > 0 } text
             ? null
             : new GivenValue(Name(option), option.Arity.MaximumNumberOfValues > 1 ? Setting.Split(text) : [text], variable);

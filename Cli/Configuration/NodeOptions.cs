@@ -12,6 +12,7 @@ internal sealed class NodeOptions
 {
     private readonly WetwareOptions _defaults;
     private readonly List<(Setting Setting, Option Option)> _options = [];
+    private readonly Option<bool> _noVote = new("--no-vote") { Description = "The same as --votes=false.", Hidden = true };
 
     private NodeOptions(WetwareOptions defaults) => _defaults = defaults;
 
@@ -34,6 +35,11 @@ internal sealed class NodeOptions
             command.Add(option);
         }
 
+        if (only.Length == 0)
+        {
+            command.Add(options._noVote);
+        }
+
         return options;
     }
 
@@ -52,6 +58,7 @@ internal sealed class NodeOptions
 
         return options with
         {
+            Votes = options.Votes && !parsed.GetValue(_noVote),
             Processes = options.Processes with { Engines = [new WasmtimeEngine()] },
         };
     }
