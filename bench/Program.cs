@@ -25,6 +25,6 @@ Area[] areas =
 
 return Areas.Run(
     "Measures Wetware, and compares it with other installed implementations.",
-    [.. areas, new(Wetware.Bench.Reports.AllBench.Command(areas))],
+    [.. areas, new(Wetware.Bench.Reports.AllBench.Command(areas)), new(Wetware.Bench.Reports.PublishBench.Command(areas))],
     args
 );

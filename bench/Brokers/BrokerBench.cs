@@ -27,13 +27,16 @@ internal static class BrokerBench
 
     private static readonly Load s_warmUp = new(4, 16, 256);
 
-    private static readonly (string Name, string? Program, Func<TemporaryFolder, CancellationToken, Task<IBroker>> Start)[] s_systems =
+    private static readonly (string Name, bool IsInstalled, Func<TemporaryFolder, CancellationToken, Task<IBroker>> Start)[] s_systems =
     [
-        ("ww", null, WwBroker.StartAsync),
-        ("etcd", "etcd", EtcdBroker.StartAsync),
-        ("nats", "nats-server", NatsBroker.StartAsync),
-        ("rabbitmq", "/usr/lib/rabbitmq/bin/rabbitmq-server", RabbitBroker.StartAsync),
-        ("redis", "redis-server", RedisBroker.StartAsync),
+        ("ww", true, WwBroker.StartAsync),
+        ("etcd", Servers.IsInstalled("etcd"), EtcdBroker.StartAsync),
+        ("nats", Servers.IsInstalled("nats-server"), static (folder, stop) => NatsBroker.StartAsync(folder, wantsSync: true, stop)),
+        ("nats-default", Servers.IsInstalled("nats-server"), static (folder, stop) =>
+            NatsBroker.StartAsync(folder, wantsSync: false, stop)
+        ),
+        ("rabbitmq", RabbitBroker.Program is not null, RabbitBroker.StartAsync),
+        ("redis", Servers.IsInstalled("redis-server"), RedisBroker.StartAsync),
     ];
 
     public static Command Command()
@@ -86,11 +89,19 @@ internal static class BrokerBench
         var brokers = new List<IBroker>();
         try
         {
-            foreach (var (name, program, start) in s_systems)
+            foreach (var (name, isInstalled, start) in s_systems)
             {
-                if (names.Contains(name) || (names.Length == 0 && (program is null || Servers.IsInstalled(program))))
+                if (names.Contains(name) || (names.Length == 0 && isInstalled))
                 {
-                    brokers.Add(await start(folder, cancellationToken));
+                    var broker = await start(folder, cancellationToken);
+                    // A release of NATS that cannot sync would run twice.
+                    if (brokers.Exists(other => other.Name == broker.Name))
+                    {
+                        await broker.DisposeAsync();
+                        continue;
+                    }
+
+                    brokers.Add(broker);
                 }
             }
 
@@ -100,17 +111,16 @@ internal static class BrokerBench
                 _ = await s_warmUp.RunAsync(broker, TimeSpan.Zero, (broker is WwBroker ? 8 : 2) * time, cancellationToken);
             }
 
-            Console.WriteLine($"| load | {string.Join(" | ", brokers.Select(static broker => broker.Name))} |");
-            Console.WriteLine($"| --- |{string.Concat(brokers.Select(static _ => " --- |"))}");
+            var rows = new List<(Load Load, List<Load.Measured> Medians)>();
             foreach (var load in loads)
             {
-                var cells = await CompareAsync(brokers, load, rounds, time, cancellationToken);
-                Console.WriteLine($"| {load.Name} | {string.Join(" | ", cells)} |");
+                await Console.Error.WriteLineAsync(load.Name);
+                rows.Add((load, await CompareAsync(brokers, load, rounds, time, cancellationToken)));
             }
 
-            Console.WriteLine(
-                "Messages per second (of Wetware's) · median time of a message · processor time of all servers for a message."
-            );
+            Print("throughput", brokers, rows, static run => $"{run.PerSecond:N0}/s");
+            Print("median latency", brokers, rows, static run => $"{run.Median:0.00} ms");
+            Print("processor time of all servers for one operation", brokers, rows, static run => $"{1000 * run.Processor:N0} us");
             if (withIdle && brokers[0] is WwBroker ours)
             {
                 await IdleConsumers.RunAsync(ours, cancellationToken);
@@ -127,7 +137,7 @@ internal static class BrokerBench
         }
     }
 
-    private static async Task<IEnumerable<string>> CompareAsync(
+    private static async Task<List<Load.Measured>> CompareAsync(
         List<IBroker> brokers,
         Load load,
         int rounds,
@@ -145,15 +155,24 @@ internal static class BrokerBench
             }
         }
 
-        var medians = results.ConvertAll(static all => all.OrderBy(static run => run.PerSecond).ElementAt(all.Count / 2));
-        return medians.Select(median =>
-            median == default
-                ? "-"
-                : string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{median.PerSecond:0}/s ({median.PerSecond / medians[0].PerSecond:0.00}) · {median.Median:0.00} ms"
-                        + $" · {median.Processor:0.000} ms"
-                )
-        );
+        return results.ConvertAll(static all => all.OrderBy(static run => run.PerSecond).ElementAt(all.Count / 2));
+    }
+
+    private static void Print(
+        string what,
+        List<IBroker> brokers,
+        List<(Load Load, List<Load.Measured> Medians)> rows,
+        Func<Load.Measured, FormattableString> cell
+    )
+    {
+        Console.WriteLine($"| {what} | {string.Join(" | ", brokers.Select(static broker => broker.Name))} |");
+        Console.WriteLine($"| --- |{string.Concat(brokers.Select(static _ => " --- |"))}");
+        foreach (var (load, medians) in rows)
+        {
+            var cells = medians.Select(median => median == default ? "-" : cell(median).ToString(CultureInfo.InvariantCulture));
+            Console.WriteLine($"| {load.Name} | {string.Join(" | ", cells)} |");
+        }
+
+        Console.WriteLine();
     }
 }

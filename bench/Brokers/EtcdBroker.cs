@@ -14,8 +14,9 @@ internal sealed class EtcdBroker : IBroker
     private readonly int[] _ports = Servers.FreePorts(2 * Nodes);
     private int _leader;
 
-    private EtcdBroker(TemporaryFolder folder)
+    private EtcdBroker(TemporaryFolder folder, string version)
     {
+        Name = $"etcd {version}";
         var peers = string.Join(',', Enumerable.Range(0, Nodes).Select(i => $"n{i}={Url(Nodes + i)}"));
         for (var i = 0; i < Nodes; i++)
         {
@@ -35,7 +36,7 @@ internal sealed class EtcdBroker : IBroker
         }
     }
 
-    public string Name => "etcd";
+    public string Name { get; }
 
     public bool HasKeys => true;
 
@@ -43,7 +44,7 @@ internal sealed class EtcdBroker : IBroker
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
     {
-        var broker = new EtcdBroker(folder);
+        var broker = new EtcdBroker(folder, await Servers.VersionAsync("etcd", cancellationToken));
         return await Servers.UntilAsync(
             async () =>
             {

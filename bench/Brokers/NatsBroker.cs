@@ -14,9 +14,10 @@ internal sealed class NatsBroker : IBroker
     private readonly int[] _ports = Servers.FreePorts(2 * Nodes);
     private int _leader;
 
-    private NatsBroker(TemporaryFolder folder, bool syncs)
+    private NatsBroker(TemporaryFolder folder, string version, bool wantsSync)
     {
-        Name = syncs ? "NATS, synced" : "NATS, not synced";
+        var syncs = wantsSync && Version.Parse(version.Split('-')[0]) >= new Version(2, 10);
+        Name = $"NATS {version}, {(syncs ? "synced" : "not synced")}";
         var config = Path.Combine(Directory.CreateDirectory(folder.Take()).FullName, "nats.conf");
         File.WriteAllText(config, syncs ? "jetstream { sync_interval: always }" : "jetstream {}");
         var routes = string.Join(',', Enumerable.Range(0, Nodes).Select(i => Url(Nodes + i)));
@@ -42,13 +43,9 @@ internal sealed class NatsBroker : IBroker
 
     public TimeSpan Processor => _servers.Processor;
 
-    public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
+    public static async Task<IBroker> StartAsync(TemporaryFolder folder, bool wantsSync, CancellationToken cancellationToken)
     {
-        using var version = new Child("nats-server", ["--version"]);
-        var broker = new NatsBroker(
-            folder,
-            Version.Parse((await version.LineAsync(cancellationToken)).Split(" v")[^1].Split('-')[0]) >= new Version(2, 10)
-        );
+        var broker = new NatsBroker(folder, await Servers.VersionAsync("nats-server", cancellationToken), wantsSync);
         await using var connection = new NatsConnection(new NatsOpts { Url = broker.Url(0) });
         var stream = new StreamConfig(Stream, [Stream]) { NumReplicas = Nodes, Storage = StreamConfigStorage.File };
         var created = await Servers.UntilAsync(

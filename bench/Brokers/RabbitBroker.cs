@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 using Wetware.Bench.Start;
@@ -10,9 +11,10 @@ internal sealed class RabbitBroker : IBroker
 {
     private const int Nodes = 3;
     private const string Queue = "bench";
+    private const string DebianFolder = "/usr/lib/rabbitmq/lib";
     private readonly Servers _servers = new();
     private readonly List<string> _folders = [];
-    private readonly int[] _ports = Servers.FreePorts(2 * Nodes);
+    private readonly int[] _ports = Servers.FreePorts((2 * Nodes) + 1);
 
     private RabbitBroker(TemporaryFolder folder)
     {
@@ -28,6 +30,10 @@ internal sealed class RabbitBroker : IBroker
             ]
         );
         File.WriteAllText(Path.Combine(home, "plugins"), "[].");
+
+        // Erlang would start a port mapper that listens on all addresses and outlives the benchmark.
+        var mapper = _ports[^1].ToString(CultureInfo.InvariantCulture);
+        _servers.Start("epmd", ["-address", "127.0.0.1", "-port", mapper]);
         for (var i = 0; i < Nodes; i++)
         {
             var data = folder.Take();
@@ -35,6 +41,9 @@ internal sealed class RabbitBroker : IBroker
             var environment = new Dictionary<string, string>(StringComparer.Ordinal)
             {
                 ["HOME"] = home,
+                ["ERL_EPMD_ADDRESS"] = "127.0.0.1",
+                ["ERL_EPMD_PORT"] = mapper,
+                ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}",
                 ["RABBITMQ_ALLOW_INPUT"] = "1",
                 ["RABBITMQ_NODENAME"] = names[i],
                 ["RABBITMQ_NODE_IP_ADDRESS"] = "127.0.0.1",
@@ -45,14 +54,17 @@ internal sealed class RabbitBroker : IBroker
                 ["RABBITMQ_CONFIG_FILE"] = config,
                 ["RABBITMQ_ENABLED_PLUGINS_FILE"] = Path.Combine(home, "plugins"),
             };
-            _servers.Start(Program, [], environment);
+            _servers.Start(Program!, [], environment);
         }
     }
 
-    /// <summary>The program behind Debian's wrapper, which would change the user.</summary>
-    public static string Program => Directory.GetFiles("/usr/lib/rabbitmq/lib", "rabbitmq-server", SearchOption.AllDirectories)[0];
+    /// <summary>The server on the PATH, or the program behind Debian's wrapper, which would change the user; or null.</summary>
+    public static string? Program =>
+        Servers.Find("rabbitmq-server") is { } found and not ("/usr/sbin/rabbitmq-server" or "/sbin/rabbitmq-server") ? found
+        : Directory.Exists(DebianFolder) ? Directory.GetFiles(DebianFolder, "rabbitmq-server", SearchOption.AllDirectories)[0]
+        : null;
 
-    public string Name => "RabbitMQ, quorum queue";
+    public string Name { get; private set; } = "RabbitMQ";
 
     public bool HasLeases => true;
 
@@ -61,21 +73,32 @@ internal sealed class RabbitBroker : IBroker
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, CancellationToken cancellationToken)
     {
         var broker = new RabbitBroker(folder);
-        // A queue gets its replicas on the servers that have joined by then. So all must know an exchange of the first one before.
-        for (var i = 0; i < Nodes; i++)
+        try
         {
-            await Servers.UntilAsync(() => broker.MeetAsync(i, cancellationToken), cancellationToken);
-        }
+            // A queue gets its replicas on the servers that have joined by then. So all must know an exchange of the first one before.
+            for (var i = 0; i < Nodes; i++)
+            {
+                await Servers.UntilAsync(() => broker.MeetAsync(i, cancellationToken), cancellationToken);
+            }
 
-        await using var publisher = await broker.ConnectAsync(0, cancellationToken);
-        await publisher.PublishAsync(new byte[1]);
-        if (!broker._folders.TrueForAll(static data => Directory.EnumerateDirectories(data, "2F_*", SearchOption.AllDirectories).Any()))
+            await using var publisher = await broker.ConnectAsync(0, cancellationToken);
+            await publisher.PublishAsync(new byte[1]);
+            await Servers.UntilAsync(
+                () =>
+                    broker._folders.TrueForAll(HasReplica)
+                        ? Task.FromResult(true)
+                        : throw new InvalidDataException("the queue of RabbitMQ is not on all servers"),
+                cancellationToken
+            );
+            return broker;
+        }
+        catch
         {
             await broker.DisposeAsync();
-            throw new InvalidDataException("the queue of RabbitMQ is not on all servers");
+            throw;
         }
 
-        return broker;
+        static bool HasReplica(string data) => Directory.EnumerateDirectories(data, "2F_*", SearchOption.AllDirectories).Any();
     }
 
     public async Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken)
@@ -114,6 +137,7 @@ internal sealed class RabbitBroker : IBroker
         await using var connection = await new ConnectionFactory { HostName = "127.0.0.1", Port = _ports[server] }.CreateConnectionAsync(
             stop
         );
+        Name = $"RabbitMQ {Encoding.UTF8.GetString((byte[])connection.ServerProperties!["version"]!)}";
         await using var channel = await connection.CreateChannelAsync(cancellationToken: stop);
         await channel.ExchangeDeclareAsync(
             "met",

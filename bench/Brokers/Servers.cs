@@ -11,11 +11,21 @@ internal sealed class Servers : IDisposable
 
     public TimeSpan Processor => _all.Aggregate(TimeSpan.Zero, (sum, server) => sum + server.Usage.Processor);
 
-    /// <summary>Whether a program is on the PATH, or at its full path.</summary>
-    public static bool IsInstalled(string program) =>
+    public static bool IsInstalled(string program) => Find(program) is not null;
+
+    /// <summary>The full path of a program on the PATH, or null.</summary>
+    public static string? Find(string program) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")
             .Split(Path.PathSeparator)
-            .Any(folder => File.Exists(Path.Combine(folder, program)));
+            .Select(folder => Path.Combine(folder, program))
+            .FirstOrDefault(File.Exists);
+
+    /// <summary>The last word of the first line that a program prints for <c>--version</c>.</summary>
+    public static async Task<string> VersionAsync(string program, CancellationToken cancellationToken)
+    {
+        using var child = new Child(program, ["--version"]);
+        return (await child.LineAsync(cancellationToken)).Split(' ')[^1].TrimStart('v');
+    }
 
     /// <summary>Returns ports that were free a moment ago.</summary>
     public static int[] FreePorts(int count)

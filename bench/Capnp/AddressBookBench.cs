@@ -44,7 +44,7 @@ internal static class AddressBookBench
         );
 
         var theirs = isSmoke ? [] : MeasureRival(sum);
-        Console.WriteLine("| stage | ours | C++ | ours / C++ | allocated |\n| --- | --- | --- | --- | --- |");
+        Console.WriteLine("| stage | Wetware | C++ | Wetware / C++ | allocated |\n| --- | --- | --- | --- | --- |");
         var isClean = true;
         foreach (var (name, run) in Stages(builder, reader, plain, packed, sum))
         {

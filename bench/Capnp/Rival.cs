@@ -29,11 +29,15 @@ internal static class Rival
             {
                 WorkingDirectory = root,
                 RedirectStandardOutput = true,
+                RedirectStandardError = true,
                 UseShellExecute = false,
             }
         )!;
+        // The release, or why there is none, belongs to the results.
+        var note = build.StandardError.ReadToEndAsync();
         var path = build.StandardOutput.ReadToEnd().Trim();
         build.WaitForExit();
+        Console.Write(note.GetAwaiter().GetResult());
         if (build.ExitCode != 0)
         {
             Console.WriteLine("C++: skipped");

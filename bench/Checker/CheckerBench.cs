@@ -43,15 +43,15 @@ internal static class CheckerBench
         {
             var clock = Stopwatch.StartNew();
             var verdict = checker.Check(history.Operations, TimeSpan.FromMinutes(1)).Verdict;
-            Row($"{file.Name}, {run}: {verdict}", "100 ms", $"{clock.Elapsed.TotalMilliseconds:0.0} ms");
+            Row($"{file.Name}, {run}: {verdict}", $"{clock.Elapsed.TotalMilliseconds:0.0} ms");
         }
     }
 
     private static int Run(bool isSmoke)
     {
         var scale = isSmoke ? 100 : 1;
-        Console.WriteLine("| what | goal | measured |");
-        Console.WriteLine("| --- | --- | --- |");
+        Console.WriteLine("| what | measured |");
+        Console.WriteLine("| --- | --- |");
         var isRight = Registers() & Keys(50) & Queue(1_000_000 / scale) & CertificateOf(10_000_000 / scale);
         return isRight ? 0 : 1;
     }
@@ -60,9 +60,7 @@ internal static class CheckerBench
     {
         if (Find("conformance/linearizability/jepsen") is not { } folder)
         {
-            Console.WriteLine(
-                "| 52 compare-and-swap register histories | all verdicts, 1 ms each on average | skipped: ../shared is absent |"
-            );
+            Console.WriteLine("| 52 compare-and-swap register histories | skipped: ../shared is absent |");
             return true;
         }
 
@@ -85,7 +83,6 @@ internal static class CheckerBench
 
         Row(
             $"{histories.Length} compare-and-swap register histories",
-            "all verdicts, 1 ms each on average",
             $"{wrong} wrong, on average {total.TotalMilliseconds / histories.Length:0.00} ms, at most {slowest.TotalMilliseconds:0.0} ms"
         );
         return wrong == 0;
@@ -117,11 +114,7 @@ internal static class CheckerBench
         checker.Check(history, TimeSpan.FromMinutes(1));
         var clock = Stopwatch.StartNew();
         var verdict = checker.Check(history, TimeSpan.FromMinutes(1)).Verdict;
-        Row(
-            $"{history.Length} appends and reads of {values.Length} keys, {clients} clients",
-            "100 ms",
-            $"{clock.Elapsed.TotalMilliseconds:0.0} ms"
-        );
+        Row($"{history.Length} appends and reads of {values.Length} keys, {clients} clients", $"{clock.Elapsed.TotalMilliseconds:0.0} ms");
         return verdict == Verdict.Linearizable;
     }
 
@@ -134,7 +127,7 @@ internal static class CheckerBench
         var took = clock.Elapsed;
         Exchange(history);
         var exchanged = new QueueMonitor().Check(history);
-        Row($"queue history of {operations} operations, {Clients} clients", "1 s", $"{took.TotalSeconds:0.00} s");
+        Row($"queue history of {operations} operations, {Clients} clients", $"{took.TotalSeconds:0.00} s");
         return verdict == Verdict.Linearizable && exchanged == Verdict.NotLinearizable;
     }
 
@@ -147,7 +140,7 @@ internal static class CheckerBench
         var at = Array.FindLastIndex(replies, reply => reply.Operation.Call.Verb == RegisterVerb.Read);
         replies[at] = replies[at] with { Operation = replies[at].Operation with { Call = RegisterCall.Read(-1) } };
         var wrongHolds = Certificate.Check(replies, new SequentialRegister()).Holds;
-        Row($"certificate of {operations} operations", "5 s", $"{took.TotalSeconds:0.00} s");
+        Row($"certificate of {operations} operations", $"{took.TotalSeconds:0.00} s");
         return holds && !wrongHolds;
     }
 
@@ -225,6 +218,6 @@ internal static class CheckerBench
         return null;
     }
 
-    private static void Row(string what, string goal, FormattableString measured) =>
-        Console.WriteLine($"| {what} | {goal} | {measured.ToString(CultureInfo.InvariantCulture)} |");
+    private static void Row(string what, FormattableString measured) =>
+        Console.WriteLine($"| {what} | {measured.ToString(CultureInfo.InvariantCulture)} |");
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
+using Wetware.Bench.Brokers;
 using Wetware.Bench.Start;
 using Wetware.Client;
 using Wetware.Protocol.Crawls;
@@ -25,7 +26,7 @@ internal static class CrawlBench
                 yield {'url': page.url, 'title': page.css('title::text').get()}
                 yield from page.follow_all(link for link in page.css('a::attr(href)').getall() if link != '/0')
             def closed(self, reason):
-                print(time.time() - self.began[0], time.process_time() - self.began[1])
+                print(time.time() - self.began[0], time.process_time() - self.began[1], scrapy.__version__)
         process = CrawlerProcess({'LOG_LEVEL': 'ERROR', 'ROBOTSTXT_OBEY': True, 'CONCURRENT_REQUESTS_PER_DOMAIN': 16,
             'TELNETCONSOLE_ENABLED': False, 'HTTPPROXY_ENABLED': False, 'FEEDS': {os.devnull: {'format': 'jsonlines'}}})
         process.crawl(Site)
@@ -51,7 +52,11 @@ internal static class CrawlBench
         var (pages, hosts) = (new CountOption("--pages", 20_000, "Pages of each host.", 1), new CountOption("--hosts", 1, "Hosts.", 1));
         var (runs, delay) = (new CountOption("--runs", 5, "Crawls.", 1), new CountOption("--delay", 0, "Crawl-delay in milliseconds."));
         var ww = new Option<string>("--ww") { Description = "The program of the node.", DefaultValueFactory = _ => WwProgram.Built };
-        var python = new Option<string?>("--scrapy") { Description = "A Python that has Scrapy.", HelpName = "python" };
+        var python = new Option<string?>("--scrapy")
+        {
+            Description = "A Python that has Scrapy. [default: that of the scrapy on the PATH]",
+            HelpName = "python",
+        };
         var npm = new Option<string?>("--crawlee") { Description = "Where npm has installed @crawlee/cheerio.", HelpName = "folder" };
         var all = new Option<bool>("--all") { Description = "Also archive, follow all kinds of links, normalize, and match patterns." };
         var command = new Command("crawl", "Pages per second of one node, and of Scrapy and Crawlee.")
@@ -77,14 +82,14 @@ internal static class CrawlBench
                 {
                     var sites = Sites(parsed.GetValue(hosts), count, pause);
                     rounds.Add(await CrawlAsync(node, [.. sites], parsed.GetValue(all), stop));
-                    if (parsed.GetValue(python) is { } program)
+                    if ((parsed.GetValue(python) ?? ScrapyPython()) is { } program)
                     {
-                        rounds.Add(await RivalAsync("scrapy", program, ["-c", Spider], count, stop));
+                        rounds.Add(await RivalAsync("Scrapy", program, ["-c", Spider], count, stop));
                     }
 
                     if (parsed.GetValue(npm) is { } modules)
                     {
-                        rounds.Add(await RivalAsync("crawlee", "node", ["-e", Crawlee, modules], count, stop));
+                        rounds.Add(await RivalAsync("Crawlee", "node", ["-e", Crawlee, modules], count, stop));
                     }
                 }
 
@@ -93,6 +98,12 @@ internal static class CrawlBench
         );
         return command;
     }
+
+    /// <summary>The interpreter in the first line of the script <c>scrapy</c>.</summary>
+    private static string? ScrapyPython() =>
+        Servers.Find("scrapy") is { } script && File.ReadLines(script).FirstOrDefault() is ['#', '!', .. var python] && File.Exists(python)
+            ? python
+            : null;
 
     /// <summary>Sites share a port on Linux. Its search for a free port takes milliseconds once thousands are taken.</summary>
     private static IEnumerable<GeneratedHost> Sites(int count, int pages, TimeSpan delay)
@@ -110,9 +121,10 @@ internal static class CrawlBench
     {
         using var host = new GeneratedHost(Math.Min(pages, RivalPagesMax), TimeSpan.Zero);
         using var rival = new Child(program, [.. arguments, host.Root + "0"]);
-        var times = Array.ConvertAll((await rival.LineAsync(stop)).Split(' '), text => double.Parse(text, CultureInfo.InvariantCulture));
+        var words = (await rival.LineAsync(stop)).Split(' ');
+        var times = Array.ConvertAll(words[..2], static text => double.Parse(text, CultureInfo.InvariantCulture));
         await rival.EndedAsync(stop);
-        return Report(name, [host], times[0], times[1], "");
+        return Report(string.Join(' ', words[2..].Prepend(name)), [host], times[0], times[1], 0);
     }
 
     private static async Task<Round> CrawlAsync(WwNode node, GeneratedHost[] hosts, bool hasAll, CancellationToken stop)
@@ -137,19 +149,13 @@ internal static class CrawlBench
             memory = Math.Max(memory, node.Process.Usage.ResidentBytes);
         }
 
-        var round = Report(
-            "ww",
-            hosts,
-            clock.Elapsed.TotalSeconds,
-            (node.Process.Usage.Processor - before).TotalSeconds,
-            $"{memory / 1_000_000} MB"
-        );
+        var round = Report("Wetware", hosts, clock.Elapsed.TotalSeconds, (node.Process.Usage.Processor - before).TotalSeconds, memory);
         await client.Session.Crawls.DeleteAsync(id, stop);
         Array.ForEach(hosts, static host => host.Dispose());
         return round;
     }
 
-    private static Round Report(string name, GeneratedHost[] hosts, double seconds, double processor, string memory)
+    private static Round Report(string name, GeneratedHost[] hosts, double seconds, double processor, long memory)
     {
         if (Array.Find(hosts, static host => host.Requests != host.Pages || host.GapMin < host.Delay) is { } wrong)
         {
@@ -157,31 +163,21 @@ internal static class CrawlBench
         }
 
         var pages = hosts.Sum(static host => host.Pages);
-        var round = new Round(name, pages / seconds, 1000 * processor / pages);
-        round.Print(memory);
-        return round;
+        return new Round(name, pages / seconds, 1000 * processor / pages, memory);
     }
 
     private static void ReportMedians(List<Round> rounds)
     {
-        foreach (var own in rounds.GroupBy(static round => round.Name, StringComparer.Ordinal).Where(static own => own.Skip(1).Any()))
+        Console.WriteLine("| crawler | pages/s | processor time for a page | peak memory |\n| --- | --- | --- | --- |");
+        foreach (var own in rounds.GroupBy(static round => round.Name, StringComparer.Ordinal))
         {
-            new Round(own.Key, Median(static round => round.Rate), Median(static round => round.Milliseconds)).Print(
-                $"median of {own.Count()}"
-            );
+            var memory = own.Max(static round => round.ResidentBytes) is > 0 and var bytes ? $"{bytes / 1_000_000} MB" : "-";
+            var (rate, time) = (Median(static round => round.Rate), Median(static round => round.Milliseconds));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| {own.Key} | {rate:N0} | {time:0.00} ms | {memory} |"));
 
             double Median(Func<Round, double> of) => own.Select(of).Order().ElementAt(own.Count() / 2);
         }
     }
 
-    private sealed record Round(string Name, double Rate, double Milliseconds)
-    {
-        public void Print(string note) =>
-            Console.WriteLine(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{Name, -7} {Rate, 6:0} pages/s  {Milliseconds:0.000} ms of processor time each  {note}"
-                )
-            );
-    }
+    private sealed record Round(string Name, double Rate, double Milliseconds, long ResidentBytes);
 }

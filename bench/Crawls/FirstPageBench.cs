@@ -29,9 +29,9 @@ internal static class FirstPageBench
                 var program = new WwProgram(parsed.GetValue(ww)!);
                 await RunAsync(program, parsed.GetValue(delayed), parsed.GetValue(silent), crawls: 1, stop);
                 var times = await RunAsync(program, parsed.GetValue(delayed), parsed.GetValue(silent), 1 + parsed.GetValue(runs), stop);
-                Report.Row("first page of a fast host, cold node", FormattableString.Invariant($"{times[0].Page:0} ms"), "300 ms");
-                Report.Row("first page of a fast host, median / worst", times.Skip(1).Select(static time => time.Page), "300 ms");
-                Report.Row("of that, storing the start URLs", times.Skip(1).Select(static time => time.Stored), "");
+                Report.Row("first page of a fast host, cold node", FormattableString.Invariant($"{times[0].Page:0} ms"));
+                Report.Row("first page of a fast host, median / worst", times.Skip(1).Select(static time => time.Page), "ms");
+                Report.Row("of that, storing the start URLs", times.Skip(1).Select(static time => time.Stored), "ms");
             }
         );
         return command;

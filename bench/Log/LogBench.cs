@@ -9,7 +9,7 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Log;
 
 /// <summary>
-/// Compares the write-ahead log with its goals: appends with checksums, the scan at recovery, and the share of the raw disk's syncs that it
+/// Measures the write-ahead log: appends with checksums, the scan at recovery, and the share of the raw disk's syncs that it
 /// achieves. Allocated bytes can fail the run; times are only reported. Each part checks its result.
 /// </summary>
 internal static class LogBench
@@ -32,8 +32,8 @@ internal static class LogBench
         var isRight = true;
         try
         {
-            Console.WriteLine("| what | goal | ours |");
-            Console.WriteLine("| --- | --- | --- |");
+            Console.WriteLine("| what | measured |");
+            Console.WriteLine("| --- | --- |");
             foreach (var batch in (int[])[64, 1024])
             {
                 isRight &= Append(Path.Combine(folder, "append" + batch), batch, isSmoke);
@@ -104,7 +104,6 @@ internal static class LogBench
 
         Print(
             $"append 16 B incl. CRC and write, batches of {batch}",
-            "150 ns, 0 B",
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"{best:0.0} ns (encoding alone {encodeOnly:0.0}), {allocated} B in {rounds * batch} appends of the last run, "
@@ -138,7 +137,6 @@ internal static class LogBench
 
         Print(
             $"restart with {count} entries of {bytes} B, whole time",
-            "1.5 GB/s; 1 M entries in 1 s",
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"{report.Bytes / best / 1e9:0.00} GB/s, {best * 1000:0} ms for {report.Bytes >> 20} MiB "
@@ -181,5 +179,5 @@ internal static class LogBench
         log.Commit();
     }
 
-    internal static void Print(string what, string goal, string ours) => Console.WriteLine($"| {what} | {goal} | {ours} |");
+    internal static void Print(string what, string ours) => Console.WriteLine($"| {what} | {ours} |");
 }

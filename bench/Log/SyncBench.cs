@@ -85,7 +85,6 @@ internal static class SyncBench
         var (rawCached, rawDirect, ours) = (Summary(took[0]), Summary(took[1]), Summary(took[2]));
         LogBench.Print(
             $"synced commits of {entries} x 16 B, sectors of {options.SectorBytes}, one after the other",
-            "95 % of raw syncs",
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"p50 {ours.P50:0} us, p99 {ours.P99:0}: {100 * rawCached.P50 / ours.P50:0} % of 4 KiB written and synced "

@@ -63,8 +63,8 @@ internal static class ClusterBench
             }
 
             await cluster.SettledAsync(cancellationToken);
-            Console.WriteLine("| what | measured | goal |");
-            Console.WriteLine("| --- | --- | --- |");
+            Console.WriteLine("| what | measured |");
+            Console.WriteLine("| --- | --- |");
             if (part == Groups)
             {
                 await cluster.GrowAsync(2, Written.Queue, "other", cancellationToken);

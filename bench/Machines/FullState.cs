@@ -26,19 +26,19 @@ internal sealed class FullState(Cluster cluster)
         limit.CancelAfter(s_patience);
         var started = Stopwatch.GetTimestamp();
         await FillAsync(bytes, limit.Token);
-        Row("publish until the state is full", bytes / 1e6 / Stopwatch.GetElapsedTime(started).TotalSeconds, "MB/s", "-");
+        Row("publish until the state is full", bytes / 1e6 / Stopwatch.GetElapsedTime(started).TotalSeconds, "MB/s");
         var used = await RestAsync(limit.Token);
-        Report.Row("bytes on disk per live byte, at rest, median / worst", used.Select(size => (double)size / bytes), "2.5 times");
+        Report.Row("bytes on disk per live byte, at rest, median / worst", used.Select(size => (double)size / bytes), "times");
         var rate = await CatchUpAsync(bytes, limit.Token);
-        Row("rate at which a new member gets the state, of the configured one", rate * 100, "%", "80 %");
+        Row("rate at which a new member gets the state, of the configured one", rate * 100, "%");
         var times = new double[rounds];
         for (var i = 0; i < rounds; i++)
         {
             times[i] = (await RestartAsync([cluster.Machines[i % cluster.Machines.Count]], limit.Token)).TotalSeconds;
         }
 
-        Report.Row("SIGKILL and restart of one node, until it is ready, median / worst", times, "10 s");
-        Row("SIGKILL and restart of all nodes", (await RestartAsync(cluster.Machines, limit.Token)).TotalSeconds, "s", "10 s");
+        Report.Row("SIGKILL and restart of one node, until it is ready, median / worst", times, "s");
+        Row("SIGKILL and restart of all nodes", (await RestartAsync(cluster.Machines, limit.Token)).TotalSeconds, "s");
     }
 
     private async Task FillAsync(long bytes, CancellationToken cancellationToken)
@@ -115,6 +115,6 @@ internal sealed class FullState(Cluster cluster)
             ? new DirectoryInfo(folder).EnumerateFiles(files, SearchOption.AllDirectories).Sum(static file => file.Exists ? file.Length : 0)
             : 0;
 
-    private static void Row(string what, double measured, string unit, string goal) =>
-        Report.Row(what, string.Create(CultureInfo.InvariantCulture, $"{measured:0.##} {unit}"), goal);
+    private static void Row(string what, double measured, string unit) =>
+        Report.Row(what, string.Create(CultureInfo.InvariantCulture, $"{measured:0.##} {unit}"));
 }

@@ -80,7 +80,6 @@ internal sealed class LiveMemory(Cluster cluster)
     private static void Row(string when, double[] measured) =>
         Report.Row(
             $"resident memory of a node {when}, median / worst",
-            string.Create(CultureInfo.InvariantCulture, $"{measured.Order().ElementAt(measured.Length / 2):0} / {measured.Max():0} MB"),
-            "-"
+            string.Create(CultureInfo.InvariantCulture, $"{measured.Order().ElementAt(measured.Length / 2):0} / {measured.Max():0} MB")
         );
 }

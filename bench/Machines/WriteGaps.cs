@@ -11,8 +11,6 @@ namespace Wetware.Bench.Machines;
 /// </summary>
 internal sealed class WriteGaps(Cluster cluster)
 {
-    private const string Goal = "2.5 s";
-
     /// <summary>How long the clients write before a fault. In this time, they learn about all nodes.</summary>
     private static readonly TimeSpan s_before = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan s_after = TimeSpan.FromSeconds(0.5);
@@ -53,7 +51,7 @@ internal sealed class WriteGaps(Cluster cluster)
 
         await cluster.AgreedAsync(cancellationToken);
         var count = await _written.CheckAsync(cluster);
-        Report.Row("acknowledged messages; lost or twice", string.Create(CultureInfo.InvariantCulture, $"{count}; 0"), "0");
+        Report.Row("acknowledged messages; lost or twice", string.Create(CultureInfo.InvariantCulture, $"{count}; 0"));
     }
 
     private async Task MeasureAsync(
@@ -86,8 +84,8 @@ internal sealed class WriteGaps(Cluster cluster)
             await Task.WhenAll(writers.Select(static writer => writer.DisposeAsync().AsTask()));
         }
 
-        Report.Row($"time without a write when the leader {what}: its own client, median / worst", ofLeader, Goal);
-        Report.Row("the same: the slowest client of the other nodes", ofOthers, Goal);
+        Report.Row($"time without a write when the leader {what}: its own client, median / worst", ofLeader, "s");
+        Report.Row("the same: the slowest client of the other nodes", ofOthers, "s");
     }
 
     /// <summary>Finds the leader of the last group, once that is where its place says.</summary>

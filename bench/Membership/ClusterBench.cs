@@ -11,7 +11,7 @@ internal static class ClusterBench
 {
     private static readonly string[] s_names = ["start", "join", "steady", "kill", "blocked", "loss", "partition"];
 
-    /// <summary>Prints the table. Returns false if a goal is missed.</summary>
+    /// <summary>Prints the table. Returns false if a scenario fails.</summary>
     public static bool Run(bool isSmoke)
     {
         int[] sizes = isSmoke ? [16] : [48, 100, 250];
@@ -28,15 +28,11 @@ internal static class ClusterBench
             columns.Add(scenarios.Measurements);
         }
 
-        Console.WriteLine($"\n| a cluster in virtual time, nodes: | {string.Join(" | ", sizes)} | goal |");
-        Console.WriteLine($"| --- | {string.Concat(sizes.Select(_ => "--- | "))}--- |");
+        Console.WriteLine($"\n| a cluster in virtual time, nodes: | {string.Join(" | ", sizes)} |");
+        Console.WriteLine($"| --- |{string.Concat(sizes.Select(_ => " --- |"))}");
         for (var row = 0; row < columns[0].Count; row++)
         {
-            var goals = columns.Select(column => column[row].Goal).Distinct();
-            Console.WriteLine(
-                $"| {columns[0][row].What} | {string.Join(" | ", columns.Select(column => column[row].Value))} | "
-                    + $"{string.Join(" / ", goals)} |"
-            );
+            Console.WriteLine($"| {columns[0][row].What} | {string.Join(" | ", columns.Select(column => column[row].Value))} |");
         }
 
         failures.Distinct().ToList().ForEach(failure => Console.WriteLine("FAILED: " + failure));

@@ -17,8 +17,8 @@ internal static class RealCluster
     {
         var prng = new Prng(seed);
         Console.WriteLine($"\n{count} nodes as processes on loopback, seed {seed}");
-        Console.WriteLine("| what | measured | goal |");
-        Console.WriteLine("| --- | --- | --- |");
+        Console.WriteLine("| what | measured |");
+        Console.WriteLine("| --- | --- |");
         var folder = Directory.CreateTempSubdirectory("ww-real-").FullName;
         var nodes = new List<WatchedNode>();
         using var limit = new CancellationTokenSource(s_patience + quiet);
@@ -27,16 +27,9 @@ internal static class RealCluster
             await StartAsync(nodes, count, atOnce, folder, limit.Token);
             await WaitQuietAsync(nodes, quiet, limit.Token);
             var killed = Take(nodes, ref prng);
-            await GoneAsync(
-                "one killed with SIGKILL, until all know, median / worst",
-                "5 s",
-                nodes,
-                killed,
-                killed.Process.Kill,
-                limit.Token
-            );
+            await GoneAsync("one killed with SIGKILL, until all know, median / worst", nodes, killed, killed.Process.Kill, limit.Token);
             var leaver = Take(nodes, ref prng);
-            await GoneAsync("one stopped, until all know, median / worst", "-", nodes, leaver, leaver.Process.End, limit.Token);
+            await GoneAsync("one stopped, until all know, median / worst", nodes, leaver, leaver.Process.End, limit.Token);
             await RejoinAsync(nodes, killed, folder, limit.Token);
             return FalseDeaths(nodes, [killed.Peer, leaver.Peer]);
         }
@@ -66,8 +59,8 @@ internal static class RealCluster
 
         var up = Stopwatch.GetTimestamp();
         var full = await Task.WhenAll(nodes.Select(node => node.WhenFullAsync(count, cancellationToken)));
-        Row($"{count - 1} others started, {atOnce} at a time, until the last is up", Seconds(started, up), "-");
-        Row("after that, until all views are complete", Seconds(up, full.Max()), count <= 48 ? "0.5 s" : "2 s");
+        Row($"{count - 1} others started, {atOnce} at a time, until the last is up", Seconds(started, up));
+        Row("after that, until all views are complete", Seconds(up, full.Max()));
     }
 
     private static async Task WaitQuietAsync(List<WatchedNode> nodes, TimeSpan quiet, CancellationToken cancellationToken)
@@ -76,18 +69,16 @@ internal static class RealCluster
         await Task.Delay(quiet, cancellationToken);
         var used = nodes.Select((node, i) => (node.Process.Usage.Processor - before[i]).TotalSeconds).Order().ToArray();
         var memory = nodes.Select(node => node.Process.Usage.ResidentBytes / 1e6).Order().ToArray();
-        Row($"false deaths in {quiet.TotalSeconds:0} s", nodes.Sum(node => node.Left().Count).ToString(CultureInfo.InvariantCulture), "0");
+        Row($"false deaths in {quiet.TotalSeconds:0} s", nodes.Sum(node => node.Left().Count).ToString(CultureInfo.InvariantCulture));
         Row(
             "share of one processor per node meanwhile, median / worst",
-            Pair(used[used.Length / 2] / quiet.TotalSeconds * 100, used[^1] / quiet.TotalSeconds * 100, "%"),
-            "-"
+            Pair(used[used.Length / 2] / quiet.TotalSeconds * 100, used[^1] / quiet.TotalSeconds * 100, "%")
         );
-        Row("resident memory per node, median / worst", Pair(memory[memory.Length / 2], memory[^1], "MB"), "-");
+        Row("resident memory per node, median / worst", Pair(memory[memory.Length / 2], memory[^1], "MB"));
     }
 
     private static async Task GoneAsync(
         string what,
-        string goal,
         List<WatchedNode> nodes,
         WatchedNode gone,
         Action go,
@@ -98,11 +89,7 @@ internal static class RealCluster
         go();
         var known = await Task.WhenAll(nodes.Select(node => node.WhenLeftAsync(gone.Peer, cancellationToken)));
         Array.Sort(known);
-        Row(
-            what,
-            Pair((known[known.Length / 2] - at) / (double)Stopwatch.Frequency, (known[^1] - at) / (double)Stopwatch.Frequency, "s"),
-            goal
-        );
+        Row(what, Pair((known[known.Length / 2] - at) / (double)Stopwatch.Frequency, (known[^1] - at) / (double)Stopwatch.Frequency, "s"));
     }
 
     private static async Task RejoinAsync(List<WatchedNode> nodes, WatchedNode killed, string folder, CancellationToken cancellationToken)
@@ -113,13 +100,13 @@ internal static class RealCluster
         var up = Stopwatch.GetTimestamp();
         Invariant.Check(again.Peer == killed.Peer);
         var full = await Task.WhenAll(nodes.Select(node => node.WhenFullAsync(nodes.Count, cancellationToken)));
-        Row("the killed one started again, until it knows all and all know it", Seconds(up, full.Max()), "-");
+        Row("the killed one started again, until it knows all and all know it", Seconds(up, full.Max()));
     }
 
     private static int FalseDeaths(List<WatchedNode> nodes, string[] expected)
     {
         var deaths = nodes.SelectMany(node => node.Left()).Where(peer => !expected.Contains(peer)).ToArray();
-        Row("false deaths in all", deaths.Length.ToString(CultureInfo.InvariantCulture), "0");
+        Row("false deaths in all", deaths.Length.ToString(CultureInfo.InvariantCulture));
         return deaths.Length == 0 ? 0 : 1;
     }
 
@@ -142,7 +129,7 @@ internal static class RealCluster
         return node;
     }
 
-    private static void Row(string what, string measured, string goal) => Console.WriteLine($"| {what} | {measured} | {goal} |");
+    private static void Row(string what, string measured) => Console.WriteLine($"| {what} | {measured} |");
 
     private static string Seconds(long from, long to) =>
         string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, to - from) / (double)Stopwatch.Frequency:0.00} s");

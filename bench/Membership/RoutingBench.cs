@@ -30,8 +30,8 @@ internal static class RoutingBench
         Console.WriteLine(
             $"routing table, one thread, {Records:n0} records of a host and two labels unless said otherwise, best of {Runs}"
         );
-        Console.WriteLine("| operation | ns/op | bytes/op | go-memdb | goal |");
-        Console.WriteLine("| --- | --- | --- | --- | --- |");
+        Console.WriteLine("| operation | ns/op | bytes/op |");
+        Console.WriteLine("| --- | --- | --- |");
         var records = TestRecords.Make(Records);
         Renew(records);
         Change(records);
@@ -51,8 +51,6 @@ internal static class RoutingBench
         var seq = 1UL;
         Measure(
             "upsert of a newer record, same profile",
-            "45 to 64 us",
-            "2 us",
             0,
             Records,
             () => { },
@@ -75,8 +73,6 @@ internal static class RoutingBench
         var seq = 1UL;
         Measure(
             "upsert of a newer record, other server, host and labels",
-            "45 to 64 us",
-            "-",
             512,
             Records,
             () => { },
@@ -97,8 +93,6 @@ internal static class RoutingBench
         var order = Shuffled(records);
         Measure(
             "stale record dropped",
-            "1.07 us",
-            "0.1 us",
             0,
             Records,
             () => { },
@@ -119,8 +113,6 @@ internal static class RoutingBench
         var peers = records.Select(r => r.Peer).ToArray();
         Measure(
             "lookup by peer",
-            "1.13 us",
-            "0.1 us",
             0,
             Records,
             () => { },
@@ -139,8 +131,6 @@ internal static class RoutingBench
         var table = Filled(records);
         Measure(
             "scan of 10,000 (ns per scan)",
-            "182 us",
-            "50 us",
             0,
             1,
             () => { },
@@ -164,8 +154,6 @@ internal static class RoutingBench
         var now = 0UL;
         Measure(
             "expiry of 10,000 (ns for all)",
-            "210 ms",
-            "10 ms",
             0,
             1,
             () =>
@@ -197,8 +185,6 @@ internal static class RoutingBench
         var kept = table.Snapshot();
         Measure(
             "snapshot, then 100 upserts (per upsert)",
-            "-",
-            "-",
             8_192,
             Records,
             () => { },
@@ -226,8 +212,6 @@ internal static class RoutingBench
         var query = Query.Match(IndexKey.Create(IndexKind.Meta, "region=r3", prefix: true));
         Measure(
             $"first record of a prefix query among {many:n0}",
-            "-",
-            "1 us",
             0,
             1_000,
             () => { },
@@ -241,7 +225,7 @@ internal static class RoutingBench
         );
     }
 
-    private static void Measure(string what, string rival, string goal, long bytesMax, int operations, Action prepare, Action run)
+    private static void Measure(string what, long bytesMax, int operations, Action prepare, Action run)
     {
         var (best, bytes) = (double.MaxValue, long.MaxValue);
         for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < s_warmUp; )
@@ -261,9 +245,7 @@ internal static class RoutingBench
 
         var isGated = bytes > bytesMax;
         s_failed |= isGated;
-        Console.WriteLine(
-            string.Create(CultureInfo.InvariantCulture, $"| {what} | {best:#,0.0} | {bytes}{(isGated ? " FAIL" : "")} | {rival} | {goal} |")
-        );
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| {what} | {best:#,0.0} | {bytes}{(isGated ? " FAIL" : "")} |"));
     }
 
     private static RoutingTable Filled(PeerRecord[] records)

@@ -29,20 +29,16 @@ internal static class ViewBench
             .Select(port => int.Parse(port, CultureInfo.InvariantCulture))
             .ToArray();
         Console.WriteLine($"\nview of {count:n0} records in another process, best of {Runs}");
-        Console.WriteLine("| operation | plain TCP | TLS | goal |");
-        Console.WriteLine("| --- | --- | --- | --- |");
+        Console.WriteLine("| operation | plain TCP | TLS |");
+        Console.WriteLine("| --- | --- | --- |");
         await using var plain = await ConnectAsync(ports[0], isInsecure: true);
         await using var secured = await ConnectAsync(ports[1], isInsecure: false);
-        await RowAsync("first record of a prefix query (lookup), p50 / p99 us", "100 us", plain, secured, connection =>
-            FirstAsync(connection, asks)
-        );
-        await RowAsync("the same as a stream, until its first record, p50 / p99 us", "100 us", plain, secured, connection =>
+        await RowAsync("first record of a prefix query (lookup), p50 / p99 us", plain, secured, connection => FirstAsync(connection, asks));
+        await RowAsync("the same as a stream, until its first record, p50 / p99 us", plain, secured, connection =>
             FirstStreamedAsync(connection, asks / 5)
         );
-        await RowAsync("stream of all, records read in place, per second", "1 M", plain, secured, connection =>
-            StreamAsync(connection, count)
-        );
-        await RowAsync("stream of all, as objects of the client library, per second", "-", plain, secured, connection =>
+        await RowAsync("stream of all, records read in place, per second", plain, secured, connection => StreamAsync(connection, count));
+        await RowAsync("stream of all, as objects of the client library, per second", plain, secured, connection =>
             ObjectsAsync(connection, count)
         );
         child.End();
@@ -59,11 +55,10 @@ internal static class ViewBench
 
     private static async Task RowAsync(
         string what,
-        string goal,
         RpcConnection plain,
         RpcConnection secured,
         Func<RpcConnection, Task<string>> measure
-    ) => Console.WriteLine($"| {what} | {await measure(plain)} | {await measure(secured)} | {goal} |");
+    ) => Console.WriteLine($"| {what} | {await measure(plain)} | {await measure(secured)} |");
 
     private static async Task<string> FirstAsync(RpcConnection connection, int asks)
     {

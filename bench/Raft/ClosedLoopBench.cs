@@ -21,40 +21,31 @@ internal static class ClosedLoopBench
     private const int RawFileBytes = 16 << 20;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
-    private static readonly (int Clients, string Goal)[] s_memory = [(1, "150k"), (64, "700k"), (1024, "1.5M"), (4096, "2M")];
-
-    private static readonly (int Clients, string Goal)[] s_synced =
-    [
-        (1, "5.5k"),
-        (64, "120k"),
-        (256, "250k"),
-        (1024, "450k"),
-        (4096, "500k"),
-    ];
+    private static readonly int[] s_memory = [1, 64, 1024, 4096];
+    private static readonly int[] s_synced = [1, 64, 256, 1024, 4096];
 
     public static async Task<bool> RunAsync(bool isSmoke)
     {
         var budget = TimeSpan.FromSeconds(isSmoke ? 0.2 : 2);
         Console.WriteLine($"\nthree nodes of the host's loop in one process, 16-byte commands, closed loop, {budget.TotalSeconds} s each");
         Console.WriteLine(MachineSpeed.Legend);
-        Console.WriteLine("| log | clients | op/s | p50 us | p99 us | times as fast as DotNext | goal | units/op |");
-        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
+        Console.WriteLine("| log | clients | op/s | p50 us | p99 us | times as fast as DotNext | units/op |");
+        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- |");
         var isRight = true;
-        foreach (var (clients, goal) in s_memory.Take(isSmoke ? 1 : int.MaxValue))
+        foreach (var clients in s_memory.Take(isSmoke ? 1 : int.MaxValue))
         {
-            isRight &= await MeasureAsync(folder: null, clients, rival: null, goal, budget).ConfigureAwait(false);
+            isRight &= await MeasureAsync(folder: null, clients, rival: null, budget).ConfigureAwait(false);
         }
 
         var folder = Directory.CreateTempSubdirectory("ww-bench-raft-").FullName;
         try
         {
-            foreach (var (clients, goal) in s_synced.Take(isSmoke ? 1 : int.MaxValue))
+            foreach (var clients in s_synced.Take(isSmoke ? 1 : int.MaxValue))
             {
                 isRight &= await MeasureAsync(
                         Path.Combine(folder, clients.ToString(CultureInfo.InvariantCulture)),
                         clients,
                         isSmoke ? null : await RivalAsync(Path.Combine(folder, $"rival{clients}"), clients, budget).ConfigureAwait(false),
-                        goal,
                         budget
                     )
                     .ConfigureAwait(false);
@@ -70,7 +61,7 @@ internal static class ClosedLoopBench
         return isRight;
     }
 
-    private static async Task<bool> MeasureAsync(string? folder, int clients, double? rival, string goal, TimeSpan budget)
+    private static async Task<bool> MeasureAsync(string? folder, int clients, double? rival, TimeSpan budget)
     {
         NodeId[] voters = [new(1), new(2), new(3)];
         var members = new LoopMember[voters.Length];
@@ -97,7 +88,7 @@ internal static class ClosedLoopBench
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"| {(folder is null ? "memory" : "synced")} | {clients} | {rate:0} | {Micros(0.5):0} | {Micros(0.99):0} | "
-                        + $"{rate / rival:0.0} | {goal}/s | {1e9 / rate / MachineSpeed.MeasureUnit():0} |"
+                        + $"{rate / rival:0.0} | {1e9 / rate / MachineSpeed.MeasureUnit():0} |"
                 )
             );
             return latencies.Count > 0;

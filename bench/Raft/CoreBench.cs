@@ -23,15 +23,15 @@ internal static class CoreBench
         using var folder = new Start.TemporaryFolder();
         var rival = isSmoke ? null : EtcdRaft.Build(folder);
         Console.WriteLine(MachineSpeed.Legend);
-        Console.WriteLine("| members | batch | ns/op | op/s | bytes/op | times as fast as etcd/raft 3.6.0 | goal | units/op |");
-        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
-        var isClean = Measure(2, 1, budget, rival, "500 ns");
-        isClean &= Measure(3, 1, budget, rival, "1.5 us");
-        isClean &= Measure(3, 64, budget, rival, "3 M/s");
-        return isClean & Measure(3, 1024, budget, rival, "4 M/s");
+        Console.WriteLine("| members | batch | ns/op | op/s | bytes/op | times as fast as etcd/raft 3.6.0 | units/op |");
+        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- |");
+        var isClean = Measure(2, 1, budget, rival);
+        isClean &= Measure(3, 1, budget, rival);
+        isClean &= Measure(3, 64, budget, rival);
+        return isClean & Measure(3, 1024, budget, rival);
     }
 
-    private static bool Measure(int members, int batch, TimeSpan budget, EtcdRaft? rival, string goal)
+    private static bool Measure(int members, int batch, TimeSpan budget, EtcdRaft? rival)
     {
         var cluster = new LocalCluster(members);
         var entries = new Entry[batch];
@@ -64,7 +64,7 @@ internal static class CoreBench
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"| {members} | {batch} | {best:0.0} | {1e9 / best:#,0} | {perOperation:0.###}{(bytes == 0 ? "" : " FAIL")} | "
-                    + $"{rival?.Measure(members, batch, budget, Runs) / best:0.0} | {goal} | "
+                    + $"{rival?.Measure(members, batch, budget, Runs) / best:0.0} | "
                     + $"{best / MachineSpeed.MeasureUnit():0.0} |{(isRight ? "" : " WRONG RESULT")}"
             )
         );

@@ -22,14 +22,14 @@ internal static class FailoverBench
         Console.WriteLine(
             $"leader's crash to first commit of another, simulated, {Failover.Nodes} nodes, {count:#,0} seeds, in election timeouts"
         );
-        Console.WriteLine("| p50 | p90 | p99 | worst | goal |");
-        Console.WriteLine("| --- | --- | --- | --- | --- |");
+        Console.WriteLine("| p50 | p90 | p99 | worst |");
+        Console.WriteLine("| --- | --- | --- | --- |");
         var isMet = figures.At(0.99) <= Failover.Goal;
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"| {figures.At(0.5):0.00} | {figures.At(0.9):0.00} | {figures.At(0.99):0.00}{(isMet ? "" : " FAIL")} | "
-                    + $"{figures.At(1):0.00} | p99 {Failover.Goal:0.##} |"
+                    + $"{figures.At(1):0.00} |"
             )
         );
         return isMet;

@@ -22,7 +22,7 @@ internal static class ReportPage
         </style>
         <h1>Wetware benchmarks</h1>
         <p>Bars compare the times or rates of one row. "× last" is the speed relative to the last run in the history. If a rival that ran
-        beside has changed by the same factor, the machine is the cause. Goals and the figures of go-memdb are constants.</p>
+        beside has changed by the same factor, the machine is the cause.</p>
         """;
 
     public static string Render(List<AreaRun> runs, List<AreaRun> history)

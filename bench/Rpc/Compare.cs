@@ -12,18 +12,18 @@ internal static class Compare
 {
     private static readonly Row[] s_rows =
     [
-        new("ping, one at a time", "tcp", ["ping", "100000"], ["ping", "50000"], "rate", "1.6; 2"),
-        new("the same over a Unix socket", "unix", ["ping", "100000"], ["ping", "60000"], "rate", ""),
-        new("64 outstanding", "tcp", ["conc", "64", "800000"], ["conc", "64", "80000"], "rate", "3.5; 15"),
-        new("1024 outstanding", "tcp", ["conc", "1024", "800000"], ["conc", "1024", "80000"], "rate", "4; 15"),
-        new("3-deep pipelined chain", "tcp", ["chain", "40000"], ["chain", "15000"], "p50", "0.5; 0.3"),
-        new("stream of 64 KiB", "tcp", ["stream", "65536", "3000000000"], ["stream", "65536", "2000000000"], "MB/s", "2; 3"),
-        new("stream of 1 KiB", "tcp", ["stream", "1024", "400000000"], ["stream", "1024", "80000000"], "MB/s", "4; 10"),
+        new("ping, one at a time", "tcp", ["ping", "100000"], ["ping", "50000"], "rate"),
+        new("ping over a Unix socket", "unix", ["ping", "100000"], ["ping", "60000"], "rate"),
+        new("64 outstanding", "tcp", ["conc", "64", "800000"], ["conc", "64", "80000"], "rate"),
+        new("1024 outstanding", "tcp", ["conc", "1024", "800000"], ["conc", "1024", "80000"], "rate"),
+        new("3-deep pipelined chain", "tcp", ["chain", "40000"], ["chain", "15000"], "p50"),
+        new("stream of 64 KiB", "tcp", ["stream", "65536", "3000000000"], ["stream", "65536", "2000000000"], "MB/s"),
+        new("stream of 1 KiB", "tcp", ["stream", "1024", "400000000"], ["stream", "1024", "80000000"], "MB/s"),
     ];
 
     /// <summary>Compares with C++, with all processes on one core.</summary>
     public static Task<int> WithCppAsync(int rounds) =>
-        RunAsync("C++ | ours | ours / C++ | goal against 1.4.0; 0.9.2", s_rows, Peer.BuildCpp()?.Pinned(), Peer.Ours.Pinned(), rounds);
+        RunAsync("C++ | Wetware | Wetware / C++", s_rows, Peer.BuildCpp()?.Pinned(), Peer.Ours.Pinned(), rounds);
 
     /// <summary>Compares with the calls of a grain. Orleans is made for several cores, so no process is pinned.</summary>
     public static async Task<int> WithOrleansAsync(int rounds)
@@ -33,10 +33,16 @@ internal static class Compare
         {
             Row[] rows =
             [
-                new("ping, one at a time", "tcp", ["ping", "50000"], ["ping", "20000"], "rate", null),
-                new("64 outstanding", "tcp", ["conc", "64", "800000"], ["conc", "64", "200000"], "rate", null),
+                new("ping, one at a time", "tcp", ["ping", "50000"], ["ping", "20000"], "rate"),
+                new("64 outstanding", "tcp", ["conc", "64", "800000"], ["conc", "64", "200000"], "rate"),
             ];
-            return await RunAsync("Orleans 10.4 | ours | ours / Orleans", rows, Peer.BuildOrleans(folder.FullName), Peer.Ours, rounds);
+            return await RunAsync(
+                "Orleans 10.4 | Wetware | Wetware / Orleans",
+                rows,
+                Peer.BuildOrleans(folder.FullName),
+                Peer.Ours,
+                rounds
+            );
         }
         finally
         {
@@ -62,8 +68,7 @@ internal static class Compare
             }
 
             Console.WriteLine(
-                $"| {row.Name} | {Cell(row, theirFigures)} | {Cell(row, ourFigures)} | {Ratio(row, theirFigures, ourFigures)} "
-                    + (row.Goal is null ? "|" : $"| {row.Goal} |")
+                $"| {row.Name} | {Cell(row, theirFigures)} | {Cell(row, ourFigures)} | {Ratio(row, theirFigures, ourFigures)} |"
             );
         }
 
@@ -153,5 +158,5 @@ internal static class Compare
 
     private sealed record Figures(Dictionary<string, double> ByName);
 
-    private sealed record Row(string Name, string Transport, string[] Load, string[] RivalLoad, string Figure, string? Goal);
+    private sealed record Row(string Name, string Transport, string[] Load, string[] RivalLoad, string Figure);
 }

@@ -18,7 +18,7 @@ internal static class IdleNodes
         {
             var started = Stopwatch.GetTimestamp();
             var address = await StartAsync(program, folder, nodes, null, limit.Token);
-            Report.Row("`ww start`, until it is ready", [Stopwatch.GetElapsedTime(started).TotalMilliseconds], "- ms");
+            Report.Row("`ww start`, until it is ready", [Stopwatch.GetElapsedTime(started).TotalMilliseconds], "ms");
             while (nodes.Count < Nodes)
             {
                 await StartAsync(program, folder, nodes, address, limit.Token);
@@ -27,17 +27,17 @@ internal static class IdleNodes
             Report.Row(
                 "`ww ls` against a running node, median / worst",
                 await program.TimeAsync(runs, limit.Token, "ls", "--join", address),
-                "200 ms"
+                "ms"
             );
             await Task.Delay(quiet, limit.Token);
             var before = nodes.Select(node => node.Usage.Processor).ToArray();
             await Task.Delay(quiet, limit.Token);
             var used = nodes.Select((node, i) => (node.Usage.Processor - before[i]) / quiet * 100);
-            Report.Row($"processor of an idle node of {Nodes}, median / worst", used, "0.5 %");
+            Report.Row($"processor of an idle node of {Nodes}, median / worst", used, "%");
             Report.Row(
                 $"resident memory of an idle node of {Nodes}, median / worst",
                 nodes.Select(node => node.Usage.ResidentBytes / 1e6),
-                "45 MB"
+                "MB"
             );
         }
         finally

@@ -25,12 +25,12 @@ internal static class ManyAtOnce
             var started = Stopwatch.GetTimestamp();
             nodes.AddRange(Enumerable.Range(1, count - 1).Select(_ => new WwNode(program, folder.Take(), nodes[0].Address, count)));
             await Task.WhenAll(nodes.Skip(1).Select(node => node.ReadyAsync(limit.Token)));
-            Report.Row($"{count - 1} nodes that start at once and join one, until the last is ready", Since(started), "20 s");
+            Report.Row($"{count - 1} nodes that start at once and join one, until the last is ready", Since(started));
             await Task.WhenAll(nodes.Select(node => node.FullAsync(limit.Token)));
-            Report.Row($"the same, until all {count} know all", Since(started), "20 s");
+            Report.Row($"the same, until all {count} know all", Since(started));
             await Task.Delay(s_after, limit.Token);
             var deaths = nodes.Sum(node => node.Left);
-            Report.Row("live nodes that were declared dead, counted at each node", deaths.ToString(CultureInfo.InvariantCulture), "0");
+            Report.Row("live nodes that were declared dead, counted at each node", deaths.ToString(CultureInfo.InvariantCulture));
             return deaths == 0;
         }
         catch (OperationCanceledException)

@@ -2,19 +2,15 @@ using System.Globalization;
 
 namespace Wetware.Bench.Start;
 
-/// <summary>The rows of the table that <see cref="StartBench"/> prints.</summary>
+/// <summary>The rows of a table with two columns.</summary>
 internal static class Report
 {
-    public static void Row(string what, string measured, string goal) => Console.WriteLine($"| {what} | {measured} | {goal} |");
+    public static void Row(string what, string measured) => Console.WriteLine($"| {what} | {measured} |");
 
-    public static void Row(string what, IEnumerable<double> measured, string goalWithUnit)
+    /// <summary>Prints the median and the maximum.</summary>
+    public static void Row(string what, IEnumerable<double> measured, string unit)
     {
         var sorted = measured.Order().ToArray();
-        var unit = goalWithUnit.Split(' ')[^1];
-        Row(
-            what,
-            string.Create(CultureInfo.InvariantCulture, $"{sorted[sorted.Length / 2]:0.##} / {sorted[^1]:0.##} {unit}"),
-            goalWithUnit
-        );
+        Row(what, string.Create(CultureInfo.InvariantCulture, $"{sorted[sorted.Length / 2]:0.##} / {sorted[^1]:0.##} {unit}"));
     }
 }

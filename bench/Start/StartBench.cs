@@ -45,9 +45,9 @@ internal static class StartBench
 
     private static async Task<int> RunAsync(WwProgram program, int together, TimeSpan quiet, int runs, CancellationToken cancellationToken)
     {
-        Console.WriteLine("| what | measured | goal |");
-        Console.WriteLine("| --- | --- | --- |");
-        Report.Row("`ww --version`, median / worst", await program.TimeAsync(runs, cancellationToken, "--version"), "80 ms");
+        Console.WriteLine("| what | measured |");
+        Console.WriteLine("| --- | --- |");
+        Report.Row("`ww --version`, median / worst", await program.TimeAsync(runs, cancellationToken, "--version"), "ms");
         await IdleNodes.RunAsync(program, quiet, runs, cancellationToken);
         return await ManyAtOnce.RunAsync(program, together, cancellationToken) ? 0 : 1;
     }

@@ -74,7 +74,7 @@ internal static class BorderBench
             calls
         ).Nanoseconds;
         var stop = WorstStop(module, smoke ? 2 : 100);
-        Console.WriteLine($"{engine.Name}: host call {host:0} ns, guest call by name {guest:0} ns, stop {stop:0.00} ms at most (goal 10)");
+        Console.WriteLine($"{engine.Name}: host call {host:0} ns, guest call by name {guest:0} ns, stop {stop:0.00} ms at most");
     }
 
     private static void Row(string name, double nanoseconds, long bytes, string[] theirs, int index)
@@ -83,9 +83,7 @@ internal static class BorderBench
             index < theirs.Length
                 ? double.Parse(theirs[index], CultureInfo.InvariantCulture).ToString("0.0", CultureInfo.InvariantCulture)
                 : "-";
-        Console.WriteLine(
-            string.Create(CultureInfo.InvariantCulture, $"{name, -22} {nanoseconds, 6:0.0} ns {bytes, 3} B, goal 15 ns 0 B; V8 {other} ns")
-        );
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name, -22} {nanoseconds, 6:0.0} ns {bytes, 3} B; V8 {other} ns"));
     }
 
     private static (double Nanoseconds, long Bytes, int Result) Best(Func<int> run, int calls)

@@ -42,7 +42,6 @@ internal static class EngineBench
         if (ratios.Count > 0)
         {
             Print("geomean", "", [.. Enumerable.Range(0, 3).Select(i => Math.Exp(ratios.Average(row => Math.Log(row[i]))))]);
-            Print("goal", "", [1.03, 1.15, 1.5]);
         }
 
         return failed;

@@ -40,7 +40,7 @@ internal static class KernelBench
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"hash puzzle: {argument / ours[Hash] / 1000:0.00} MH/s in the guest, {argument / native / 1000:0.00} MH/s "
-                        + $"native (gcc -O2): {native / ours[Hash]:0.00} x, goal 0.8"
+                        + $"native (gcc -O2): {native / ours[Hash]:0.00} x"
                 )
             );
         }

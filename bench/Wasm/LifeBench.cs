@@ -39,7 +39,7 @@ internal static class LifeBench
             }
 
             Array.Sort(times);
-            var pool = engine is WasmtimeEngine { PooledInstances: > 0 } ? " from a pool (goal 10)" : "";
+            var pool = engine is WasmtimeEngine { PooledInstances: > 0 } ? " from a pool" : "";
             Console.WriteLine(
                 $"{engine.Name}: a store with an instance of {bytes.Length >> 10} KB takes {times[times.Length / 2]:0.0} us{pool}"
             );
@@ -84,7 +84,7 @@ internal static class LifeBench
 
             Array.Sort(times);
             Console.WriteLine(
-                $"{engine}: a program that {name} ends in {times[count / 2]:0.00} ms, p99 {times[(count - 1) * 99 / 100]:0.00}; goal 10"
+                $"{engine}: a program that {name} ends in {times[count / 2]:0.00} ms, p99 {times[(count - 1) * 99 / 100]:0.00}"
             );
         }
 

@@ -76,7 +76,7 @@ internal static class StartBench
             .Select(_ => RunOnce(CompiledModule.Compile(bytes, new() { Tiered = true })))
             .Order()
             .ElementAt(2);
-        Console.Write($"  managed, first run (goal 250): {tiered:0} ms with tiers, {RunOnce(lazy):0} ms without, ");
+        Console.Write($"  managed, first run: {tiered:0} ms with tiers, {RunOnce(lazy):0} ms without, ");
         var helpers = Task.Run(helped.Prepare);
         Console.Write($"{RunOnce(helped):0} ms during a preparation, ");
         prepared.Prepare();

@@ -34,7 +34,7 @@ internal static class WaitingBench
         var running = (await processes.ListAsync(limit.Token)).Count - WarmUp;
         Console.WriteLine(
             $"{engine}: {running} waiting processes after {time.Elapsed.TotalSeconds:0} s, {after.Mappings} mappings; each has "
-                + $"{((after.Bytes - before.Bytes) / count / 1024.0) - 4:0.0} KB beyond the 4 KB of its memory (goal 40)"
+                + $"{((after.Bytes - before.Bytes) / count / 1024.0) - 4:0.0} KB beyond the 4 KB of its memory"
         );
         return running == count ? 0 : 1;
 

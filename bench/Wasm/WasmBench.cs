@@ -58,9 +58,7 @@ internal static class WasmBench
     {
         foreach (var file in files)
         {
-            Console.WriteLine(
-                $"{Path.GetFileName(file)}: {Median("wasmtime", 7):0} ms on Wasmtime (goal 150), {Median("managed", 1):0} ms managed"
-            );
+            Console.WriteLine($"{Path.GetFileName(file)}: {Median("wasmtime", 7):0} ms on Wasmtime, {Median("managed", 1):0} ms managed");
             StartBench.FirstRuns(File.ReadAllBytes(file));
 
             double Median(string engine, int runs) =>

@@ -14,10 +14,10 @@ internal static class MembershipFuzz
         );
         var scenarios = new Scenarios(seed, nodes, GossipOptions.Default);
         var failures = scenarios.Run(scenario);
-        Console.WriteLine($"\n| {nodes} nodes, virtual time | measured | goal |\n| --- | --- | --- |");
-        foreach (var (what, value, goal) in scenarios.Measurements)
+        Console.WriteLine($"\n| {nodes} nodes, virtual time | measured | limit |\n| --- | --- | --- |");
+        foreach (var (what, value, limit) in scenarios.Measurements)
         {
-            Console.WriteLine($"| {what} | {value} | {goal} |");
+            Console.WriteLine($"| {what} | {value} | {limit} |");
         }
 
         foreach (var failure in failures)

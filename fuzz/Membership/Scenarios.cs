@@ -164,10 +164,10 @@ internal sealed class Scenarios(ulong seed, int nodes, GossipOptions options)
         sim.Run(60_000);
         var rate = (sim.Nodes.Sum(n => n.BytesOut) - before) / 60.0 / nodes;
         var frameRate = (sim.Nodes.Sum(n => n.FramesOut) - frames) / 60.0 / nodes;
-        var goal = nodes <= 100 ? 300 : 600;
+        var limit = nodes <= 100 ? 300 : 600;
         Console.WriteLine($"steady: {rate:0} bytes and {frameRate:0.00} frames per node and second");
-        Measurements.Add(new Measurement("bytes per node and second, steady", $"{rate:0} B", $"{goal} B"));
-        if (rate > goal)
+        Measurements.Add(new Measurement("bytes per node and second, steady", $"{rate:0} B", $"{limit} B"));
+        if (rate > limit)
         {
             _failures.Add("steady bytes per node and second");
         }
@@ -327,7 +327,7 @@ internal sealed class Scenarios(ulong seed, int nodes, GossipOptions options)
     private void Report(string what, ulong? took, ulong limit)
     {
         var value = took is null or 99_999 ? "never" : $"{took / 1_000.0:0.00} s";
-        Console.WriteLine($"{what}: {value} (goal {limit / 1_000.0:0.##} s)");
+        Console.WriteLine($"{what}: {value} (limit {limit / 1_000.0:0.##} s)");
         Measurements.Add(new Measurement(what, value, $"{limit / 1_000.0:0.##} s"));
         if (took is null || took > limit)
         {

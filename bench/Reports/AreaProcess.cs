@@ -1,0 +1,49 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using Wetware.Fuzz.Processes;
+using Wetware.Host;
+using Wetware.Tooling;
+
+namespace Wetware.Bench.Reports;
+
+/// <summary>Runs an area in a process of its own, and records what it prints and on which machine.</summary>
+internal static class AreaProcess
+{
+    public static async Task<AreaRun> RunAsync(string line, bool canCancel, TimeSpan time, CancellationToken stop)
+    {
+        Console.WriteLine($"-- bench {line}");
+        var (began, output) = (DateTimeOffset.UtcNow, new List<string>());
+        var load = SystemLines("/proc/loadavg").FirstOrDefault("unknown").Split(' ')[0];
+        var start = new ProcessStartInfo("dotnet", [typeof(AreaProcess).Assembly.Location, .. line.Split(' ')])
+        {
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
+        using var process = Process.Start(start)!;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(time);
+        using var grace = new CancellationTokenSource();
+        await using var kill = grace.Token.Register(() => process.Kill(entireProcessTree: true));
+        await using var end = limit.Token.Register(() =>
+            grace.CancelAfter(canCancel && TryTerminate(process) ? Areas.Grace * 0.9 : TimeSpan.Zero)
+        );
+        while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } text)
+        {
+            Console.WriteLine(text);
+            output.Add(text);
+        }
+
+        await process.WaitForExitAsync(stop);
+        var model = SystemLines("/proc/cpuinfo").FirstOrDefault(static one => one.StartsWith("model name", StringComparison.Ordinal));
+        var machine =
+            $"{model?.Split(':')[1].Trim() ?? $"{RuntimeInformation.OSArchitecture}"}, {Environment.ProcessorCount} cores, "
+            + $"{GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 30} GiB, {RuntimeInformation.OSDescription}";
+        var versions = $"Wetware {WetwareOptions.Version}, {RuntimeInformation.FrameworkDescription}";
+        return new AreaRun(line, began, machine, versions, load, process.ExitCode, output);
+    }
+
+    /// <summary>Lets an area stop its nodes and delete its folders.</summary>
+    private static bool TryTerminate(Process area) => !OperatingSystem.IsWindows() && Shell.TryRun("sh", "-c", $"kill {area.Id}") is null;
+
+    private static string[] SystemLines(string file) => File.Exists(file) ? File.ReadAllLines(file) : [];
+}

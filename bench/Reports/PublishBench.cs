@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+using System.Text.Json;
+using Wetware.Tooling;
+
+namespace Wetware.Bench.Reports;
+
+/// <summary><c>bench publish</c>: measures the figures that the documentation quotes, stores them, and rewrites its tables.</summary>
+internal static class PublishBench
+{
+    /// <summary>Together they take about eight minutes on two cores.</summary>
+    private static readonly string[] s_lines =
+    [
+        "broker --rounds 3 --seconds 1 --load publish --load end --load keys",
+        "cluster gaps --rounds 3",
+        "crawl --pages 10000 --runs 3",
+        "checker",
+        "capnp",
+        "membership table",
+        "rpc compare 3",
+    ];
+
+    private static readonly TimeSpan s_areaTimeout = TimeSpan.FromMinutes(10);
+
+    public static Command Command(Area[] areas)
+    {
+        var chosen = new Argument<string[]>("area") { Description = "The areas. [default: all]", Arity = ArgumentArity.ZeroOrMore };
+        chosen.AcceptOnlyFromAmong([.. s_lines.Select(PublishedResults.AreaOf)]);
+        var render = new Option<bool>("--render-only") { Description = "Measure nothing, and rewrite the tables from the stored results." };
+        var command = new Command(
+            "publish",
+            $"Measures the published figures. Writes {PublishedResults.FileName} and the tables in the docs."
+        )
+        {
+            chosen,
+            render,
+        };
+        command.SetAction(
+            (parsed, stop) =>
+            {
+                var lines =
+                    from line in parsed.GetValue(render) ? [] : s_lines
+                    let name = PublishedResults.AreaOf(line)
+                    where parsed.GetValue(chosen) is [] || parsed.GetValue(chosen)!.Contains(name)
+                    let area = areas.Single(area => area.Command.Name == name)
+                    select (line, area.Command.Parse(line[name.Length..]).Action is AsynchronousCommandLineAction);
+                return RunAsync(lines, stop);
+            }
+        );
+        return command;
+    }
+
+    private static async Task<int> RunAsync(IEnumerable<(string Line, bool CanCancel)> lines, CancellationToken stop)
+    {
+        try
+        {
+            var results = new PublishedResults(Root());
+            var failed = new List<string>();
+            foreach (var (line, canCancel) in lines)
+            {
+                var run = await AreaProcess.RunAsync(line, canCancel, s_areaTimeout, stop);
+                if (run.ExitCode == 0)
+                {
+                    // Stored after each area, so an interrupted run keeps its results.
+                    results.Store(run);
+                }
+                else
+                {
+                    failed.Add(PublishedResults.AreaOf(line));
+                }
+            }
+
+            foreach (var page in results.Pages)
+            {
+                await File.WriteAllTextAsync(page, results.Render(await File.ReadAllTextAsync(page, stop)), stop);
+                Console.WriteLine($"wrote {page}");
+            }
+
+            failed.ForEach(static area => Console.Error.WriteLine($"bench: {area} failed, and keeps its earlier results"));
+            return failed.Count == 0 ? 0 : 1;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException or InvalidDataException)
+        {
+            await Console.Error.WriteLineAsync($"bench: {failure.Message}");
+            return 1;
+        }
+    }
+
+    private static string Root()
+    {
+        var root = AppContext.BaseDirectory;
+        while (!File.Exists(Path.Combine(root, PublishedResults.FileName)))
+        {
+            root = Path.GetDirectoryName(root) ?? throw new FileNotFoundException("publish must run from a checkout of the sources");
+        }
+
+        return root;
+    }
+}
