@@ -27,7 +27,7 @@ internal static class MutantFuzz
         };
         var seed = new Option<ulong>("--seed") { Description = "The first seed.", DefaultValueFactory = _ => SeedDefault };
         var seeds = new CountOption("--seeds", SeedsDefault, "The maximum number of seeds for each bug.");
-        var table = new Option<bool>("--table") { Description = "Prints the rows of docs/mutants.md." };
+        var table = new Option<bool>("--table") { Description = "Prints a table with the seed and the failure that found each bug." };
         var command = new Command("mutants", "Planted bugs, which the simulated clusters must find.") { names, seed, seeds, table };
         command.SetAction(parsed =>
             Run(parsed.GetValue(names)!, parsed.GetValue(seed), (ulong)parsed.GetValue(seeds), parsed.GetValue(table))

@@ -38,13 +38,13 @@ public partial class DocumentTests
         Assert.True(!stale.Any(), string.Join('\n', stale));
     }
 
-    /// <summary>Rpc.Tests checks the code of capnp.md, and a decision shows code as it was.</summary>
+    /// <summary>Rpc.Tests checks the code of capnp.md.</summary>
     [Fact]
     public void All_code_of_the_guides_is_quoted()
     {
         var loose =
             from page in Pages
-            where Path.GetFileName(page) != "capnp.md" && Path.GetFileName(Path.GetDirectoryName(page)) != "decisions"
+            where Path.GetFileName(page) != "capnp.md"
             where Quotation().Replace(File.ReadAllText(page), "").Contains("```csharp", StringComparison.Ordinal)
             select $"{page} has code without <!-- from FILE -->";
         Assert.True(!loose.Any(), string.Join('\n', loose));

@@ -18,9 +18,9 @@ public sealed partial class CatalogueTests
     }
 
     [Fact]
-    public void The_table_lists_every_planted_bug_once_with_the_seed_that_finds_it()
+    public void The_table_lists_every_planted_bug_once_with_its_world()
     {
-        var table = File.ReadAllText(Path.Combine(Sources.Root(), "docs", "mutants.md"));
+        var table = File.ReadAllText(Path.Combine(Sources.Root(), "docs", "internals", "fuzzing.md"));
         Assert.Equal(
             Catalogue.All.Select(mutant => $"{mutant.Name} {mutant.File} {(mutant.IsPlaced ? "Groups" : mutant.World)}"),
             Row().Matches(table).Select(row => $"{row.Groups["name"].Value} {row.Groups["file"].Value} {row.Groups["world"].Value}")
@@ -28,7 +28,7 @@ public sealed partial class CatalogueTests
     }
 
     [GeneratedRegex(
-        @"^\| (?<name>[a-z-]+) \| (?<file>\S+\.cs) \| (?<world>\w+) \| \d+ \| [\d,]+ \| .+ \|$",
+        @"^\| (?<name>[a-z-]+) \| (?<file>\S+\.cs) \| (?<world>\w+) \|$",
         RegexOptions.Multiline,
         matchTimeoutMilliseconds: 10_000
     )]
