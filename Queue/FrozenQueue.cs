@@ -12,6 +12,10 @@ internal sealed class FrozenQueue(LiveQueue queue)
     public readonly FrozenBacklog? Backlog = queue.Backlog is { } backlog ? new(backlog) : null;
 
     public readonly uint Live = (uint)queue.Live;
+    public readonly LaneProgress LaneProgress = queue.Lanes?.Progress ?? default;
+
+    /// <summary>See <see cref="QueueOpening.Done"/>.</summary>
+    public readonly ulong Opened = queue.Opening?.Done ?? 0;
 
     /// <summary>The newer and the older keys; empty if it does not detect duplicates.</summary>
     public readonly FrozenKeys[] Keys = queue.Keys is { } keys ? [new(keys.New), new(keys.Old)] : [];

@@ -15,6 +15,9 @@ internal struct KeyLeaf
     /// <summary>When its next key expires; 0 for never.</summary>
     public ulong Due;
 
+    /// <summary>The latest <see cref="KeyRecord.End"/> of its keys; 0 without keys.</summary>
+    public ulong End;
+
     /// <summary>The content in the <see cref="ColdStore"/>; 0 if it is not there.</summary>
     public uint Block;
 

@@ -3,7 +3,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
 
-/// <summary>The operations of transactions on keys. Like those on queues, they are checked first and performed in a second pass.</summary>
+/// <summary>
+/// The operations of transactions on keys. Like those on queues, they are checked first and performed in a second pass. A check removes its
+/// key if that has expired.
+/// </summary>
 /// <param name="state">The state.</param>
 /// <param name="share">What one account can create.</param>
 internal sealed class KeyOperations(QueueState state, KeyLimits share)
@@ -27,6 +30,7 @@ internal sealed class KeyOperations(QueueState state, KeyLimits share)
             return QueueStatus.Malformed;
         }
 
+        state.Keys.Expire(key, state.Clock);
         return state.Keys.Find(key).Revision == revision ? QueueStatus.Ok : QueueStatus.KeyChanged;
     }
 
@@ -37,6 +41,9 @@ internal sealed class KeyOperations(QueueState state, KeyLimits share)
             return QueueStatus.Malformed;
         }
 
+        // Each key that will expire removes one that has, so that no client outruns the steps.
+        state.Keys.Expire(state.Clock, most: timeToLive > 0 ? 1 : 0);
+        state.Keys.Expire(key, state.Clock);
         var old = state.Keys.Find(key);
         if (!old.Exists)
         {
@@ -60,7 +67,11 @@ internal sealed class KeyOperations(QueueState state, KeyLimits share)
         return owner != 0 && state.Keys.BytesOf(owner) + BytesAdded > share.Bytes ? QueueStatus.AccountFull : QueueStatus.Ok;
     }
 
-    public static QueueStatus CheckDelete(ReadOnlySpan<byte> key) => IsKey(key) ? QueueStatus.Ok : QueueStatus.Malformed;
+    public QueueStatus CheckDelete(ReadOnlySpan<byte> key)
+    {
+        state.Keys.Expire(key, state.Clock);
+        return IsKey(key) ? QueueStatus.Ok : QueueStatus.Malformed;
+    }
 
     public OperationOutcome Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong timeToLive, out ulong revision)
     {

@@ -18,7 +18,7 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
 
     public void Get(ReadOnlySpan<byte> key)
     {
-        var entry = state.Keys.Find(key);
+        var entry = state.Keys.Find(key, state.Clock);
         var list = Begin(entry.Exists ? 1 : 0, isLast: true);
         if (entry.Exists)
         {
@@ -34,12 +34,19 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
             return;
         }
 
-        var (count, bytes, reads, isLast) = (0, 0L, 0, true);
-        for (var entry = First(query); entry.Exists; entry = Listed(state.Keys.Next(), query), count++)
+        var (count, bytes, skipped, reads, isLast) = (0, 0L, 0L, 0, true);
+        for (
+            var entry = Unexpired(First(query), query, ref skipped);
+            entry.Exists;
+            entry = Unexpired(state.Keys.Next(), query, ref skipped), count++
+        )
         {
             bytes += entry.Key.Length + entry.Record.ValueLength;
             reads += state.Keys.Large.IsOnDisk(entry.Record) ? 1 : 0;
-            if (count > 0 && (bytes > BytesMax(query.Bytes) || reads > ReadsMax || count == PassedMax))
+            if (
+                count > 0
+                && (bytes > BytesMax(query.Bytes) || reads > ReadsMax || skipped > QueueLimits.ScanBytesMax || count == PassedMax)
+            )
             {
                 isLast = false;
                 break;
@@ -49,7 +56,7 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
         var list = Begin(count, isLast);
         for (var i = 0; i < count; i++)
         {
-            Write(list[i], i == 0 ? First(query) : Listed(state.Keys.Next(), query));
+            Write(list[i], Unexpired(i == 0 ? First(query) : state.Keys.Next(), query, ref skipped));
         }
     }
 
@@ -99,7 +106,19 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
     {
         var after = query.After.Span;
         var entry = state.Keys.From(after.SequenceCompareTo(query.Prefix.Span) > 0 ? after : query.Prefix.Span);
-        return Listed(entry.Exists && entry.Key.SequenceEqual(after) ? state.Keys.Next() : entry, query);
+        return entry.Exists && entry.Key.SequenceEqual(after) ? state.Keys.Next() : entry;
+    }
+
+    /// <summary>The first key of the list from a key on that has not expired. It adds the bytes of the keys that it has passed.</summary>
+    private KeyEntry Unexpired(KeyEntry entry, Wire.Query.List.Reader query, scoped ref long skipped)
+    {
+        for (entry = Listed(entry, query); entry.Exists && entry.Record.End <= state.Clock; )
+        {
+            skipped += entry.Length;
+            entry = Listed(state.Keys.Skip(state.Clock, query.Prefix.Span), query);
+        }
+
+        return entry;
     }
 
     /// <summary>The first key of the list from a key on. A list has either the reserved keys or the others.</summary>

@@ -27,6 +27,9 @@ internal struct KeyRecord
 
     public readonly int ValueLength => SmallLength + Large.Length;
 
+    /// <summary>When the key is deleted; the largest time for never.</summary>
+    public readonly ulong End => Expires == 0 ? ulong.MaxValue : Expires;
+
     /// <summary>What the store of payloads needs to find and verify a large value.</summary>
     public readonly Message AsMessage => new() { Payload = Large, PayloadHash = (uint)ValueHash };
 }

@@ -101,14 +101,8 @@ internal sealed class KeySet(IBlocks store, int recentMax)
         (BucketCount, Count) = (number + 1, Count + bucket.Count);
     }
 
-    /// <summary>Frees the blocks. The set must not be used afterwards.</summary>
-    public void Free()
-    {
-        for (var i = 0; i < _buckets.Length; i++)
-        {
-            _buckets.Own(i).Clear(Cells, store);
-        }
-    }
+    /// <summary>Frees the blocks of a bucket. The set must have keys, and can only be freed afterwards.</summary>
+    public void Free(int bucket) => Own(bucket).Clear(Cells, store);
 
     /// <summary>Returns a copy that can be read until <see cref="Release"/>. It can lack empty buckets.</summary>
     public (PagedArray<KeyBucket> Buckets, CellStore Cells) Freeze() => (_buckets.Freeze(), Cells.Freeze());

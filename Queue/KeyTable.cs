@@ -58,6 +58,13 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
 
     public KeyEntry Find(scoped ReadOnlySpan<byte> key) => key.Length > QueueLimits.KeyNameBytesMax ? default : _tree.Find(key);
 
+    /// <summary>Finds a key, unless it has expired.</summary>
+    public KeyEntry Find(scoped ReadOnlySpan<byte> key, ulong clock) =>
+        Find(key) is { Exists: true } entry && entry.Record.End > clock ? entry : default;
+
+    /// <inheritdoc cref="KeyTree.Skip"/>
+    public KeyEntry Skip(ulong clock, scoped ReadOnlySpan<byte> prefix) => _tree.Skip(clock, prefix);
+
     /// <inheritdoc cref="KeyTree.From"/>
     public KeyEntry From(scoped ReadOnlySpan<byte> key) => _tree.From(key);
 
@@ -111,15 +118,30 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         return true;
     }
 
-    /// <summary>Removes the keys whose time is over.</summary>
-    public void Expire(ulong clock)
+    /// <summary>Removes at most so many keys whose time is over, in the order of their times and names.</summary>
+    public void Expire(ulong clock, int most)
     {
-        for (var left = Limits.OrderedExpiriesMax; left > 0 && IsDue(clock); left--)
+        for (; most > 0 && IsDue(clock); most--)
         {
             Revision++;
             Remove(_tree.FirstDue());
         }
+    }
 
+    /// <summary>Removes a key if its time is over.</summary>
+    public void Expire(ReadOnlySpan<byte> key, ulong clock)
+    {
+        if (IsDue(clock) && Find(key) is { Exists: true } entry && entry.Record.End <= clock)
+        {
+            Revision++;
+            Remove(entry);
+        }
+    }
+
+    /// <summary>Removes all keys whose time is over.</summary>
+    public void ExpireAll(ulong clock)
+    {
+        Expire(clock, Limits.OrderedExpiriesMax);
         if (IsDue(clock))
         {
             ExpireByLeaves(clock);
@@ -157,7 +179,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     private static ulong HashOf(ReadOnlySpan<byte> key, in KeyRecord record) =>
         StateHash.Mix(StateHash.Mix(StateHash.Of(key), record.ValueHash) ^ record.Revision, record.Expires ^ ((ulong)record.Account << 32));
 
-    private bool IsDue(ulong clock) => NextDue is > 0 and var due && due <= clock;
+    private bool IsDue(ulong clock) => Times.HasPassed(NextDue, clock);
 
     /// <summary>
     /// Empties one leaf after another, because the order of times would read and write a cold leaf for each key. Watchers still get the

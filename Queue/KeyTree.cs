@@ -53,6 +53,29 @@ internal sealed class KeyTree
         return Current();
     }
 
+    /// <summary>Like <see cref="Next"/>, but passes the leaves within a prefix that have only expired keys, without reading them.</summary>
+    public KeyEntry Skip(ulong clock, scoped ReadOnlySpan<byte> prefix)
+    {
+        var leaf = _cursor.Leaf;
+        if (_leaves[leaf].End > clock)
+        {
+            return Next();
+        }
+
+        do
+        {
+            leaf = _leaves[leaf].Next;
+        } while (leaf != 0 && _leaves[leaf].End <= clock && _leaves[leaf].First.AsSpan().StartsWith(prefix));
+
+        if (leaf == 0)
+        {
+            return default;
+        }
+
+        Enter(leaf);
+        return Current();
+    }
+
     /// <summary>The least of the keys that expire next. There must be one.</summary>
     public KeyEntry FirstDue()
     {
@@ -105,12 +128,18 @@ internal sealed class KeyTree
         }
 
         var (leaf, oldDue) = (_cursor.Leaf, old.Exists ? old.Record.Expires : 0);
+        var wasLatest = old.Exists && old.Record.End == _leaves[leaf].End;
         _byKey.Charge(leaf, length + record.Large.Length - old.Cost);
         var room = _leaves.Replace(leaf, _cursor.At, old.Exists ? old.Length : 0, length);
         MemoryMarshal.Write(room, record);
         key.CopyTo(room[KeyEntry.RecordBytes..]);
         small.CopyTo(room[^small.Length..]);
         SetDue(leaf, oldDue > 0 && oldDue == _leaves[leaf].Due ? DueOf(leaf) : Times.Earliest(_leaves[leaf].Due, record.Expires));
+        if (wasLatest || record.End > _leaves[leaf].End)
+        {
+            _leaves.Own(leaf).End = record.End >= _leaves[leaf].End ? record.End : EndOf(leaf, _leaves[leaf].End);
+        }
+
         return record.Large.Length == 0 || _large.Claim(leaf, record);
     }
 
@@ -119,12 +148,17 @@ internal sealed class KeyTree
     {
         var old = Find(key);
         Invariant.Check(old.Exists);
-        var (leaf, oldDue) = (_cursor.Leaf, old.Record.Expires);
+        var (leaf, oldDue, oldEnd) = (_cursor.Leaf, old.Record.Expires, old.Record.End);
         _byKey.Charge(leaf, -old.Cost);
         _leaves.Replace(leaf, _cursor.At, old.Length, 0);
         if (oldDue > 0 && oldDue == _leaves[leaf].Due)
         {
             SetDue(leaf, DueOf(leaf));
+        }
+
+        if (oldEnd == _leaves[leaf].End)
+        {
+            _leaves.Own(leaf).End = EndOf(leaf, oldEnd);
         }
 
         _ = TryJoin(_leaves[leaf].Previous, leaf) || TryJoin(leaf, _leaves[leaf].Next);
@@ -243,6 +277,8 @@ internal sealed class KeyTree
         _leaves.Replace(from, at, moved.Length, 0);
         SetDue(from, DueOf(from));
         SetDue(to, DueOf(to));
+        _leaves.Own(from).End = EndOf(from, ulong.MaxValue);
+        _leaves.Own(to).End = EndOf(to, ulong.MaxValue);
         _cursor = (from, 0, 0);
     }
 
@@ -264,6 +300,18 @@ internal sealed class KeyTree
         }
 
         return due;
+    }
+
+    /// <summary>The latest end of the keys of a leaf, none of which ends after a limit.</summary>
+    private ulong EndOf(int leaf, ulong limit)
+    {
+        var end = 0UL;
+        for (var entry = new KeyEntry(_leaves.Read(leaf)); entry.Exists && end < limit; entry = entry.Next)
+        {
+            end = Math.Max(end, entry.Record.End);
+        }
+
+        return end;
     }
 
     private void SetDue(int leaf, ulong due)

@@ -31,7 +31,7 @@ internal sealed class KnownKeys(ulong milliseconds, IBlocks store)
 
     /// <summary>Forgets the keys whose time has passed.</summary>
     /// <returns>Whether there was anything to do.</returns>
-    public bool Forget(ulong clock)
+    public bool Forget(ulong clock, KeySetReclaimer reclaimer)
     {
         if (milliseconds == 0 || clock - Since < milliseconds)
         {
@@ -41,7 +41,7 @@ internal sealed class KnownKeys(ulong milliseconds, IBlocks store)
         Invariant.Check(clock > Since);
         for (var turns = clock - Since < 2 * milliseconds ? 1 : 2; turns > 0; turns--)
         {
-            Old.Free();
+            reclaimer.Add(Old);
             (Old, New) = (New, new(store, Limits.RecentDedupeKeysMax));
         }
 
@@ -50,10 +50,10 @@ internal sealed class KnownKeys(ulong milliseconds, IBlocks store)
     }
 
     /// <summary>Frees the keys of a queue that is deleted.</summary>
-    public void Free()
+    public void Free(KeySetReclaimer reclaimer)
     {
-        New.Free();
-        Old.Free();
+        reclaimer.Add(New);
+        reclaimer.Add(Old);
     }
 
     /// <summary>Sets the beginning of the newer set while a snapshot is loaded.</summary>

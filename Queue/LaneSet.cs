@@ -6,7 +6,8 @@ namespace Wetware.Queue;
 /// <summary>
 /// The lanes of a queue. The next lease goes to the lane with the fewest leases, and among those to the one whose last
 /// lease is oldest. Lanes of several queues with the same group rest together, and take turns if both have a delay.
-/// Invariant: the place of a lane follows from the records, the messages and the clock, so a restored replica leases in the same order.
+/// Invariant: the place of a lane follows from the records, the messages, the clock and <see cref="Progress"/>, so a restored replica
+/// leases in the same order.
 /// </summary>
 /// <param name="options">The options of the lanes.</param>
 /// <param name="messages">All messages.</param>
@@ -52,25 +53,46 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>Whether its consumers have paused. Then lanes of other queues leave no turns to its lanes.</summary>
     public bool IsPaused { get; set; }
 
+    /// <summary>Where its overdue work continues. Set it from a snapshot before the lanes get their messages.</summary>
+    public LaneProgress Progress { get; set; }
+
     /// <summary>The number of lanes from which a message can be leased now.</summary>
-    public int DueCount => _due.Count;
+    public int DueCount => IsReleasing ? 0 : _due.Count;
 
     /// <summary>Whether the next lease goes to a lane that has none.</summary>
-    public bool HasIdle => _due.Min?.Leased == 0;
+    public bool HasIdle => Next?.Leased == 0;
 
     /// <summary>The slot of the message that is leased next; 0 if there is none.</summary>
-    public int First => _due.Min?.Line.First ?? 0;
+    public int First => Next?.Line.First ?? 0;
 
-    /// <summary>When the next lane with a message ends its rest; 0 if there is none.</summary>
-    public ulong NextDue => _resting.Min?.Record.RestsUntil ?? 0;
+    /// <summary>When the next lane with a message ends its rest, or enters the new round; 0 if there is none.</summary>
+    public ulong NextDue => IsReleasing ? _clock : _resting.Min?.Record.RestsUntil ?? 0;
 
-    public void Advance(ulong clock)
+    /// <summary>Whether a round is beginning. Nothing is leased meanwhile, so that no message of the round after it joins this one.</summary>
+    private bool IsReleasing => Progress.Releasing > 0;
+
+    private Lane? Next => IsReleasing ? null : _due.Min;
+
+    /// <summary>Sets the clock. It wakes at most so many lanes whose rest is over, and lets at most so many enter the new round.</summary>
+    public void Advance(ulong clock, int most)
     {
-        Invariant.Check(clock >= _clock);
+        Invariant.Check(clock >= _clock && most > 0);
         _clock = clock;
+        Release(most);
         while (_resting.Min is { } lane && lane.Record.RestsUntil <= clock)
         {
+            if (most-- == 0)
+            {
+                return;
+            }
+
+            Progress = Progress with { WokenAt = lane.Record.RestsUntil, Woken = lane.Number };
             Settle(Lift(lane));
+        }
+
+        if (Progress.WokenAt > 0)
+        {
+            (Progress, IsDirty) = (Progress with { WokenAt = 0, Woken = 0 }, true);
         }
     }
 
@@ -101,21 +123,13 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
 
     /// <summary>Begins the next round if all messages are held. Called at the end of each command.</summary>
     /// <param name="open">The number of messages of the queue.</param>
-    public void EndRound(ulong open)
+    /// <param name="most">The lanes that enter the round now. <see cref="Advance"/> continues with the others.</param>
+    public void EndRound(ulong open, int most)
     {
-        if (Counts[LaneRecord.Held] == 0 || Counts[LaneRecord.Held] < open)
+        if (!IsReleasing && Counts[LaneRecord.Held] > 0 && Counts[LaneRecord.Held] >= open)
         {
-            return;
-        }
-
-        Counts[LaneRecord.Held] = 0;
-        foreach (var lane in All)
-        {
-            if (lane.Record.Counts[LaneRecord.Held] > 0)
-            {
-                lane.Record.Counts[LaneRecord.Held] = 0;
-                Settle(Lift(lane));
-            }
+            Progress = Progress with { Releasing = 1 };
+            Release(most);
         }
     }
 
@@ -145,7 +159,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>If the next message is in the backlog, returns the number of its lane, and the caller must append it. Else 0.</summary>
     public int Unpack()
     {
-        if (_due.Min is not { Line.First: 0 } lane)
+        if (Next is not { Line.First: 0 } lane)
         {
             return 0;
         }
@@ -290,6 +304,26 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         return lane;
     }
 
+    private void Release(int most)
+    {
+        for (; most > 0 && IsReleasing; most--)
+        {
+            var lane = All[Progress.Releasing - 1];
+            (Progress, IsDirty) = (Progress with { Releasing = lane.Number == All.Count ? 0 : lane.Number + 1 }, true);
+            if (lane.Record.Counts[LaneRecord.Held] > 0)
+            {
+                Counts[LaneRecord.Held] -= lane.Record.Counts[LaneRecord.Held];
+                lane.Record.Counts[LaneRecord.Held] = 0;
+                Settle(Lift(lane));
+            }
+        }
+    }
+
+    private bool IsResting(Lane lane) =>
+        Progress.WokenAt == 0
+            ? lane.Record.RestsUntil > _clock
+            : (lane.Record.RestsUntil, lane.Number).CompareTo((Progress.WokenAt, Progress.Woken)) > 0;
+
     private Lane Begin(ulong group)
     {
         var record = new LaneRecord
@@ -365,7 +399,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         Invariant.Check(lane.Place is null && lane.Leased <= lane.Open);
         if (lane.HasMessage && HasRoom(lane))
         {
-            lane.Place = lane.Record.RestsUntil > _clock ? _resting : _due;
+            lane.Place = IsResting(lane) ? _resting : _due;
             Invariant.Check(lane.Place.Add(lane));
         }
 

@@ -61,6 +61,23 @@ internal static class LaneSnapshot
         }
     }
 
+    public static void Save(ref SnapshotWriter writer, LaneProgress progress)
+    {
+        writer.UInt64(progress.WokenAt);
+        writer.UInt32((uint)progress.Woken);
+        writer.UInt32((uint)progress.Releasing);
+    }
+
+    public static void LoadProgress(SnapshotReader reader, LaneSet? lanes, ulong clock)
+    {
+        var (wokenAt, woken, releasing) = (reader.UInt64(), reader.UInt32(), reader.UInt32());
+        SnapshotReader.Require(
+            wokenAt <= clock && (wokenAt == 0) == (woken == 0) && Math.Max(woken, releasing) <= (lanes?.All.Count ?? 0),
+            "the snapshot's lanes are in an impossible state"
+        );
+        lanes?.Progress = new(wokenAt, (int)woken, (int)releasing);
+    }
+
     public static void Load(SnapshotReader reader, LaneSet? lanes)
     {
         for (var left = lanes is null ? 0 : reader.Count(QueueLimits.LanesMax + 1, LaneBytesMin); left > 0; left--)

@@ -111,7 +111,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
             leaf.IsListed = false;
             Drop(ref leaf);
 
-            // One command can expire millions of keys, and must not fill the disk with old leaves.
+            // At level 1, a command can expire millions of keys. It must not fill the disk with old leaves.
             cold.Compact();
         }
     }

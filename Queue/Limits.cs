@@ -56,6 +56,21 @@ internal static class Limits
     /// <summary>Keys that a command expires in the order of their times. That needs no memory, but can read a leaf for each.</summary>
     internal const int OrderedExpiriesMax = 64;
 
+    /// <summary>Items of each kind of due work that a command does, so that it takes a few milliseconds. The others stay overdue.</summary>
+    internal const int StepItemsMax = 4096;
+
+    /// <summary>The same for a command of a client while work is overdue, so that it takes about a tenth of a millisecond.</summary>
+    internal const int BacklogStepItemsMax = 64;
+
+    /// <summary>The items that a key, a lane or a dead letter counts as, because it changes a tree or can read from the disk.</summary>
+    internal const int TreeItemCost = 4;
+
+    /// <summary>Bytes of a dead letter that count as another item, so that a step copies a few megabytes.</summary>
+    internal const int StepItemBytes = 1024;
+
+    /// <summary>Buckets of forgotten dedupe keys that a command frees. They have more keys than a command can add.</summary>
+    internal const int FreedBucketsMax = 32;
+
     /// <summary>Bytes of memory that a page of messages takes while it is on disk, with the references to it.</summary>
     internal const int ColdPageBytes = 56;
 
@@ -118,6 +133,9 @@ internal static class Limits
 
     /// <summary>Milliseconds that a lease lasts at least after a split, because its holder could not extend it meanwhile.</summary>
     internal const ulong TransferGraceMilliseconds = 5_000;
+
+    /// <summary>Milliseconds that it lasts longer for each step that is left until its queue opens: about the time of a slow step.</summary>
+    internal const ulong TransferStepMilliseconds = 50;
 
     /// <summary>Checks the relations between the limits once, when the first machine is made.</summary>
     internal static void Check()

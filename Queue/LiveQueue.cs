@@ -22,6 +22,15 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public GroupLines Groups = new(messages);
 
+    /// <summary>Its timers. While it is in service, only the <see cref="TimerSchedule"/> changes them.</summary>
+    public readonly TimerHeap Timers = new(messages);
+
+    /// <summary>Its position in the <see cref="TimerSchedule"/>; negative if it is not there. Not replicated.</summary>
+    public int TimerPlace = -1;
+
+    /// <summary>What has been built for its service, between the steps that open it after a split; else null.</summary>
+    public QueueOpening? Opening;
+
     public readonly KnownKeys? Keys = options is { Dedupe: true, IsPacked: false } ? new(options.DedupeMilliseconds, cold) : null;
 
     /// <summary>When the messages were published.</summary>
@@ -188,6 +197,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         hash = StateHash.Mix(hash, Keys?.Hash ?? Backlog?.Hash ?? 0);
         hash = RetentionCodec.IsNeeded(Options) ? StateHash.Mix(hash, HashOfRetention()) : hash;
         hash += (Lanes?.Hash ?? 0) + (ulong)Phase + (Lanes is { IsPaused: true } ? 4u : 0);
+        hash += (Lanes?.Progress.Hash ?? 0) + ((Opening?.Done ?? 0) << 8);
         Lanes?.IsDirty = false;
         hash = IsRemoved ? 0 : hash;
         var moved = hash - _hash;

@@ -94,7 +94,8 @@ public sealed class QueueMachine : IDisposable
 
     /// <summary>
     /// When the next lease or delay ends, or the next message or key expires, in Unix milliseconds; 0 if there is none. It takes effect
-    /// with the first command at or after this time.
+    /// with the first command at or after this time. From level 2 on, a command does a limited amount of this work. While some is overdue,
+    /// this time is not after <see cref="Clock"/>, and each <see cref="QueueCommand.Tick"/> does more.
     /// </summary>
     public ulong NextDue => Retention.NextDue(_state);
 
@@ -119,11 +120,15 @@ public sealed class QueueMachine : IDisposable
         Applied = index;
         if (TryOpen(command, out var reader) && time <= QueueLimits.TimeMillisecondsMax)
         {
-            _state.Advance(time);
+            var step = DueWork.Advance(_state, time, isTick: reader.Kind == CommandKind.Tick);
             _sessions.Expire(_state.Clock);
             Retention.ForgetKeys(_state);
             _commands.Execute(reader);
-            Retention.Run(_state);
+            // A transaction makes room for as many messages as it can add.
+            Retention.Run(
+                _state,
+                step + (reader.Kind == CommandKind.Transact ? Math.Min(reader.Operations.Count, QueueLimits.OperationsMax) : 0)
+            );
         }
         else
         {
@@ -168,7 +173,7 @@ public sealed class QueueMachine : IDisposable
     public ReadOnlySpan<byte> NameOf(QueueId queue) => _state.Queues.Find(queue)?.Name;
 
     /// <summary>The revision of the last change of a key; 0 if it does not exist.</summary>
-    public ulong RevisionOf(ReadOnlySpan<byte> key) => _state.Keys.Find(key).Revision;
+    public ulong RevisionOf(ReadOnlySpan<byte> key) => _state.Keys.Find(key, _state.Clock).Revision;
 
     /// <summary>Whether a query for the changes of keys would return some, or say that they are forgotten.</summary>
     /// <param name="prefix">The start of the keys.</param>

@@ -16,7 +16,7 @@ internal static class QueueSnapshot
     /// <summary>The format of level 1, and of the steps of a split. A snapshot starts with "WWQ" and the digit of its format.</summary>
     public const int Format = 7;
 
-    /// <summary>The format from level 2 on. It has the level after the digest.</summary>
+    /// <summary>The format from level 2 on. It has the level after the digest, and the progress of steps in each queue.</summary>
     public const int FormatWithLevel = 8;
 
     public const int QueueBytesMin = 80;
@@ -134,6 +134,12 @@ internal static class QueueSnapshot
         }
 
         LaneSnapshot.Save(ref writer, queue.Lanes);
+        if (state.Level > ClusterLevel.First)
+        {
+            LaneSnapshot.Save(ref writer, queue.LaneProgress);
+            writer.UInt64(queue.Opened);
+        }
+
         SaveMessages(ref writer, state, queue.Live, queue.Number, chunks);
         if (queue.Backlog is { } backlog)
         {

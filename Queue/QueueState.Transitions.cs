@@ -6,16 +6,21 @@ namespace Wetware.Queue;
 /// <summary>What happens to a message when its time has come, its lease ends, or it leaves the queue.</summary>
 internal sealed partial class QueueState
 {
-    private void Due(int slot)
+    /// <summary>Whether a leased message is dead when its lease ends.</summary>
+    public bool IsLastAttempt(LiveQueue queue, int slot) =>
+        queue.Options.AttemptsMax > 0 && Messages.TriesOf(slot).Attempts >= queue.Options.AttemptsMax;
+
+    /// <summary>Runs the timer of a message.</summary>
+    public void Due(LiveQueue queue, int slot)
     {
-        var (queue, state) = (Queues[Messages.QueueOf(slot)], Messages.Read(slot).State);
+        var state = Messages.Read(slot).State;
         if (state is MessageState.Ready or MessageState.Waiting)
         {
             Discard(queue, slot);
             return;
         }
 
-        Timers.Remove(slot);
+        Timers.Remove(queue, slot);
         Messages.Unseal(slot);
         if (state == MessageState.Delayed)
         {
@@ -31,7 +36,7 @@ internal sealed partial class QueueState
     private void EndLease(LiveQueue queue, int slot, ulong delay)
     {
         queue.Lanes?.EndLease(slot);
-        if (queue.Options.AttemptsMax > 0 && Messages.TriesOf(slot).Attempts >= queue.Options.AttemptsMax)
+        if (IsLastAttempt(queue, slot))
         {
             Become(queue, slot, MessageState.Dead, turn: 0);
             Pass(queue, slot);
@@ -68,7 +73,7 @@ internal sealed partial class QueueState
         Messages.Unseal(next);
         if (Messages.DueOf(next) > 0)
         {
-            Timers.Remove(next);
+            Timers.Remove(queue, next);
         }
 
         Schedule(queue, next, delay: 0);
@@ -80,7 +85,7 @@ internal sealed partial class QueueState
         if (delay > 0)
         {
             Become(queue, slot, MessageState.Delayed, Clock + delay);
-            Timers.Add(slot);
+            Timers.Add(queue, slot);
         }
         else
         {
@@ -103,7 +108,7 @@ internal sealed partial class QueueState
         Become(queue, slot, state, order);
         if (Messages.DueOf(slot) > 0)
         {
-            Timers.Add(slot);
+            Timers.Add(queue, slot);
         }
     }
 
@@ -138,6 +143,7 @@ internal sealed partial class QueueState
     {
         var state = Messages.Read(slot).State;
         Invariant.Check(state != MessageState.None);
+        queue.Opening = null;
         if (state == MessageState.Ready && queue is { IsServing: true, Lanes: null })
         {
             queue.Line.Remove(slot);
@@ -145,7 +151,7 @@ internal sealed partial class QueueState
 
         if (queue.IsServing && Messages.DueOf(slot) > 0)
         {
-            Timers.Remove(slot);
+            Timers.Remove(queue, slot);
         }
 
         queue.Dropped++;

@@ -14,6 +14,8 @@ internal sealed partial class QueueState : IDisposable
     public readonly ColdStore Cold;
     public readonly PayloadStore Payloads;
     public readonly QueueTable Queues = new();
+    public readonly TimerSchedule Timers = new();
+    public readonly KeySetReclaimer ForgottenKeys = new();
     private readonly List<LiveQueue> _dirty = [];
     private readonly List<LiveQueue> _withLanes = [];
     private readonly List<LaneSet> _lanes = [];
@@ -27,7 +29,6 @@ internal sealed partial class QueueState : IDisposable
     {
         (Payloads, Cold) = (new PayloadStore(payloads), new ColdStore(payloads));
         Messages = new MessageStore(new PageCache(Cold, () => payloads.CacheBytes / Limits.IndexCachePart));
-        Timers = new TimerHeap(Messages);
 
         // Keys can also take the memory that payloads leave.
         var leaves = new LeafCache(Cold, Math.Min(Limits.LeafBytes, payloads.ChunkBytes), () =>
@@ -35,8 +36,6 @@ internal sealed partial class QueueState : IDisposable
         );
         Keys = new KeyTable(leaves, new LargeValues(Payloads), new ChangeLog(payloads));
     }
-
-    public TimerHeap Timers { get; }
 
     /// <summary>About how many bytes of memory the messages and the dedupe keys take, without payloads.</summary>
     public long IndexBytes =>
@@ -59,7 +58,7 @@ internal sealed partial class QueueState : IDisposable
     {
         get
         {
-            var due = Times.Earliest(Timers.Count == 0 ? 0 : Timers.First.At, Keys.NextDue);
+            var due = Times.Earliest(Timers.NextDue, Keys.NextDue);
             foreach (var lanes in _lanes)
             {
                 due = Times.Earliest(due, lanes.NextDue);
@@ -74,6 +73,9 @@ internal sealed partial class QueueState : IDisposable
 
     /// <summary>The cluster level, which decides what commands do. Invariant: it never falls.</summary>
     public int Level { get; set; } = ClusterLevel.First;
+
+    /// <summary>Whether commands do their work in bounded steps, so that some can be overdue.</summary>
+    public bool IsBounded => Level >= ClusterLevel.Second;
 
     /// <summary>The digest of all queues, messages and keys.</summary>
     public ulong Digest
@@ -100,33 +102,25 @@ internal sealed partial class QueueState : IDisposable
     public bool CompactIndexes()
     {
         var hasMore = Messages.Compact();
+        hasMore |= ForgottenKeys.Run();
         Keys.Leaves.Shrink();
         return Cold.Compact() || hasMore;
     }
 
-    /// <summary>
-    /// Advances the clock, and ends what has expired: leases, delays, messages and keys. An earlier time changes nothing.
-    /// </summary>
-    public void Advance(ulong milliseconds)
+    /// <summary>Sets the clock, which never goes back. <see cref="DueWork"/> does what follows from it.</summary>
+    public void SetClock(ulong milliseconds)
     {
-        if (milliseconds <= Clock)
-        {
-            return;
-        }
-
-        Invariant.Check(milliseconds <= QueueLimits.TimeMillisecondsMax);
+        Invariant.Check(milliseconds >= Clock && milliseconds <= QueueLimits.TimeMillisecondsMax);
         Clock = milliseconds;
+    }
+
+    /// <summary>Gives the lanes the clock, and changes about so many of them. Each queue has an equal part.</summary>
+    public void AdvanceLanes(int most)
+    {
         foreach (var lanes in _lanes)
         {
-            lanes.Advance(Clock);
+            lanes.Advance(Clock, IsBounded ? Math.Max(1, most / _lanes.Count) : int.MaxValue);
         }
-
-        while (Timers.Count > 0 && Timers.First.At <= Clock)
-        {
-            Due(Timers.First.Slot);
-        }
-
-        Keys.Expire(Clock);
     }
 
     /// <summary>A message as it is stored. Valid until the next payload is read or added.</summary>
@@ -147,7 +141,10 @@ internal sealed partial class QueueState : IDisposable
         Changed.Clear();
         foreach (var queue in _withLanes)
         {
-            queue.Lanes!.EndRound(queue.Live + (queue.Backlog?.Count ?? 0));
+            queue.Lanes!.EndRound(
+                queue.Live + (queue.Backlog?.Count ?? 0),
+                IsBounded ? Limits.StepItemsMax / Limits.TreeItemCost : int.MaxValue
+            );
             if (queue.Lanes.IsDirty)
             {
                 Touch(queue);
@@ -179,7 +176,7 @@ internal sealed partial class QueueState : IDisposable
         if (options.Lanes is { } lanes)
         {
             (queue.Lanes, queue.NextOrder) = (new LaneSet(lanes, Messages, _lanes), LaneSet.OrderStep);
-            queue.Lanes.Advance(Clock);
+            queue.Lanes.Advance(Clock, most: 1);
             _lanes.Add(queue.Lanes);
             _withLanes.Add(queue);
         }
@@ -195,7 +192,7 @@ internal sealed partial class QueueState : IDisposable
         Invariant.Check(queue.Live == 0 && queue.Backlog is null or { Count: 0, Blocks.Count: 0 });
         Invariant.Check(queue.Lanes is null || (_lanes.Remove(queue.Lanes) && _withLanes.Remove(queue)));
         queue.IsRemoved = true;
-        queue.Keys?.Free();
+        queue.Keys?.Free(ForgottenKeys);
         Touch(queue);
         Queues.Remove(queue);
     }
@@ -248,11 +245,11 @@ internal sealed partial class QueueState : IDisposable
         Become(queue, slot, MessageState.Leased, Clock + visibility);
         if (isTimed)
         {
-            Timers.Update(slot);
+            Timers.Update(queue, slot);
         }
         else
         {
-            Timers.Add(slot);
+            Timers.Add(queue, slot);
         }
 
         return slot;
@@ -263,7 +260,7 @@ internal sealed partial class QueueState : IDisposable
         Invariant.Check(Messages.Read(slot).State == MessageState.Leased);
         Messages.Unseal(slot);
         Messages[slot].Turn = Clock + visibility;
-        Timers.Update(slot);
+        Timers.Update(queue, slot);
         Messages.Seal(slot);
         Touch(queue);
     }
@@ -272,7 +269,7 @@ internal sealed partial class QueueState : IDisposable
     public void Ack(LiveQueue queue, int slot)
     {
         Invariant.Check(Messages.Read(slot).State == MessageState.Leased);
-        Timers.Remove(slot);
+        Timers.Remove(queue, slot);
         queue.Acked++;
         Remove(queue, slot);
     }
@@ -282,7 +279,7 @@ internal sealed partial class QueueState : IDisposable
     {
         var tries = Messages.TriesOf(slot);
         Invariant.Check(Messages.Read(slot).State == MessageState.Leased && tries.Attempts > 0);
-        Timers.Remove(slot);
+        Timers.Remove(queue, slot);
         Messages.Unseal(slot);
         queue.Nacked++;
         if (givesBack)
@@ -336,9 +333,6 @@ internal sealed partial class QueueState : IDisposable
         Touch(queue);
         return count + backlog.Blocks.Purge(most - count);
     }
-
-    /// <summary>Sets the clock while a snapshot is loaded.</summary>
-    public void RestoreClock(ulong milliseconds) => Clock = milliseconds;
 
     /// <summary>Stores a copy of a message's payload, and frees its old place.</summary>
     public void MovePayload(int slot, ReadOnlySpan<byte> payload)

@@ -22,9 +22,6 @@ internal sealed class QueueTable
     /// <summary>The last number that was used. The first is 1.</summary>
     public int LastNumber { get; private set; }
 
-    /// <summary>The queue of a number that is in use.</summary>
-    public LiveQueue this[int number] => _places[number % QueueLimits.QueuesMax]!;
-
     /// <summary>The number of queues that an account has created.</summary>
     public int CountOf(uint account)
     {

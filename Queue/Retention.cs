@@ -6,28 +6,61 @@ namespace Wetware.Queue;
 /// <summary>Removes the messages that the options of their queue do not keep: too old, or beyond its limits.</summary>
 internal static class Retention
 {
-    /// <summary>Removes messages of all queues, at most as many as a purge, so that a command takes a few milliseconds.</summary>
-    public static void Run(QueueState state)
+    /// <summary>Removes messages of all queues after a command: a step from level 2 on, and as many as a purge at level 1.</summary>
+    public static void Run(QueueState state, int step)
     {
+        if (state.IsBounded)
+        {
+            FairShare.Run(
+                state,
+                state.Queues.Retaining,
+                step,
+                static (state, queue) => HasExcess(state, queue),
+                static (state, queue, most) => Remove(state, queue, most)
+            );
+            return;
+        }
+
         var room = QueueLimits.PurgeCountMax;
         foreach (var queue in state.Queues.Retaining)
         {
-            room -= queue.IsServing ? state.Purge(queue, FirstKept(queue, state.Clock), room) : 0;
-            while (room > 0 && queue is { IsServing: true, Options.DropsOldest: true } && IsOver(queue))
-            {
-                room -= state.Purge(queue, queue.NextOffset, 1);
-            }
-
+            room -= queue.IsServing ? Remove(state, queue, room) : 0;
             Invariant.Check(room >= 0);
         }
     }
+
+    /// <summary>Removes a step of the messages that are too old, before a command.</summary>
+    public static void RemoveOld(QueueState state, int step) =>
+        FairShare.Run(
+            state,
+            state.Queues.Retaining,
+            step,
+            static (state, queue) => HasOld(queue, state.Clock),
+            static (state, queue, most) => state.Purge(queue, FirstKept(queue, state.Clock), most)
+        );
+
+    /// <summary>Whether a queue has messages that it does not keep.</summary>
+    public static bool HasBacklog(QueueState state)
+    {
+        var (queues, i) = (state.Queues.Retaining, 0);
+        while (i < queues.Count && !HasExcess(state, queues[i]))
+        {
+            i++;
+        }
+
+        return i < queues.Count;
+    }
+
+    /// <summary>The offset below which nobody may receive messages, because they are too old and their removal is overdue.</summary>
+    public static ulong FirstVisible(QueueState state, LiveQueue queue) =>
+        state.IsBounded && HasOld(queue, state.Clock) ? FirstKept(queue, state.Clock) : 0;
 
     /// <summary>Forgets the keys of queues that remember them for a time only. Before a command, so that it finds no older ones.</summary>
     public static void ForgetKeys(QueueState state)
     {
         foreach (var queue in state.Queues.Retaining)
         {
-            if (queue.IsServing && queue.Keys?.Forget(state.Clock) == true)
+            if (queue.IsServing && queue.Keys?.Forget(state.Clock, state.ForgottenKeys) == true)
             {
                 state.Touch(queue);
             }
@@ -60,6 +93,24 @@ internal static class Retention
 
         return due;
     }
+
+    private static int Remove(QueueState state, LiveQueue queue, int most)
+    {
+        var count = state.Purge(queue, FirstKept(queue, state.Clock), most);
+        while (count < most && queue.Options.DropsOldest && IsOver(queue))
+        {
+            count += state.Purge(queue, queue.NextOffset, 1);
+        }
+
+        return count;
+    }
+
+    private static bool HasExcess(QueueState state, LiveQueue queue) =>
+        HasOld(queue, state.Clock) || (queue is { IsServing: true, Options.DropsOldest: true } && IsOver(queue));
+
+    private static bool HasOld(LiveQueue queue, ulong clock) =>
+        queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 }
+        && queue.Timeline.FirstEnd + queue.Options.RetentionMilliseconds <= clock;
 
     private static bool IsOver(LiveQueue queue) => queue.Live > queue.MessagesMax || queue.Bytes > queue.BytesMax;
 

@@ -52,18 +52,20 @@ internal readonly record struct SavedMessage(
         Of(messages.OffsetOf(slot), messages.Read(slot), messages.DeliveryOf(slot));
 
     /// <summary>Whether the fields fit together, and the message fits in its queue.</summary>
-    public bool IsConsistent(LiveQueue queue, ulong clock) =>
+    public bool IsConsistent(LiveQueue queue, ulong clock, bool canBeOverdue) =>
         (Lease > 0 || Attempts == 0)
         && Expires <= clock + QueueLimits.TimeToLiveMillisecondsMax
         && State switch
         {
             MessageState.Ready => At == Expires && Order > 0 && Order < queue.NextOrder,
-            MessageState.Delayed => Order == 0 && IsAhead(clock, QueueLimits.TimeToLiveMillisecondsMax),
-            MessageState.Leased => Order == 0 && IsAhead(clock, QueueLimits.DelayMillisecondsMax) && this is { Lease: > 0, Attempts: > 0 },
+            MessageState.Delayed => Order == 0 && IsTimed(clock, QueueLimits.TimeToLiveMillisecondsMax, canBeOverdue),
+            MessageState.Leased => Order == 0
+                && IsTimed(clock, QueueLimits.DelayMillisecondsMax, canBeOverdue)
+                && this is { Lease: > 0, Attempts: > 0 },
             MessageState.Waiting => At == Expires && Order > 0 && Order < queue.NextOrder && Group > 0,
             MessageState.Dead => this is { Order: 0, At: 0, Lease: > 0 },
             _ => false,
         };
 
-    private bool IsAhead(ulong clock, ulong most) => At > clock && At <= clock + most;
+    private bool IsTimed(ulong clock, ulong most, bool canBeOverdue) => At > (canBeOverdue ? 0 : clock) && At <= clock + most;
 }

@@ -57,7 +57,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
 
         var clock = _reader.UInt64();
         SnapshotReader.Require(clock <= QueueLimits.TimeMillisecondsMax, "the snapshot's clock is out of range");
-        state.RestoreClock(clock);
+        state.SetClock(clock);
         var isFirst = _format == 1;
         var lastNumber = isFirst ? QueueLimits.QueuesMax : _reader.UInt32();
         SnapshotReader.Require(lastNumber <= int.MaxValue, "the snapshot's queue numbers are out of range");
@@ -141,7 +141,23 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         }
 
         LaneSnapshot.Load(_reader, queue.Lanes);
+        var opened = 0UL;
+        if (_format >= QueueSnapshot.FormatWithLevel)
+        {
+            LaneSnapshot.LoadProgress(_reader, queue.Lanes, state.Clock);
+            opened = _reader.UInt64();
+        }
+
         LoadMessages(queue);
+        if (opened > 0)
+        {
+            SnapshotReader.Require(
+                queue.Phase == QueuePhase.Arriving && opened <= QueueOpening.ItemsLeft(queue),
+                "the snapshot contains a split in an impossible state"
+            );
+            (queue.Opening = new(state.Messages, queue)).Advance(opened);
+        }
+
         if (queue.Backlog is { } backlog)
         {
             SnapshotReader.Require(HasChunks, "the snapshot's queue options are unknown");
@@ -177,7 +193,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
             SnapshotReader.Require(saved.Offset >= least && saved.Offset < queue.NextOffset, "the snapshot's messages are out of order");
             SnapshotReader.Require(saved.Offset - first <= QueueLimits.OffsetSpanMax, "the snapshot's messages are too far apart");
             SnapshotReader.Require(
-                queue.IsServing ? saved.IsConsistent(queue, state.Clock) : saved.HasState,
+                queue.IsServing ? saved.IsConsistent(queue, state.Clock, state.IsBounded) : saved.HasState,
                 "the snapshot contains a message in an impossible state"
             );
             least = saved.Offset + 1;
@@ -222,7 +238,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
             var value = _reader.Bytes(QueueLimits.ValueBytesMax).ToArray();
             var (revision, expires, account) = (_reader.UInt64(), _reader.UInt64(), ReadAccount());
             SnapshotReader.Require(
-                key.Length > 0 && revision > 0 && revision <= last && (expires == 0 || expires > state.Clock),
+                key.Length > 0 && revision > 0 && revision <= last && (state.IsBounded || !Times.HasPassed(expires, state.Clock)),
                 "the snapshot contains a key in an impossible state"
             );
             var isNew =

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -50,35 +49,10 @@ internal sealed class StateBuilder(QueueState state)
     /// <exception cref="QueueSnapshotException">They do not fit together. The queue keeps its phase.</exception>
     public void Serve(LiveQueue queue)
     {
-        (queue.Line, queue.Groups) = (new(state.Messages), new(state.Messages));
-        var (ready, timed, last, isInOrder) = (new List<int>((int)(queue.Ready + queue.Waiting)), new List<int>(), 0UL, true);
-        for (var slot = queue.Index.FindFrom(0); slot != 0; slot = queue.Index.After(slot))
-        {
-            ref var message = ref state.Messages[slot];
-            (message.Next, message.Previous) = (0, 0);
-            if (state.Messages.DueOf(slot) > 0)
-            {
-                timed.Add(slot);
-            }
-
-            if (message.HasOrder)
-            {
-                ready.Add(slot);
-                (isInOrder, last) = (isInOrder && message.Order > last, message.Order);
-            }
-            else if (message.State != MessageState.Dead)
-            {
-                SnapshotReader.Require(TryAddToGroup(queue, slot), "two messages of the snapshot lead the same group");
-            }
-        }
-
-        if (!isInOrder)
-        {
-            Sort(CollectionsMarshal.AsSpan(ready));
-        }
-
-        AddInOrder(queue, ready);
-        timed.ForEach(state.Timers.Add);
+        var (left, opening) = (QueueOpening.ItemsLeft(queue), queue.Opening ?? new(state.Messages, queue));
+        queue.Opening = null;
+        opening.Advance(left);
+        state.Timers.Start(queue);
         queue.Phase = QueuePhase.Serving;
         state.Touch(queue);
     }
@@ -87,14 +61,7 @@ internal sealed class StateBuilder(QueueState state)
     public void Close(LiveQueue queue)
     {
         Invariant.Check(queue is { IsServing: true, Lanes: null, Backlog: null });
-        for (var slot = queue.Index.FindFrom(0); slot != 0 && state.Timers.Count > 0; slot = queue.Index.After(slot))
-        {
-            if (state.Messages.DueOf(slot) > 0)
-            {
-                state.Timers.Remove(slot);
-            }
-        }
-
+        state.Timers.Stop(queue);
         queue.Phase = QueuePhase.Leaving;
         state.Touch(queue);
     }
@@ -113,49 +80,5 @@ internal sealed class StateBuilder(QueueState state)
         message.Turn = message.HasOrder ? saved.Order : saved.At;
         queue.CountOf(saved.State)++;
         state.Messages.Seal(slot);
-    }
-
-    /// <summary>Adds a message from a snapshot to its group.</summary>
-    /// <returns>Whether this fits its state: a message that waits for others does not lead its group, and others do.</returns>
-    private bool TryAddToGroup(LiveQueue queue, int slot)
-    {
-        if (queue.Lanes is { } lanes)
-        {
-            return lanes.TryRestore(slot);
-        }
-
-        var group = state.Messages.GroupOf(slot);
-        return group == 0 || queue.Groups.Enter(group, slot) == (state.Messages.Read(slot).State != MessageState.Waiting);
-    }
-
-    private void Sort(Span<int> slots)
-    {
-        var orders = new ulong[slots.Length];
-        for (var i = 0; i < slots.Length; i++)
-        {
-            orders[i] = state.Messages.Read(slots[i]).Order;
-        }
-
-        orders.AsSpan().Sort(slots);
-        for (var i = 1; i < orders.Length; i++)
-        {
-            SnapshotReader.Require(orders[i] > orders[i - 1], "two messages of the snapshot have the same place in a queue");
-        }
-    }
-
-    private void AddInOrder(LiveQueue queue, List<int> slots)
-    {
-        // A message can only wait for one that leads its group.
-        foreach (var wanted in new[] { MessageState.Ready, MessageState.Waiting })
-        {
-            foreach (var slot in slots.Where(slot => state.Messages.Read(slot).State == wanted).Take((int)queue.CountOf(wanted)))
-            {
-                SnapshotReader.Require(TryAddToGroup(queue, slot), "a message of the snapshot has the wrong place in its group");
-                if (wanted == MessageState.Ready)
-                {
-                    queue.Append(slot);
-                }
-            }
-        }
     }
 }

@@ -3,25 +3,23 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The leased and delayed messages of all queues, ordered by time, queue and offset. So messages expire in the same order on every replica,
+/// The messages of a queue that change with time, ordered by time and offset. So messages expire in the same order on every replica,
 /// although their slots differ.
 /// Invariant: each message in the heap has its position in the heap.
 /// </summary>
 internal sealed class TimerHeap(MessageStore messages)
 {
-    private readonly SlotList _slots = new();
+    private SlotList _slots = new();
 
     public int Count => _slots.Count;
 
-    /// <summary>The time and the slot of the message that expires first. The heap must not be empty.</summary>
-    public (ulong At, int Slot) First
-    {
-        get
-        {
-            Invariant.Check(Count > 0);
-            return (messages.DueOf(_slots[0]), _slots[0]);
-        }
-    }
+    /// <summary>The slot of the message that expires first. The heap must not be empty.</summary>
+    public int First => _slots[0];
+
+    /// <summary>The time of that message; 0 if there is none.</summary>
+    public ulong NextDue { get; private set; }
+
+    public void Clear() => (_slots, NextDue) = (new(), 0);
 
     /// <summary>Adds a message, whose time is set.</summary>
     public void Add(int slot)
@@ -39,6 +37,8 @@ internal sealed class TimerHeap(MessageStore messages)
         {
             Move(place, last);
         }
+
+        NextDue = Count == 0 ? 0 : NextDue;
     }
 
     /// <summary>Restores the order after the time of a message has changed.</summary>
@@ -107,16 +107,9 @@ internal sealed class TimerHeap(MessageStore messages)
     {
         _slots[place] = slot;
         messages[slot].HeapPlace = place;
+        NextDue = place == 0 ? messages.DueOf(slot) : NextDue;
     }
 
-    private bool Before((ulong At, int Slot) a, (ulong At, int Slot) b)
-    {
-        if (a.At != b.At)
-        {
-            return a.At < b.At;
-        }
-
-        var (queue, other) = (messages.QueueOf(a.Slot), messages.QueueOf(b.Slot));
-        return queue != other ? queue < other : messages.OffsetOf(a.Slot) < messages.OffsetOf(b.Slot);
-    }
+    private bool Before((ulong At, int Slot) a, (ulong At, int Slot) b) =>
+        a.At != b.At ? a.At < b.At : messages.OffsetOf(a.Slot) < messages.OffsetOf(b.Slot);
 }

@@ -4,4 +4,6 @@ namespace Wetware.Queue;
 internal static class Times
 {
     public static ulong Earliest(ulong one, ulong other) => one == 0 || (other > 0 && other < one) ? other : one;
+
+    public static bool HasPassed(ulong time, ulong clock) => time > 0 && time <= clock;
 }

@@ -110,7 +110,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             _ when operation.Queue != QueueId.None && state.Queues.Find(operation.Queue) is null => state.Queues.WhyAbsent(operation.Queue),
             OperationKind.Expect => _keys.CheckExpect(key, operation.Revision),
             OperationKind.Put => _keys.CheckPut(key, operation.Value.Length, operation.TimeToLive),
-            _ => KeyOperations.CheckDelete(key),
+            _ => _keys.CheckDelete(key),
         };
     }
 

@@ -6,7 +6,8 @@ namespace Wetware.Queue;
 /// <summary>
 /// An atomic change to several queues, in two passes over the same operations. The first pass calls a Check method for each operation, and
 /// then
-/// <see cref="CheckRoom"/>. If all return Ok, the second pass performs the operations in the same order. The first pass changes nothing.
+/// <see cref="CheckRoom"/>. If all return Ok, the second pass performs the operations in the same order. The first pass changes nothing,
+/// except that it can do overdue work.
 /// </summary>
 internal sealed class Transaction(QueueState state)
 {
@@ -78,6 +79,7 @@ internal sealed class Transaction(QueueState state)
             return QueueStatus.QueueBytesFull;
         }
 
+        DueWork.CatchUp(state, queue, 1);
         var known = hasKey && queue.Knows(Remember(KeySet.Fingerprint(key)));
         Touch(queue);
         if (!known && !LimitReached(queue, hasKey, message.Group))
@@ -233,7 +235,8 @@ internal sealed class Transaction(QueueState state)
         }
 
         ref readonly var message = ref state.Messages.Read(slot);
-        var isHeld = message.State == MessageState.Leased && state.Messages.TriesOf(slot).Lease == token.Lease;
+        var isHeld =
+            message.State == MessageState.Leased && state.Messages.TriesOf(slot).Lease == token.Lease && message.Turn > state.Clock;
         return isHeld ? Claim(queue, slot, leaves) : QueueStatus.LeaseLost;
     }
 

@@ -80,6 +80,8 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
                 break;
             case TransferStep.Key:
                 return AddKey(wire.Fields.Span, wire.Payloads.Span, wire.From);
+            case TransferStep.Open when state.IsBounded:
+                return OpenInSteps(In(QueuePhase.Arriving));
             case TransferStep.Open:
                 In(QueuePhase.Arriving).ForEach(Open);
                 break;
@@ -104,19 +106,26 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
 
     private QueueStatus Add(LiveQueue queue, TransferStep step, Wire.Transfer.Reader wire)
     {
+        // A queue begins to open when its copy is complete. A node that continues the split repeats all steps.
+        if (queue.Opening is not null)
+        {
+            return QueueStatus.Ok;
+        }
+
         var reader = Read(wire.Fields.Memory);
         state.Touch(queue);
         switch (step)
         {
             case TransferStep.Draft or TransferStep.Messages:
-                AddMessages(queue, reader, wire, isFinal: step == TransferStep.Messages);
-                break;
+                return AddMessages(queue, reader, wire, isFinal: step == TransferStep.Messages)
+                    ? QueueStatus.Ok
+                    : QueueStatus.QueueNotEmpty;
             case TransferStep.Fingerprints:
                 AddFingerprints(queue.Keys?.New, reader);
                 AddFingerprints(queue.Keys?.Old, reader);
                 break;
             case TransferStep.Counters:
-                state.Advance(Math.Min(reader.UInt64(), QueueLimits.TimeMillisecondsMax));
+                DueWork.Advance(state, Math.Min(reader.UInt64(), QueueLimits.TimeMillisecondsMax), isTick: false);
                 QueueHead.LoadCounters(reader, QueueSnapshot.Format, state, queue);
                 break;
         }
@@ -124,20 +133,30 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         return QueueStatus.Ok;
     }
 
-    private void AddMessages(LiveQueue queue, SnapshotReader reader, Wire.Transfer.Reader wire, bool isFinal)
+    /// <returns>False if the step must be repeated, because it has more copies to remove.</returns>
+    private bool AddMessages(LiveQueue queue, SnapshotReader reader, Wire.Transfer.Reader wire, bool isFinal)
     {
         var (oldest, until, count) = (reader.UInt64(), reader.UInt64(), reader.Count(Limits.TransferCountMax, SavedMessageFormat.BytesMin));
         var (format, next) = (default(SavedMessageFormat), wire.From);
         var payloads = wire.Payloads.Span;
         Require(Math.Max(wire.From, wire.Copied) <= queue.NextOffset);
-        Remove(queue, 0, oldest);
+        var room = state.IsBounded ? Limits.TransferCountMax : int.MaxValue;
+        if (!Remove(queue, 0, oldest, ref room))
+        {
+            return false;
+        }
+
         for (var i = 0; i < count; i++)
         {
             var saved = format.Read(reader, QueueSnapshot.Format, out var place);
             var length = saved.Offset < wire.Copied ? 0 : place.Length;
             Require(saved.HasState && saved.Offset >= next && saved.Offset < until);
             Require(length <= Math.Min(payloads.Length, QueueLimits.PayloadBytesMax));
-            Remove(queue, next, saved.Offset);
+            if (!Remove(queue, next, saved.Offset, ref room))
+            {
+                return false;
+            }
+
             if (saved.Offset >= queue.NextOffset)
             {
                 Require(
@@ -157,19 +176,32 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
             next = saved.Offset + 1;
         }
 
-        Remove(queue, next, until);
+        if (!Remove(queue, next, until, ref room))
+        {
+            return false;
+        }
+
         queue.NextOffset = Math.Max(queue.NextOffset, until);
+        return true;
     }
 
     /// <summary>Removes the copies of messages that the source has removed.</summary>
-    private void Remove(LiveQueue queue, ulong from, ulong until)
+    /// <returns>False if the room of the step has ended before.</returns>
+    private bool Remove(LiveQueue queue, ulong from, ulong until, ref int room)
     {
         Invariant.Check(queue.Phase == QueuePhase.Arriving);
         while (from < until && queue.Index.FindFrom(from) is not 0 and var slot && state.Messages.OffsetOf(slot) < until)
         {
+            if (room-- == 0)
+            {
+                return false;
+            }
+
             from = state.Messages.OffsetOf(slot);
             state.Discard(queue, slot);
         }
+
+        return true;
     }
 
     /// <summary>The key keeps its revision, because a reader expects it.</summary>
@@ -201,25 +233,73 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         }
     }
 
+    /// <summary>Prepares some messages. When all are prepared, the queues enter service together.</summary>
+    /// <returns><see cref="QueueStatus.QueueNotEmpty"/> if the step must be repeated.</returns>
+    private QueueStatus OpenInSteps(List<LiveQueue> queues)
+    {
+        var (room, left) = (
+            (ulong)Limits.TransferCountMax,
+            queues.Aggregate(0UL, static (sum, queue) => sum + QueueOpening.ItemsLeft(queue))
+        );
+        var grace = Limits.TransferGraceMilliseconds + (left / room * Limits.TransferStepMilliseconds);
+        foreach (var queue in queues)
+        {
+            var items = Math.Min(room, QueueOpening.ItemsLeft(queue));
+            room -= items;
+            if (items > 0)
+            {
+                Prepare(queue, items, grace);
+            }
+        }
+
+        if (left > Limits.TransferCountMax)
+        {
+            return QueueStatus.QueueNotEmpty;
+        }
+
+        queues.ForEach(_builder.Serve);
+        return QueueStatus.Ok;
+    }
+
+    private void Prepare(LiveQueue queue, ulong items, ulong grace)
+    {
+        // After a failure, the queue starts again.
+        var opening = queue.Opening ?? new(state.Messages, queue);
+        queue.Opening = null;
+        state.Touch(queue);
+        for (; items > 0 && opening.Next != 0; items--)
+        {
+            Resume(queue, opening.Next, grace);
+            opening.Advance(1);
+        }
+
+        opening.Advance(items);
+        queue.Opening = opening;
+    }
+
     private void Open(LiveQueue queue)
     {
         Invariant.Check(!queue.IsServing);
-        var slot = queue.Index.FindFrom(0);
-        Require(slot == 0 || queue.Timeline.Covers(state.Messages.OffsetOf(slot)));
-        for (; slot != 0; slot = queue.Index.After(slot))
+        for (var slot = queue.Index.FindFrom(0); slot != 0; slot = queue.Index.After(slot))
         {
-            var saved = SavedMessage.Of(state.Messages, slot);
-            if (saved.State is MessageState.Leased or MessageState.Delayed)
-            {
-                var earliest = state.Clock + (saved.State == MessageState.Leased ? Limits.TransferGraceMilliseconds : 1);
-                saved = saved with { At = Math.Max(saved.At, earliest) };
-                _builder.Update(queue, slot, saved);
-            }
-
-            Require(saved.IsConsistent(queue, state.Clock));
+            Resume(queue, slot, Limits.TransferGraceMilliseconds);
         }
 
         _builder.Serve(queue);
+    }
+
+    /// <summary>Checks a message, and lets its lease last for at least a grace period.</summary>
+    private void Resume(LiveQueue queue, int slot, ulong grace)
+    {
+        var saved = SavedMessage.Of(state.Messages, slot);
+        Require(queue.Timeline.Covers(saved.Offset));
+        if (saved.State is MessageState.Leased or MessageState.Delayed)
+        {
+            saved = saved with { At = Math.Max(saved.At, state.Clock + (saved.State == MessageState.Leased ? grace : 1)) };
+            _builder.Update(queue, slot, saved);
+        }
+
+        Require(saved.IsConsistent(queue, state.Clock, canBeOverdue: false));
     }
 
     private QueueStatus Delete(LiveQueue? queue, QueuePhase phase, int most)

@@ -6,7 +6,7 @@ using Wetware.Queue;
 
 namespace Wetware.Fuzz.Queue;
 
-/// <summary>A run that depends only on the seed.</summary>
+/// <summary>A run that depends only on the seed. With an even one, it soon raises the cluster level.</summary>
 internal sealed class QueueRun(ulong seed, bool isCanary)
 {
     private const int Queues = 4;
@@ -149,7 +149,7 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
         _prng.Below(17) switch
         {
             0 => QueueCommand.OpenSession,
-            1 => QueueCommand.Tick,
+            1 => seed % 2 == 0 ? QueueCommand.RaiseLevel(Protocol.ClusterLevel.Max) : QueueCommand.Tick,
             2 => QueueCommand.CloseSession,
             16 when _prng.Chance(0.1) => QueueCommand.DeleteQueue(AnyQueue()),
             16 when _prng.Chance(0.3) => QueueCommand.Purge(AnyQueue(), _prng.Below(1000)),

@@ -54,7 +54,8 @@ public class HostileTests
         {
             var one = new Replica();
             var other = new Replica();
-            foreach (var (time, command) in commands)
+            var level = Replica.Encode(QueueCommand.RaiseLevel(1 + (commands.Length % 2)));
+            foreach (var (time, command) in commands.Prepend((1UL, level)))
             {
                 one.Apply(time, command);
                 other.Apply(time, command);
@@ -76,10 +77,12 @@ public class HostileTests
         }
     }
 
-    [Fact]
-    public void A_damaged_snapshot_is_refused_and_the_machine_stays_as_it_was()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_damaged_snapshot_is_refused_and_the_machine_stays_as_it_was(int level)
     {
-        var replica = QueuePrograms.Busy(seed: 3);
+        var replica = QueuePrograms.Busy(seed: 3, level);
 
         var snapshot = replica.Snapshot();
         var digest = replica.Machine.Digest;

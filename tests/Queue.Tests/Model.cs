@@ -9,6 +9,7 @@ internal partial class Model
     private Dictionary<ulong, ModelSession> _sessions = [];
     private ulong _nextSession = 1;
     private int _lastNumber;
+    private int _level = 1;
 
     public ulong Clock { get; private set; }
 
@@ -28,25 +29,37 @@ internal partial class Model
     {
         Advance(time);
         _queues.ForEach(queue => queue.ForgetKeys(Clock));
-        var reply = Answer(command, session, sequence);
-        foreach (var queue in _queues)
+        if (_level > 1)
         {
-            while (
-                (queue.Options.DropsOldest && ((ulong)queue.Messages.Count > queue.MessagesMax || queue.Bytes > queue.BytesMax))
-                || (queue is { Options.RetentionMilliseconds: > 0, Messages: [var oldest, ..] } && queue.IsTooOld(oldest, Clock))
-            )
-            {
-                queue.Dropped++;
-                Remove(queue, queue.Messages[0]);
-            }
+            Retain(dropsOldest: false);
         }
 
+        var reply = Answer(command, session, sequence);
+        Retain(dropsOldest: true);
         return reply;
     }
 
     /// <summary>Whether a token belongs to the current lease of the message.</summary>
     protected virtual bool IsHeld(ModelMessage? message, LeaseToken token) =>
         message?.State == MessageState.Leased && message.Lease == token.Lease;
+
+    private void Retain(bool dropsOldest)
+    {
+        foreach (var queue in _queues)
+        {
+            while (
+                (
+                    dropsOldest
+                    && queue.Options.DropsOldest
+                    && ((ulong)queue.Messages.Count > queue.MessagesMax || queue.Bytes > queue.BytesMax)
+                ) || (queue is { Options.RetentionMilliseconds: > 0, Messages: [var oldest, ..] } && queue.IsTooOld(oldest, Clock))
+            )
+            {
+                queue.Dropped++;
+                Remove(queue, queue.Messages[0]);
+            }
+        }
+    }
 
     private QueueReply Answer(QueueCommand command, ulong session, ulong sequence)
     {
@@ -98,12 +111,12 @@ internal partial class Model
 
     private void Advance(ulong time)
     {
-        if (time <= Clock)
+        if (time <= Clock && _level == 1)
         {
             return;
         }
 
-        Clock = time;
+        Clock = Math.Max(Clock, time);
         while (
             _queues
                 .SelectMany(queue => queue.Messages.Select(message => (Queue: queue, Message: message)))
@@ -154,6 +167,9 @@ internal partial class Model
                 return Purge(command);
             case CommandKind.DeleteQueue:
                 return Status(_queues.RemoveAll(t => t.Number == (int)command.Queue.Value) > 0 ? QueueStatus.Ok : QueueStatus.QueueUnknown);
+            case CommandKind.RaiseLevel:
+                _level = Math.Max(_level, command.Level);
+                return Status(QueueStatus.Ok);
             case CommandKind.Tick:
                 return Status(QueueStatus.Ok);
             default:

@@ -6,9 +6,11 @@ namespace Wetware.Queue.Tests;
 /// <summary>Compares the machine with the model, and with a replica that is restored from snapshots.</summary>
 public class ModelTests
 {
-    [Fact]
-    public void The_machine_answers_as_the_model_does_and_every_replica_the_same() =>
-        Property.Check(new QueuePrograms(() => new Model()), cases: 300, steps: 200);
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void The_machine_answers_as_the_model_does_and_every_replica_the_same(int level) =>
+        Property.Check(new QueuePrograms(() => new Model(), level), cases: 300, steps: 200);
 
     [Fact]
     public void A_model_in_which_an_expired_lease_still_acks_is_detected_in_a_few_steps() =>

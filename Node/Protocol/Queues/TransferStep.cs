@@ -24,7 +24,7 @@ internal enum TransferStep : byte
     /// <summary>Stores a key with its value and its revision.</summary>
     Key,
 
-    /// <summary>Puts all queues that have arrived in service.</summary>
+    /// <summary>Puts all queues that have arrived in service, or prepares some of their messages for it.</summary>
     Open,
 
     /// <summary>Deletes a closed queue in the source, or some of its messages.</summary>

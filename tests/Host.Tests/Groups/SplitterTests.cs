@@ -18,8 +18,62 @@ public sealed class SplitterTests
 {
     private static readonly PayloadOptions s_small = PayloadOptions.InMemory with { ChunkBytes = 4096 };
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Clients_see_no_difference(int level) =>
+        Property.Check(FsCheck.Fluent.Gen.Choose(0, 9_999), moves => Run(moves, level), cases: 30, steps: 200);
+
     [Fact]
-    public void Clients_see_no_difference() => Property.Check(FsCheck.Fluent.Gen.Choose(0, 9_999), Run, cases: 30, steps: 200);
+    public void A_large_queue_opens_in_steps_that_survive_restarts_of_the_group_and_of_the_split()
+    {
+        using var world = new World(level: 2);
+        foreach (var numbers in Enumerable.Range(0, 56_000).Chunk(7_000))
+        {
+            world.Both(
+                QueueCommand.Transact([
+                    .. numbers.Select(static n =>
+                        QueueOperation.Enqueue(World.Queue, BitConverter.GetBytes(n), new byte[1]) with
+                        {
+                            Group = (ulong)(n % 3 == 0 ? 1 + (n % 500) : 0),
+                        }
+                    ),
+                ])
+            );
+        }
+
+        var node = world.NewNode();
+        while (world.Plan?.IsAt(SplitPlan.Copying) == true)
+        {
+            node.Step(isLost: false);
+        }
+
+        // The purge leaves copies to remove, and gives the next message of each group a late place.
+        world.Both(QueueCommand.Purge(World.Queue, 32_000));
+        while (world.Plan?.IsAt(SplitPlan.Closed) == true)
+        {
+            var repeats = world.Repeats.Count;
+            node.Step(isLost: false);
+            if (world.Repeats.Count > repeats)
+            {
+                world.Restart(1);
+                node = world.NewNode();
+            }
+        }
+
+        Assert.Equal(
+            [TransferStep.Messages, TransferStep.Messages, TransferStep.Open, TransferStep.Open, TransferStep.Open],
+            world.Repeats
+        );
+        world.Finish();
+        var lease = QueueCommand.Lease(World.Queue, QueueLimits.LeaseCountMax, 9_000);
+        while (world.Home.Machine.Current.Stats(World.Queue)!.Value.Ready > 0)
+        {
+            world.Both(lease);
+        }
+
+        world.Compare();
+    }
 
     [Fact]
     public void A_large_queue_moves_in_parts()
@@ -97,9 +151,9 @@ public sealed class SplitterTests
         folder.Delete(recursive: true);
     }
 
-    private static void Run(int[] moves)
+    private static void Run(int[] moves, int level)
     {
-        using var world = new World();
+        using var world = new World(level);
         SteppedNode[] nodes = [world.NewNode(), world.NewNode()];
         foreach (var move in moves)
         {
@@ -129,13 +183,17 @@ public sealed class SplitterTests
         public static readonly QueueId Queue = new(1);
         private readonly List<LeaseToken> _leases = [new(0, 1)];
 
-        public World()
+        public World(int level = 1)
         {
+            Groups.ForEach(group => group.Execute(QueueCommand.RaiseLevel(level)));
             Both(QueueCommand.CreateQueue("q", new(Dedupe: true, AttemptsMax: 2)));
             Groups[0].Execute(QueueCommand.Transact(new SplitPlan(new(1), new(2), [Queue.Value]).Start()));
         }
 
         public List<OfflineGroup> Groups { get; } = [new(s_small), new(s_small), new(s_small)];
+
+        /// <summary>The steps that the new group has asked to repeat.</summary>
+        public List<TransferStep> Repeats { get; } = [];
 
         public OfflineGroup Home => Groups[Groups[0].Machine.Current.RevisionOf(QueueMove.KeyOf(Queue)) == 0 ? 0 : 1];
 
@@ -209,7 +267,15 @@ public sealed class SplitterTests
             var (group, answer) = (Groups[(int)request.Group.Value - 1], new ArrayBufferWriter<byte>());
             if (request.Kind == RequestKind.Command)
             {
-                return Task.FromResult(Outcome.Committed(default, group.Apply(request.Bytes.Span)));
+                var reply = group.Apply(request.Bytes.Span);
+                if (group == Groups[1] && QueueCodec.DecodeReply(reply).Status == QueueStatus.QueueNotEmpty)
+                {
+                    using var message = new Capnp.MessageReader();
+                    message.Open(request.Bytes);
+                    Repeats.Add((TransferStep)message.GetRoot<Protocol.Queues.Generated.Command.Reader>().Transfer.Step);
+                }
+
+                return Task.FromResult(Outcome.Committed(default, reply));
             }
 
             group.Machine.Query(request.Bytes.Span, answer);

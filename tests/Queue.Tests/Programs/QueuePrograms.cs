@@ -8,7 +8,8 @@ namespace Wetware.Queue.Tests.Programs;
 
 /// <summary>Mostly valid programs of clients, over four queues of different kinds.</summary>
 /// <param name="model">Creates the model.</param>
-internal sealed class QueuePrograms(Func<Model> model) : ModelMachine<ReplicaPair, QueueWorld>
+/// <param name="level">The cluster level.</param>
+internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMachine<ReplicaPair, QueueWorld>
 {
     private const uint Keyed = 2;
 
@@ -142,9 +143,10 @@ internal sealed class QueuePrograms(Func<Model> model) : ModelMachine<ReplicaPai
             );
 
     /// <summary>A replica after a long, deterministic program.</summary>
-    public static Replica Busy(ulong seed)
+    public static Replica Busy(ulong seed, int level)
     {
-        var replica = new Replica();
+        var replica = new Replica { Now = 1 };
+        replica.Do(QueueCommand.RaiseLevel(level));
         foreach (var (time, command) in Commands.Sample(1, new Rnd(seed, 1), 300).Single())
         {
             replica.Apply(time, command);
@@ -171,12 +173,12 @@ internal sealed class QueuePrograms(Func<Model> model) : ModelMachine<ReplicaPai
     private static IEnumerable<(ulong Time, byte[] Bytes)> Queues => s_queues.Select(queue => (1_000UL, Replica.Encode(queue)));
 
     private QueueWorld NewWorld() =>
-        s_queues.Aggregate(new QueueWorld(model()), (world, queue) => world.Send(queue, 0)) with
+        s_queues.Append(QueueCommand.RaiseLevel(level)).Aggregate(new QueueWorld(model()), (world, queue) => world.Send(queue, 0)) with
         {
             Last = null,
         };
 
-    private static ReplicaPair NewReplicas()
+    private ReplicaPair NewReplicas()
     {
         var pair = new ReplicaPair();
         foreach (var (time, queue) in Queues)
@@ -184,6 +186,7 @@ internal sealed class QueuePrograms(Func<Model> model) : ModelMachine<ReplicaPai
             pair.Apply(time, queue);
         }
 
+        pair.Apply(1_000, Replica.Encode(QueueCommand.RaiseLevel(level)));
         return pair;
     }
 }

@@ -9,7 +9,8 @@ namespace Wetware.Host.Services.Queues;
 
 /// <summary>
 /// Ends leases, delays and times to live on time. The replicated clock advances only with commands, so the leader sends one when the next
-/// of them ends, and none before. Safe for concurrent use.
+/// of them ends, and none before. While work is overdue, it sends one after another, so that the commands of clients pass between
+/// them. Safe for concurrent use.
 /// </summary>
 internal sealed class DueTimer : IDisposable
 {
@@ -37,6 +38,9 @@ internal sealed class DueTimer : IDisposable
 
     /// <summary>The last term in which this node has sent a command.</summary>
     private Term _sentIn;
+
+    /// <summary>Whether a command is in flight. Guarded by the lock.</summary>
+    private bool _isSending;
 
     public DueTimer(RaftLoop loop, RaftGroup group)
     {
@@ -86,6 +90,11 @@ internal sealed class DueTimer : IDisposable
         var status = _group.Status;
         lock (_lock)
         {
+            if (_isSending)
+            {
+                return;
+            }
+
             _set = 0;
             if (_due == 0)
             {
@@ -97,20 +106,32 @@ internal sealed class DueTimer : IDisposable
                 Wait(_due);
                 return;
             }
+
+            _isSending = status.IsLeader;
         }
 
         var outcome = status.IsLeader
             ? await _loop.ProposeAsync(_group.Id, _tick, s_timeout).ConfigureAwait(false)
             : Outcome.Dropped("this node is not the leader");
-        if (outcome.Kind == OutcomeKind.Committed)
-        {
-            // The command itself has set the timer again if something is still due.
-            _sentIn = status.Term;
-            return;
-        }
-
         lock (_lock)
         {
+            if (status.IsLeader)
+            {
+                // The timer may have fired meanwhile, without effect.
+                (_isSending, _set) = (false, 0);
+            }
+
+            if (outcome.Kind == OutcomeKind.Committed)
+            {
+                _sentIn = status.Term;
+                if (_due != 0)
+                {
+                    Wait(_due);
+                }
+
+                return;
+            }
+
             // This node can become the leader. A timer that a command has set meanwhile stays.
             if (_set == 0)
             {
