@@ -56,7 +56,7 @@ internal static class HealthCommand
         {
             await using var client = await connector.ConnectAsync(stop);
             var groups = await Answers.WithinAsync(connector.Timeout, client.Session.StatusAsync, stop);
-            return Readiness.WhyNot(groups) is { } why
+            return (Readiness.WhyNot(groups) ?? Readiness.Mismatch(groups)) is { } why
                 ? (Readiness.LacksLeader(groups) ? ExitCode.NoQuorum : ExitCode.Failure, why)
                 : (ExitCode.Success, "ready");
         }

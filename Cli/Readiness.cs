@@ -38,8 +38,15 @@ internal static class Readiness
 
     public static bool LacksLeader(IEnumerable<GroupStatus> groups) => groups.Any(static group => group.Leader == NodeId.None);
 
+    /// <summary>Describes a digest mismatch in any group, also one in which this node is with the majority; null if there is none.</summary>
+    public static string? Mismatch(IEnumerable<GroupStatus> groups) =>
+        groups.FirstOrDefault(static group => group.DigestState != DigestState.Agreed) is { } found
+            ? (found.Note.Length > 0 ? found.Note : $"digest mismatch in group {found.Group}; see 'ww status'")
+            : null;
+
     private static string? WhyNot(GroupStatus group) =>
-        group.Leader == NodeId.None
+        group.DigestState >= DigestState.Disputed ? Mismatch([group])
+        : group.Leader == NodeId.None
             ? (
                 group.Note.Length > 0
                     ? $"{NoLeader}: {group.Note.Replace(NoLeader + ": ", "", StringComparison.Ordinal)}"

@@ -46,6 +46,10 @@ internal static class StatusCommand
                             voters = group.Voters.Select(voter => voter.ToFullString()),
                             learners = group.Learners.Select(learner => learner.ToFullString()),
                             note = group.Note,
+                            level = group.Level,
+                            digestState = JsonNamingPolicy.CamelCase.ConvertName($"{group.DigestState}"),
+                            version = client.Session.Release.Version,
+                            buildCommit = client.Session.Release.Commit,
                         }
                     )
                 );
@@ -73,6 +77,11 @@ internal static class StatusCommand
                 $"  voters {string.Join(' ', group.Voters)}"
                     + $"{(group.Learners.Length > 0 ? "; learners " + string.Join(' ', group.Learners) : "")}"
             );
+        }
+
+        if (!json && groups.Count > 0)
+        {
+            Console.WriteLine($"Wetware {client.Session.Release}, cluster level {groups[0].Level}");
         }
 
         return Readiness.LacksLeader(groups) ? ExitCode.NoQuorum : ExitCode.Success;

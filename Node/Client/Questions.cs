@@ -30,6 +30,15 @@ internal static class Questions
                     throw;
                 }
             }
+            catch (RpcException unknown)
+                when (unknown.Type == RpcErrorType.Unimplemented && ReleaseOf(services) != Protocol.Release.Current)
+            {
+                throw new RpcException(
+                    unknown.Type,
+                    $"the node runs Wetware {ReleaseOf(services)}, and does not support this call of {Protocol.Release.Current}: {unknown.Message}",
+                    inner: unknown
+                );
+            }
             catch (RpcException refused) when (refused.Reason == Core.FailureReason.Unavailable)
             {
                 if (!await source.LeavesAsync(services, cancellationToken).ConfigureAwait(false))
@@ -39,6 +48,9 @@ internal static class Questions
             }
         }
     }
+
+    /// <summary>The build of the node that serves a session.</summary>
+    public static Protocol.Release ReleaseOf(HeldServices services) => Protocol.Release.Read(services.Session.Wire.Local.Release);
 
     /// <summary>A call to a node in this process ends only with its handler, which can wait for a quorum. The caller need not.</summary>
     private static Task<T> UntilCanceledAsync<T>(Task<T> asking, CancellationToken cancellationToken)

@@ -39,6 +39,7 @@ public sealed class WetwareSession
         Services = new RegistryClient(() => source.Current.Registry);
         Members = new MemberClient(source);
         Groups = new GroupClient(source);
+        Upgrade = new UpgradeClient(source);
         Names = new NameClient(source);
         Blobs = new BlobClient(source);
     }
@@ -48,6 +49,9 @@ public sealed class WetwareSession
 
     /// <summary>The run of the node's process.</summary>
     public ServerId Server => _source.Current.Server;
+
+    /// <summary>The version and commit of the node, and the cluster levels that it supports.</summary>
+    public Protocol.Release Release => Questions.ReleaseOf(_source.Current);
 
     /// <summary>The account of the session, and its rights.</summary>
     public AccountInfo Account => AccountInfo.Read(_source.Current.Session.Wire);
@@ -84,6 +88,9 @@ public sealed class WetwareSession
 
     /// <summary>The placement groups.</summary>
     public GroupClient Groups { get; }
+
+    /// <summary>The cluster level.</summary>
+    public UpgradeClient Upgrade { get; }
 
     /// <summary>The global registry of processes.</summary>
     public NameClient Names { get; }

@@ -10,6 +10,7 @@ using Wetware.Host.Placement;
 using Wetware.Host.Repair;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Storage;
+using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
@@ -67,6 +68,9 @@ internal sealed class ConsensusStack : IDisposable
     /// <summary>The replicas of the other groups. Must be used on the loop.</summary>
     public required Replicas Replicas { get; init; }
 
+    /// <summary>The cluster level that the data folder requires.</summary>
+    public required FolderLevel Folder { get; init; }
+
     public SnapshotStore Snapshots => _log.Snapshots;
 
     /// <summary>Provides copies of the state.</summary>
@@ -92,6 +96,9 @@ internal sealed class ConsensusStack : IDisposable
                 : Advice is { Length: > 0 } advice ? advice
                 : Volatile.Read(ref _note),
                 Group.Fork.Others,
+                .. from one in Loop.Groups.All
+                where one.Mismatch.State != DigestState.Agreed && (one != Group || one.Mismatch.State != DigestState.Diverged)
+                select one == Group ? one.Mismatch.Finding : $"group {one.Id}: {one.Mismatch.Finding}",
                 Unreached,
                 Damage(),
                 StateMemory.Trouble,
@@ -162,6 +169,7 @@ internal sealed class ConsensusStack : IDisposable
         var log = ConsensusStore.Open(folder, peer, options.Namespace, logger);
         try
         {
+            var level = new FolderLevel(log, pool.Gate);
             var self = new MemberInfo(MemberInfo.NodeOf(peer, log.Identity.Incarnation), peer, [.. addresses], options.Votes);
             var stored = log.Group(QueueGroup);
             ConsensusStore.RequireSnapshot(stored, folder);
@@ -180,7 +188,7 @@ internal sealed class ConsensusStack : IDisposable
                 Log.EntriesDamaged(logger, group.Id.Value, group.Unknown().First().Index.Value);
             }
 
-            return Assemble(options, log, stored, folder, self, server, pool, find, zoneOf, repair.Unrepaired, logger);
+            return Assemble(options, log, level, stored, folder, self, server, pool, find, zoneOf, repair.Unrepaired, logger);
         }
         catch (Exception failure)
             when (failure is InvalidDataException or LogFormatException or IOException { InnerException: LogFormatException })
@@ -218,6 +226,7 @@ internal sealed class ConsensusStack : IDisposable
     private static ConsensusStack Assemble(
         WetwareOptions options,
         WriteAheadLog log,
+        FolderLevel level,
         GroupLog stored,
         string folder,
         MemberInfo self,
@@ -249,7 +258,7 @@ internal sealed class ConsensusStack : IDisposable
         var node = new RawNode(Tune(options, ConsensusStore.Configure(stored, self.Node, seed: 0)) with { WaitsAlone = !isFresh });
         var election = options.RaftTick * options.ElectionTicks;
         var group = new RaftGroup(QueueGroup, node, machine, directory, queues, writer, NewSettings(options, loop, zoneOf), logger);
-        var founding = new GroupFounding(QueueGroup, node, machine, writer);
+        var founding = new GroupFounding(QueueGroup, node, machine, writer, level.Release.LevelMax);
         if (stored.LatestSnapshot is { } snapshot)
         {
             writer.ReadSnapshot(QueueGroup, snapshot, state => group.Start(snapshot, state));
@@ -258,6 +267,7 @@ internal sealed class ConsensusStack : IDisposable
         loop.Add(group);
         var replicas = new Replicas(self.Node, loop.Groups, log, writer, queues, machines, logger) { Damaged = damaged };
         replicas.StartStored(folder);
+        level.Raise(machines.Machines.Max(static one => one.Level));
         loop.Start(writer, queues);
         if (!log.Recovery.IsFresh)
         {
@@ -269,6 +279,7 @@ internal sealed class ConsensusStack : IDisposable
         return new ConsensusStack(log, loop, group, founding, machines, thread, election, self, links, isFresh)
         {
             LastAtStart = last,
+            Folder = level,
             Backups = backups,
             Replicas = replicas,
         };

@@ -45,6 +45,12 @@ internal static class Gauges
         Create("wetware.log.damaged", "{node}", "1 while the stored state has damage that is not repaired.", node =>
             One(node, node.IsDamaged() ? 1 : 0)
         ),
+        Create("wetware.raft.digest.mismatched", "{group}", "Raft groups in which the node knows replicas with different digests.", node =>
+            One(node, node.Groups().Count(static group => group.DigestState != Protocol.DigestState.Agreed))
+        ),
+        Create("wetware.cluster.level", "{level}", "The cluster level of the node's state.", node =>
+            One(node, node.Groups().First().Level)
+        ),
         Create("wetware.key.count", "{key}", "Keys with values, in the node's replica.", node => One(node, node.Keys())),
         .. QueueGauges.Create(static () => s_nodes),
     ];

@@ -4,9 +4,11 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
+using Wetware.Host.Services.Digests;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Upgrades;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 
@@ -25,7 +27,9 @@ internal sealed class GroupStack : IAsyncDisposable
     private readonly Chore _following;
     private readonly Chore _placing;
     private readonly Chore _splitting;
+    private readonly LevelSync _levels;
     private (ulong Keys, ulong Directory) _revisions;
+    private int _level = Protocol.ClusterLevel.First;
 
     public GroupStack(
         WetwareOptions options,
@@ -49,6 +53,9 @@ internal sealed class GroupStack : IAsyncDisposable
         Admin = new GroupAdmin(_directory, peers, sites, Homes, Router);
         Backups = new ClusterBackups(consensus.Backups, _directory, peers, Router);
         Desk = new GroupDesk(loop, Router, _directory, Backups);
+        Upgrade = new ClusterUpgrade(first, consensus.Folder, peers, Router, _directory, logger);
+        Digests = new DigestExchange(loop, peers, options.Release);
+        _levels = new LevelSync(loop.Groups, consensus.Folder, Upgrade, logger);
         desk.WhyNeeded = Admin.WhyNeeded;
         _controller = new GroupController(loop, first, _directory, peers, sites, logger);
         _former = new FormerMember(first, peers);
@@ -78,6 +85,7 @@ internal sealed class GroupStack : IAsyncDisposable
             var replica = new ReplicaQueues(own, machine, loop, group, Router, logger);
             replica.Start();
             Router.Add(replica);
+            _levels.Wake();
         }
     }
 
@@ -94,6 +102,10 @@ internal sealed class GroupStack : IAsyncDisposable
 
     public GroupDesk Desk { get; }
 
+    public ClusterUpgrade Upgrade { get; }
+
+    public DigestExchange Digests { get; }
+
     /// <summary>The groups after the first.</summary>
     public async Task<IEnumerable<GroupId>> ListAsync() =>
         (await _directory.ReadAsync().ConfigureAwait(false)).Select(static place => place.Id);
@@ -107,6 +119,7 @@ internal sealed class GroupStack : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _following.DisposeAsync().ConfigureAwait(false);
+        await _levels.DisposeAsync().ConfigureAwait(false);
         await _placing.DisposeAsync().ConfigureAwait(false);
         Backups.Dispose();
         await _splitting.DisposeAsync().ConfigureAwait(false);
@@ -123,6 +136,12 @@ internal sealed class GroupStack : IAsyncDisposable
 
     private void Observe(QueueMachine machine)
     {
+        if (machine.Level != _level)
+        {
+            _level = machine.Level;
+            _levels.Wake();
+        }
+
         if (machine.Revision == _revisions.Keys)
         {
             return;
@@ -194,6 +213,7 @@ internal sealed class GroupStack : IAsyncDisposable
         {
             if (plan is not null && _consensus.Group.Status.IsLeader && _directory.Places.GetValueOrDefault(plan.Target)?.IsFounded == true)
             {
+                await _levels.AlignAsync([plan.Source, plan.Target], leading.Token).ConfigureAwait(false);
                 await Splitter.RunAsync(Router, () => Task.Delay(50, leading.Token), logger, leading.Token).ConfigureAwait(false);
             }
         }

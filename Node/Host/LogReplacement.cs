@@ -5,14 +5,17 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus;
 using Wetware.Host.Net;
+using Wetware.Host.Services.Digests;
 using Wetware.Host.Storage;
+using Wetware.Protocol;
 using Wetware.Protocol.Members;
 
 namespace Wetware.Host;
 
 /// <summary>
-/// Replaces a log that is so damaged that the node cannot start. If all groups work without this node, the others have all committed
-/// entries. Then the log is set aside, and the node joins as a new member, which has made no promises.
+/// Replaces a log that is so damaged that the node cannot start, or whose state differs from that of the majority. If all groups work
+/// without this node, the others have all committed entries.
+/// Then the log is set aside, and the node joins as a new member, which has made no promises.
 /// </summary>
 /// <param name="options">The options of the node.</param>
 /// <param name="folder">Its data folder.</param>
@@ -38,18 +41,39 @@ internal sealed class LogReplacement(
 
     private GroupId[] _needed = [];
 
+    /// <summary>Names a replica that has diverged.</summary>
+    public DivergenceMarker Marker { get; } = new(folder.LogFolder, logger);
+
+    /// <summary>Whether another log can be set aside.</summary>
+    public bool HasRoom => folder.DamagedLogs.Length < KeptMax;
+
     /// <summary>Starts the consensus, with a new log if necessary.</summary>
     /// <exception cref="StorageException">The log is damaged, and may be the only copy. It stays in its place.</exception>
     public async Task<ConsensusStack> StartAsync(Func<Task<ConsensusStack>> start, CancellationToken cancellationToken)
     {
         try
         {
-            return await start().ConfigureAwait(false);
+            if (Marker.Read() is not { } diverged)
+            {
+                return await start().ConfigureAwait(false);
+            }
+
+            var what = $"the replica of group {diverged} differs from the majority";
+            if (!HasRoom || !await DoOthersWorkAsync(what, cancellationToken).ConfigureAwait(false))
+            {
+                // The cluster may need the vote and the log of this node, which are sound.
+                var kept = await start().ConfigureAwait(false);
+                kept.Loop.Find(diverged)?.Mismatch = new(
+                    DigestState.Diverged,
+                    $"digest mismatch: {what}, so it serves no data until it is repaired"
+                );
+                return kept;
+            }
         }
         catch (Exception failure) when (ConsensusStore.DamageIn(failure) is { } damage)
         {
             var what = $"log {folder.LogFolder}: {damage.Message}";
-            if (folder.DamagedLogs.Length >= KeptMax)
+            if (!HasRoom)
             {
                 throw new StorageException(
                     $"{what}; {KeptMax} logs were damaged before: replace the disk, or move the folders log.damaged-* away",
@@ -68,8 +92,7 @@ internal sealed class LogReplacement(
             }
         }
 
-        var kept = folder.SetLogAside(TimeProvider.System.GetUtcNow());
-        Log.LogSetAside(logger, kept);
+        Log.LogSetAside(logger, folder.SetLogAside(TimeProvider.System.GetUtcNow()));
         var consensus = await start().ConfigureAwait(false);
         Invariant.Check(consensus.IsFresh);
         return consensus;

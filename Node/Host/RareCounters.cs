@@ -20,6 +20,7 @@ internal static class RareCounters
         Net.Metrics.Pauses,
         Services.Crawling.Metrics.DescriptorWaits,
         Services.Crawling.Metrics.PagesRetried,
+        Services.Digests.Metrics.Mismatches,
         Services.Processes.Metrics.OutputsLost,
         Services.PubSub.Metrics.MessagesLost,
     ];

@@ -78,6 +78,9 @@ internal sealed class ServiceStack : IAsyncDisposable
     /// <summary>Returns the queues of this node's replicas. Blocks for a moment. Valid after <see cref="Open"/>.</summary>
     public Func<IReadOnlyList<QueueSum>> Queues { get; private set; } = static () => [];
 
+    /// <summary>Asks other members for their digests. Valid once the services are open.</summary>
+    public Services.Digests.DigestExchange Digests => _groups!.Digests;
+
     /// <summary>The revocations of the cluster. Valid once the services are open.</summary>
     public RevocationBook Revocations { get; private set; } = null!;
 
@@ -127,7 +130,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         consensus.Links.NewWayBack = (other, route) => Capability.Serve(NewConsensusServer(consensus, desk, known, other, route));
         _door = new PeeringDoor(other => NewConsensusServer(consensus, desk, known, other, null), membership.Gossip);
         _services = new NodeServices(
-            new LocalNode(peer, server, _options.Namespace, Dns.GetHostName()),
+            new LocalNode(peer, server, _options.Namespace, Dns.GetHostName(), pool.Gate),
             [
                 new ViewService(membership.Gossip.Table),
                 queueService,
@@ -181,7 +184,7 @@ internal sealed class ServiceStack : IAsyncDisposable
 
     private MemberAdminService NewMemberAdmin(MemberDesk desk, ConsensusStack consensus) =>
         new(
-            new MemberAdminServer(desk, consensus.Loop, _groups!.Backups, _groups.Admin, Revocations),
+            new MemberAdminServer(desk, consensus.Loop, _groups!.Backups, _groups.Admin, _groups.Upgrade, Revocations),
             new PolicyDesk(_admission.Rules, _policy, Policies)
         );
 
@@ -196,6 +199,8 @@ internal sealed class ServiceStack : IAsyncDisposable
             consensus.Self.Node,
             desk,
             _groups!.Desk,
+            _groups.Upgrade,
+            _groups.Digests,
             _admission,
             Copy,
             known,

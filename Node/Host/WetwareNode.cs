@@ -14,6 +14,7 @@ using Wetware.Host.Founding;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
 using Wetware.Host.Repair;
+using Wetware.Host.Services.Digests;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Storage;
 using Wetware.Raft.Log;
@@ -67,7 +68,12 @@ public sealed class WetwareNode : IAsyncDisposable
         }
 
         _security = Dialer.NewSecurity(key, options.Namespace, options.Insecure, _admission);
-        _dialer = new Dialer(key, options.Namespace, _security, options.DialTimeout) { IsPeer = true, NewQuota = PeerMemory.NewLink };
+        _dialer = new Dialer(key, options.Namespace, _security, options.DialTimeout)
+        {
+            IsPeer = true,
+            NewQuota = PeerMemory.NewLink,
+            Gate = new(options.Release),
+        };
         _pool = new PeerPool(_dialer, logger);
         _membership = new MembershipStack(options, folder, key, _admission, logger);
         // A lambda, because the gossip does not exist yet.
@@ -238,7 +244,8 @@ public sealed class WetwareNode : IAsyncDisposable
         _membership.Start(_key, Server, _pool, _services.Deliver);
         var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
         var reception = new Reception(_membership.Listeners, _security, repair, _logger, _stop.Token);
-        _consensus = await new LogReplacement(_options, _folder, Peer, _membership, _pool, _logger)
+        var replacement = new LogReplacement(_options, _folder, Peer, _membership, _pool, _logger);
+        _consensus = await replacement
             .StartAsync(() => repair.StartAsync(() => StartConsensus(repair), cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         _consensus.Damage = () => repair.Trouble;
@@ -259,6 +266,11 @@ public sealed class WetwareNode : IAsyncDisposable
         [
             WatchDiskAsync(_consensus.Loop.Ended),
             _consensus.Links.Refused,
+            new DigestMonitor(_consensus.Loop, _services.Digests, _options.Release, _logger).RunAsync(
+                replacement.Marker,
+                () => replacement.HasRoom,
+                _stop.Token
+            ),
             repair.RestartAsync(_consensus.Group, _stop.Token),
             _membership.Gossip.Ended,
             _membership.Gossip.Yielded,

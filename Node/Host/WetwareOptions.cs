@@ -30,6 +30,9 @@ public sealed record WetwareOptions
     /// <summary>The version of this build, which clients can query.</summary>
     public static string Version => WetwareTelemetry.Version;
 
+    /// <summary>The build that the node reports, and the levels at which it runs. Tests play other releases with it.</summary>
+    internal Protocol.Release Release { get; init; } = Protocol.Release.Current;
+
     /// <summary>The name of the cluster. Nodes of other clusters are rejected.</summary>
     [Setting("Name of the cluster. Nodes of other clusters are rejected.", "--ns", Value = "name")]
     public string Namespace { get; init; } = "ww";

@@ -50,6 +50,15 @@ public sealed record GroupStatus
     /// <summary>Whether this node leads.</summary>
     public bool IsLeader { get; init; }
 
+    /// <summary>The <see cref="ClusterLevel"/> of the state.</summary>
+    public int Level { get; init; } = ClusterLevel.First;
+
+    /// <summary>How the state compares with those of the other members. <see cref="Note"/> says what differs.</summary>
+    public DigestState DigestState { get; init; }
+
+    /// <summary>The build of the node. Only the first group of another node has it.</summary>
+    internal Release? Release { get; init; }
+
     /// <summary>The size of the state. Only surveys have it.</summary>
     internal long Bytes { get; init; }
 
@@ -73,6 +82,9 @@ public sealed record GroupStatus
                     Applied = new LogIndex(wire.Applied),
                     Digest = wire.Digest,
                     IsReady = wire.Ready,
+                    Level = wire.Level,
+                    DigestState = (DigestState)wire.DigestState,
+                    Release = groups.Count == 0 ? Release.Read(wire.Release) : null,
                     Voters = NodeList.Read(wire.Voters),
                     Learners = NodeList.Read(wire.Learners),
                     RepairsUpTo = new LogIndex(wire.RepairsUpTo),

@@ -10,6 +10,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
 {
     private readonly List<(int Pair, StateSlot Slot)> _slots = [];
     private readonly List<string> _garbage = [];
+    private int _format = IdentityFile.Version;
     private readonly List<string> _spares = [];
     private readonly SegmentTable _segments = new();
     private LogOptions _options = options;
@@ -71,7 +72,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         FindChain(names);
         // The first batch is written before any snapshot.
         Require(_chain.Count > 0 || !names.Any(name => FileNames.TrySnapshot(name, out _, out _, out _, out _)), "its segments");
-        var log = new WriteAheadLog(files, folderLock, _options, _segments, _state!);
+        var log = new WriteAheadLog(files, folderLock, _options, _segments, _state!) { Format = _format };
         foreach (var (pair, slot) in _slots)
         {
             RestoreSlot(log, pair, slot);
@@ -203,6 +204,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             );
         }
 
+        _format = found.Format;
         _options = _options with { Identity = found.Identity, SegmentBytes = found.SegmentBytes, SectorBytes = found.SectorBytes };
     }
 

@@ -14,6 +14,7 @@ namespace Wetware.Raft.Log;
 /// </remarks>
 public sealed class WriteAheadLog : IDisposable
 {
+    private readonly IFileSystem _files;
     private readonly IDisposable _lock;
     private readonly LogOptions _options;
     private readonly SegmentTable _segments;
@@ -27,6 +28,7 @@ public sealed class WriteAheadLog : IDisposable
 
     internal WriteAheadLog(IFileSystem files, IDisposable folderLock, LogOptions options, SegmentTable segments, StateFile state)
     {
+        _files = files;
         _lock = folderLock;
         _options = options;
         _segments = segments;
@@ -40,6 +42,9 @@ public sealed class WriteAheadLog : IDisposable
 
     /// <summary>The owner of the data folder. <see cref="LogIdentity.Incarnation"/> is the folder's own.</summary>
     public LogIdentity Identity => _options.Identity;
+
+    /// <summary>The format number of the data folder.</summary>
+    public int Format { get; internal set; }
 
     /// <summary>The result of opening the folder.</summary>
     public RecoveryReport Recovery { get; internal set; } = new();
@@ -105,6 +110,22 @@ public sealed class WriteAheadLog : IDisposable
         using var file = files.Open(FileNames.Identity);
         var bytes = new byte[IdentityFile.Bytes];
         return IdentityFile.Decode(bytes.AsSpan(0, file.ReadAt(bytes, 0))).Identity;
+    }
+
+    /// <summary>
+    /// Raises the format number durably, so that programs that know only lower ones refuse the folder. It needs no disk space, and any one
+    /// thread can call it. A lower number changes nothing.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void RaiseFormat(int format)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(format, IdentityFile.VersionMax);
+        if (format > Format)
+        {
+            using var file = _files.Open(FileNames.Identity);
+            new IdentityFile(Identity, _options.SegmentBytes, _options.SectorBytes) { Format = format }.Rewrite(file);
+            Format = format;
+        }
     }
 
     /// <summary>The part of the log that belongs to a group. Created at the first call.</summary>

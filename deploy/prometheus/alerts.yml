@@ -32,6 +32,10 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.instance }} has damaged data that no member has repaired. See ww status." }
+      - alert: WetwareDigestMismatch
+        expr: wetware_raft_digest_mismatched > 0 or increase(wetware_raft_digest_mismatches_total[15m]) > 0
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} has found replicas with different states. See ww status and its log." }
       - alert: WetwareSlowDisk
         expr: histogram_quantile(0.99, rate(wetware_log_sync_duration_seconds_bucket[5m])) > 0.25
         for: 10m

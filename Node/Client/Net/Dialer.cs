@@ -20,6 +20,9 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// <summary>Whether the key is a node's, which asks to be taken as one of the cluster.</summary>
     public bool IsPeer { get; init; }
 
+    /// <summary>The release of this side, and the level that other nodes must support.</summary>
+    public LevelGate Gate { get; init; } = new(Protocol.Release.Current);
+
     /// <summary>Called before each connection, for example to read a renewed certificate.</summary>
     public Action BeforeDial { get; init; } = static () => { };
 

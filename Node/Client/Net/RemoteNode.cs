@@ -175,6 +175,7 @@ internal sealed class RemoteNode : IAsyncDisposable
             TextList.Write(login.Params.InitGrants(request.Grants.Count), request.Grants);
             login.Params.SetClient(request.Client.Bytes);
             login.Params.SetCertificate(request.Certificate.Span);
+            dialer.Gate.Own.Write(login.Params.InitRelease());
             answer = login.Send(cancellationToken);
         }
 
@@ -211,6 +212,11 @@ internal sealed class RemoteNode : IAsyncDisposable
                     $"{address} is not a node of this client's cluster: it has no certificate of authority {authority} "
                         + $"for namespace '{dialer.Namespace}'; check the address"
                 );
+            }
+
+            if (dialer.IsPeer && dialer.Gate.Refuse(Protocol.Release.Read(results.Session.Local.Release)) is { } refusal)
+            {
+                throw new WetwareException(FailureReason.Unsupported, $"cannot connect to {address}: {refusal}");
             }
 
             var remote = new RemoteNode(connection, dialer, secured, address, results);

@@ -12,6 +12,9 @@ internal interface IStateMachine
     /// <summary>A hash of the whole state. It is equal on every replica after the same index.</summary>
     ulong Digest { get; }
 
+    /// <summary>The cluster level of the state.</summary>
+    int Level => Protocol.ClusterLevel.First;
+
     /// <summary>The approximate size of the stored state in bytes.</summary>
     long Bytes { get; }
 

@@ -32,6 +32,7 @@ internal sealed class RaftGroup
     private readonly Heartbeats _heartbeats;
     private readonly DiskReserve _reserve;
     private volatile string? _superseded;
+    private volatile DigestMismatch _mismatch = DigestMismatch.None;
     private LogIndex _applied;
     private Term _appliedTerm;
     private int _appendsInFlight;
@@ -79,7 +80,17 @@ internal sealed class RaftGroup
     public ForkedHistory Fork { get; }
 
     /// <summary>Why this member refuses commands and reads; empty if it does not. Safe for concurrent use.</summary>
-    public string Refusal => _superseded ?? Fork.Refusal;
+    public string Refusal => _superseded ?? (_mismatch is { State: DigestState.Diverged } diverged ? diverged.Finding : Fork.Refusal);
+
+    /// <summary>The digests after the latest entries. Must be used on the loop.</summary>
+    public DigestHistory Digests { get; } = new();
+
+    /// <summary>How this replica compares with the others. The status follows with the next event. Safe for concurrent use.</summary>
+    public DigestMismatch Mismatch
+    {
+        get => _mismatch;
+        set => _mismatch = value;
+    }
 
     /// <summary>The status after the last step of the loop. Safe for concurrent use.</summary>
     public GroupStatus Status => _board.Status;
@@ -120,7 +131,8 @@ internal sealed class RaftGroup
         _snapshots.Load(snapshot, state);
         (_applied, _appliedTerm) = (snapshot.Metadata.Index, snapshot.Metadata.Term);
         Invariant.Check(_node.Applied == _applied);
-        _board.Publish(_applied, _appliedTerm, serves: Refusal.Length == 0);
+        Digests.Add(_applied, _appliedTerm, _machine.Digest);
+        Publish();
     }
 
     public void Handle(in RaftEvent happened, long now)
@@ -224,7 +236,7 @@ internal sealed class RaftGroup
             _snapshots.MaybeStore(_applied, _appliedTerm);
         }
 
-        _board.Publish(_applied, _appliedTerm, serves: Refusal.Length == 0);
+        Publish();
     }
 
     /// <summary>The snapshots of the group. Must be used on the loop.</summary>
@@ -267,6 +279,8 @@ internal sealed class RaftGroup
         _reads.FailAll(reason);
         _board.End();
     }
+
+    private void Publish() => _board.Publish(_applied, _appliedTerm, serves: Refusal.Length == 0, _mismatch.State);
 
     private void Take(Envelope envelope, long now)
     {
@@ -316,6 +330,7 @@ internal sealed class RaftGroup
             }
 
             (_applied, _appliedTerm) = (entry.Index, entry.Term);
+            Digests.Add(_applied, _appliedTerm, _machine.Digest);
         }
 
         _ = _node.StepLocal(ready.AfterApply);
@@ -371,6 +386,7 @@ internal sealed class RaftGroup
     {
         _isInstalling = false;
         (_applied, _appliedTerm) = (snapshot.Metadata.Index, snapshot.Metadata.Term);
+        Digests.Add(_applied, _appliedTerm, _machine.Digest);
         _pending.Skipped(_applied);
         Deliver(job);
         Deliver();

@@ -304,7 +304,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     void ILoopBody<RaftEvent>.End(List<RaftEvent> rest, Exception? failure)
     {
         // The node logs more about a failed disk, and about its restart.
-        if (failure is not (null or LogFailedException or DiskFullException or IOException or RestartException))
+        if (
+            failure is not (null or LogFailedException or DiskFullException or IOException or UnsupportedLevelException or RestartException)
+        )
         {
             Loops.Log.LoopFailed(_logger, "raft", failure);
         }

@@ -23,7 +23,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     private (Term Term, LogIndex Applied)? _goal;
 
     /// <summary>The status after the last step of the loop.</summary>
-    public GroupStatus Status { get; private set; } = Make(id, node, machine, LogIndex.Zero, isReady: false);
+    public GroupStatus Status { get; private set; } = Make(id, node, machine, LogIndex.Zero, isReady: false, DigestState.Agreed);
 
     /// <summary>Completes when <see cref="Status"/> next changes, which every command does.</summary>
     public Task Changed => _changed.Next;
@@ -40,7 +40,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     public void Hear(LogIndex applied) => _goal = _goal?.Term == node.HardState.Term ? _goal : (node.HardState.Term, applied);
 
     /// <summary>Publishes whatever is different.</summary>
-    public void Publish(LogIndex applied, Term appliedTerm, bool serves)
+    public void Publish(LogIndex applied, Term appliedTerm, bool serves, DigestState digests)
     {
         var before = Status;
         var soft = node.SoftState;
@@ -50,6 +50,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
         var isReady = serves && isCurrent && (soft.Role == Role.Leader || applied >= _goal?.Applied);
         if (
             before.IsReady == isReady
+            && before.DigestState == digests
             && before.Applied == applied
             && before.Leader == soft.Leader
             && before.IsLeader == (soft.Role == Role.Leader)
@@ -61,7 +62,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
             return;
         }
 
-        Status = Make(id, node, machine, applied, isReady);
+        Status = Make(id, node, machine, applied, isReady, digests);
         if (Status.IsReady && !before.IsReady)
         {
             Log.Ready(logger, id.Value, soft.Leader.ToString(), applied.Value);
@@ -117,7 +118,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
         _hasToldOfRepair = node.IsRepairing;
     }
 
-    private static GroupStatus Make(GroupId id, RawNode node, IStateMachine machine, LogIndex applied, bool isReady) =>
+    private static GroupStatus Make(GroupId id, RawNode node, IStateMachine machine, LogIndex applied, bool isReady, DigestState digests) =>
         new()
         {
             Group = id,
@@ -128,6 +129,8 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
             Commit = node.HardState.Commit,
             Applied = applied,
             Digest = machine.Digest,
+            DigestState = digests,
+            Level = machine.Level,
             RepairsUpTo = node.RepairsUpTo,
             Voters = node.ConfState.Voters,
             Learners = node.ConfState.Learners,

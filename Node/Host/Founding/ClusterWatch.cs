@@ -35,7 +35,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
         get
         {
             var histories = _group.Directory.Histories;
-            return new Lineage(histories, histories.Length > 0 && _group.Status.Digest != consensus.Founding.BlankDigest);
+            return new Lineage(histories, histories.Length > 0 && !consensus.Founding.IsBlank(_group.Status.Digest));
         }
     }
 

@@ -33,6 +33,7 @@ internal sealed class Founder(ConsensusStack consensus, ClusterWatch watch, ILog
                 await consensus.Group.MembersChanged.WaitAsync(stop).ConfigureAwait(false);
             }
 
+            consensus.Folder.Raise(consensus.Folder.Release.LevelMax);
             Call(consensus.Founding.Lead);
             Log.Founded(logger);
         }

@@ -1,5 +1,8 @@
+using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
 using Wetware.Raft;
 
 namespace Wetware.Host.Founding;
@@ -9,31 +12,33 @@ namespace Wetware.Host.Founding;
 /// <param name="node">Its consensus.</param>
 /// <param name="machine">Its state, which is still empty.</param>
 /// <param name="log">Its log.</param>
-internal sealed class GroupFounding(GroupId id, RawNode node, IStateMachine machine, ILogWriter log)
+/// <param name="level">The cluster level of a new group.</param>
+internal sealed class GroupFounding(GroupId id, RawNode node, IStateMachine machine, ILogWriter log, int level)
 {
-    /// <summary>The digest of a state to which no client has written anything. Safe for concurrent use.</summary>
-    public ulong BlankDigest { get; } = machine.Digest;
+    private readonly ulong[] _blank =
+    [
+        .. Enumerable.Range(ClusterLevel.First, level).Select(static one => QueueStateMachine.Blank(one).Digest),
+    ];
+
+    /// <summary>Whether a digest is that of a state to which no client has written anything. Safe for concurrent use.</summary>
+    public bool IsBlank(ulong digest) => _blank.Contains(digest);
 
     /// <summary>Makes this node the only voter of a new group, unless it has joined one in the meantime.</summary>
     /// <param name="self">This node.</param>
     /// <param name="then">Receives whether this has worked. Called on the loop.</param>
     public void Found(MemberInfo self, Action<bool> then)
     {
-        Invariant.Check(machine.Digest == BlankDigest);
-        var (members, capture) = (MemberDirectory.Found(self), machine.Capture());
+        Invariant.Check(IsBlank(machine.Digest));
+        var members = MemberDirectory.Found(self);
         log.StoreSnapshot(
             id,
             new SnapshotMetadata(new LogIndex(1), new Term(1), ConfState.OfVoters(self.Node)),
             output =>
             {
                 members.Save(output);
-                capture.WriteTo(output);
+                output.Write(QueueStateMachine.Blank(level).Snapshot);
             },
-            stored =>
-            {
-                capture.Dispose();
-                then(stored is not null && node.TryFound(stored));
-            }
+            stored => then(stored is not null && node.TryFound(stored))
         );
     }
 
@@ -52,5 +57,5 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IStateMachine mach
     /// </summary>
     /// <returns>False if the group continues.</returns>
     /// <exception cref="GaveWayException">The group has ended on this node.</exception>
-    public bool GiveWay() => machine.Digest == BlankDigest && node.Applied == node.LastIndex ? throw new GaveWayException() : false;
+    public bool GiveWay() => IsBlank(machine.Digest) && node.Applied == node.LastIndex ? throw new GaveWayException() : false;
 }

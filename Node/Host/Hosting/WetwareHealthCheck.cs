@@ -14,6 +14,7 @@ internal sealed class WetwareHealthCheck(WetwareHostedService service) : IHealth
         var node = service.Node;
         var result =
             node.Completion.IsCompleted ? HealthCheckResult.Unhealthy("the node has stopped")
+            : node.Groups.Any(static group => group.DigestState >= Protocol.DigestState.Disputed) ? HealthCheckResult.Unhealthy(node.Note)
             : node.Note is { Length: > 0 } note ? HealthCheckResult.Degraded(note)
             : node.Groups.All(group => group.Leader != NodeId.None) ? HealthCheckResult.Healthy()
             : HealthCheckResult.Degraded("no leader is known");

@@ -27,6 +27,9 @@ internal sealed class PeerPool : IAsyncDisposable
     public PeerPool(Dialer dialer, ILogger logger) =>
         (_dialer, _logger) = (dialer with { FindRelay = peer => Find(peer), OpenReserved = Reservations.OpenAsync }, logger);
 
+    /// <inheritdoc cref="Dialer.Gate"/>
+    public LevelGate Gate => _dialer.Gate;
+
     /// <summary>The peers that this node reaches over connections that they have opened.</summary>
     public Reservations Reservations { get; } = new();
 

@@ -1,3 +1,4 @@
+using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Protocol.Wire;
 
@@ -8,7 +9,8 @@ namespace Wetware.Host.Sessions;
 /// <param name="Server">The run of this process.</param>
 /// <param name="Namespace">The cluster.</param>
 /// <param name="HostName">The machine.</param>
-internal sealed record LocalNode(PeerId Peer, ServerId Server, string Namespace, string HostName)
+/// <param name="Gate">The release of the node, and the level that other nodes must support.</param>
+internal sealed record LocalNode(PeerId Peer, ServerId Server, string Namespace, string HostName, LevelGate Gate)
 {
     /// <summary>Writes it into a session.</summary>
     public void Write(Session.Local.Builder wire)
@@ -16,6 +18,7 @@ internal sealed record LocalNode(PeerId Peer, ServerId Server, string Namespace,
         wire.SetPeer(Peer.Bytes);
         wire.Server = Server.Value;
         wire.SetHost(HostName);
-        wire.SetVersion(WetwareTelemetry.Version);
+        wire.SetVersion(Gate.Own.Version);
+        Gate.Own.Write(wire.InitRelease());
     }
 }

@@ -33,6 +33,7 @@ internal sealed class TerminalServer(
         var isForClient = !call.Params.Client.IsEmpty;
         var account = isForClient ? ReadClient(login, call.Params.Client.Span) : login;
         var refusal = admission.Refuse(account, isForClient ? call.Params.Certificate.Span : default, call.Params.AsPeer);
+        refusal ??= call.Params.AsPeer ? services.Node.Gate.Refuse(Protocol.Release.Read(call.Params.Release)) : null;
         var rights = refusal is null ? await rightsOf(account).ConfigureAwait(false) : null;
         if (rights is null || rights.IsNone)
         {

@@ -36,6 +36,7 @@ public static class Terminal
         /// restricts the session to a part of what the account may do, such as "queues.publish=orders/*"; empty for no restriction. A node can log in
         /// for one of its clients: `client` is the raw peer id, and `certificate` the client's membership certificate. Then the session has the
         /// rights of the client. `credentials` are the node's own membership certificate, and then the successions of the authority.
+        /// `release` is the caller's build. A node that does not support the cluster's level is refused.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Terminal.LoginParams.Builder, global::Wetware.Protocol.Wire.Terminal.LoginResults.Reader, global::Wetware.Protocol.Wire.Terminal.LoginResults.Pipeline> LoginRequest() => new(Capability.NewRequest(TypeId, 0));
 
@@ -58,6 +59,7 @@ public static class Terminal
         /// restricts the session to a part of what the account may do, such as "queues.publish=orders/*"; empty for no restriction. A node can log in
         /// for one of its clients: `client` is the raw peer id, and `certificate` the client's membership certificate. Then the session has the
         /// rights of the client. `credentials` are the node's own membership certificate, and then the successions of the authority.
+        /// `release` is the caller's build. A node that does not support the cluster's level is refused.
         /// </summary>
         global::System.Threading.Tasks.ValueTask LoginAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Terminal.LoginParams.Reader, global::Wetware.Protocol.Wire.Terminal.LoginResults.Builder> call) => call.UnimplementedAsync();
 
@@ -118,6 +120,12 @@ public static class Terminal
 
             /// <summary>The field certificate.</summary>
             public global::Wetware.Capnp.DataReader Certificate => _raw.GetPointer(3).GetData();
+
+            /// <summary>Whether release is set.</summary>
+            public bool HasRelease => _raw.HasPointer(4);
+
+            /// <summary>The field release.</summary>
+            public global::Wetware.Protocol.Wire.Release.Reader Release => _raw.GetPointer(4).Get<global::Wetware.Protocol.Wire.Release.Reader>();
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -205,14 +213,32 @@ public static class Terminal
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownCertificate() => _raw.GetPointer(3).Disown();
 
+            /// <summary>Whether release is set.</summary>
+            public bool HasRelease => _raw.HasPointer(4);
+
+            /// <summary>The field release.</summary>
+            public global::Wetware.Protocol.Wire.Release.Builder Release => _raw.GetPointer(4).Get<global::Wetware.Protocol.Wire.Release.Builder>();
+
+            /// <summary>Copies a struct in.</summary>
+            public void SetRelease(global::Wetware.Protocol.Wire.Release.Reader value) => _raw.GetPointer(4).Set(value.Raw);
+
+            /// <summary>Creates a new struct of zeros.</summary>
+            public global::Wetware.Protocol.Wire.Release.Builder InitRelease() => _raw.GetPointer(4).Init<global::Wetware.Protocol.Wire.Release.Builder>();
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptRelease(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownRelease() => _raw.GetPointer(4).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Terminal.LoginParams.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 5);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 4)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 5)));
         }
 
         /// <summary>The capabilities in a LoginParams that has not arrived yet.</summary>
@@ -1722,6 +1748,12 @@ public static class Session
             /// <summary>The field version.</summary>
             public global::Wetware.Capnp.TextReader Version => _raw.GetPointer(2).GetText();
 
+            /// <summary>Whether release is set.</summary>
+            public bool HasRelease => _raw.HasPointer(3);
+
+            /// <summary>The field release.</summary>
+            public global::Wetware.Protocol.Wire.Release.Reader Release => _raw.GetPointer(3).Get<global::Wetware.Protocol.Wire.Release.Reader>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1799,14 +1831,32 @@ public static class Session
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownVersion() => _raw.GetPointer(2).Disown();
 
+            /// <summary>Whether release is set.</summary>
+            public bool HasRelease => _raw.HasPointer(3);
+
+            /// <summary>The field release.</summary>
+            public global::Wetware.Protocol.Wire.Release.Builder Release => _raw.GetPointer(3).Get<global::Wetware.Protocol.Wire.Release.Builder>();
+
+            /// <summary>Copies a struct in.</summary>
+            public void SetRelease(global::Wetware.Protocol.Wire.Release.Reader value) => _raw.GetPointer(3).Set(value.Raw);
+
+            /// <summary>Creates a new struct of zeros.</summary>
+            public global::Wetware.Protocol.Wire.Release.Builder InitRelease() => _raw.GetPointer(3).Init<global::Wetware.Protocol.Wire.Release.Builder>();
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptRelease(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(3).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownRelease() => _raw.GetPointer(3).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Session.Local.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 4)));
         }
     }
 }

@@ -64,6 +64,20 @@ interface Consensus {
   admission @14 (from :UInt32) -> (statements :List(Data), policy :Text, policyVersion :UInt64, knowsPolicy :Bool);
   # The next signed statements of the cluster's authority that this node has accepted, in its order, and the cluster's policy. Version
   # zero means that none was stored. A node asks before it joins and while it is behind, because its replica cannot tell it then.
+
+  markLevel @15 (level :UInt16) -> ();
+  # The first phase of finalizing an upgrade. From its return on, releases below this level can neither open the callee's data folder nor
+  # log in to it as nodes.
+
+  digests @16 (asked :List(ReplicaDigest)) -> (node :UInt64, release :Member.Release, known :List(ReplicaDigest));
+  # For each group, the digest at the asked index, or at the last applied one if that is lower. Those that are forgotten are left out.
+}
+
+struct ReplicaDigest {
+  group @0 :UInt64;
+  index @1 :UInt64;
+  term @2 :UInt64;
+  digest @3 :UInt64;
 }
 
 struct Message {

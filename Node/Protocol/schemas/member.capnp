@@ -39,6 +39,31 @@ interface MemberAdmin {
   # Starts to move queues of a group to a new one, whose number must be the next. With no names, the cluster chooses about half of them.
 
   cancelSplit @11 () -> ();
+
+  upgrade @12 (finalizes :Bool) -> (status :UpgradeStatus);
+  # The cluster level, and the release of each member. With `finalizes`, the cluster first goes to the highest level that a member supports.
+  # That is refused unless all members support it.
+}
+
+struct Release {
+  # A build. Release 0.1.0 sends none; it supports level 1.
+
+  version @0 :Text;
+  commit @1 :Text;
+  levelMin @2 :UInt16;
+  levelMax @3 :UInt16;
+  # The range of cluster levels at which it can run.
+}
+
+struct UpgradeStatus {
+  level @0 :UInt16;
+  members @1 :List(Node);
+
+  struct Node {
+    node @0 :UInt64;
+    release @1 :Release;
+    # Null if it does not answer.
+  }
 }
 
 struct Group {
@@ -166,4 +191,13 @@ struct GroupStatus {
 
   freeBytes @14 :Int64 = 0x7fffffffffffffff;
   # The room on the disk of the node.
+
+  level @15 :UInt16 = 1;
+  # The cluster level of the state.
+
+  digestState @16 :UInt8;
+  # 0 if no replica is known to differ, 1 if a majority has this state and others differ, 2 without a majority, 3 in the minority.
+
+  release @17 :Release;
+  # The build of the node. Only its first group has it.
 }

@@ -12,18 +12,20 @@ using Anchor = import "anchor.capnp".Anchor;
 using Channels = import "channel.capnp".Channels;
 using Registry = import "registry.capnp".Registry;
 using MemberAdmin = import "member.capnp".MemberAdmin;
+using Release = import "member.capnp".Release;
 using ProcessNames = import "names.capnp".ProcessNames;
 using BlobStore = import "blob.capnp".BlobStore;
 
 interface Terminal {
   # The bootstrap capability of every connection.
 
-  login @0 (account :Signer, asPeer :Bool, grants :List(Text), client :Data, certificate :Data)
+  login @0 (account :Signer, asPeer :Bool, grants :List(Text), client :Data, certificate :Data, release :Release)
       -> (session :Session, peering :Peering, guide :Guide, directions :Directions, credentials :List(Data));
   # A node logs in as a peer. If it belongs to the cluster, it also receives the peering. For all others, the peering is empty. `grants`
   # restricts the session to a part of what the account may do, such as "queues.publish=orders/*"; empty for no restriction. A node can log in
   # for one of its clients: `client` is the raw peer id, and `certificate` the client's membership certificate. Then the session has the
   # rights of the client. `credentials` are the node's own membership certificate, and then the successions of the authority.
+  # `release` is the caller's build. A node that does not support the cluster's level is refused.
 }
 
 interface Guide {
@@ -122,5 +124,6 @@ struct Session {
     server @1 :UInt64;
     host @2 :Text;
     version @3 :Text;
+    release @4 :Release;
   }
 }

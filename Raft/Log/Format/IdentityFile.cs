@@ -12,11 +12,28 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
     /// <summary>The size of the file in bytes: two copies.</summary>
     public const int Bytes = 2 * CopyStride;
 
+    /// <summary>The format of a new folder.</summary>
     public const int Version = 3;
+
+    /// <summary>The highest format. It has the same layout, and keeps programs out that do not know the content of its entries.</summary>
+    public const int VersionMax = 4;
 
     private const int CopyStride = LogLimits.SectorBytesMax;
     private const int CopyBytes = 48;
     private const ulong Magic = 0x5449_4e45_4449_5757;
+
+    public int Format { get; init; } = Version;
+
+    /// <summary>Overwrites one copy after the other, which needs no disk space and leaves one whole at any moment.</summary>
+    public void Rewrite(IFile file)
+    {
+        var bytes = Encode();
+        for (var at = 0; at < Bytes; at += CopyStride)
+        {
+            file.WriteAt(bytes.AsSpan(at, CopyStride), at);
+            file.Sync();
+        }
+    }
 
     public byte[] Encode()
     {
@@ -25,7 +42,7 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
         {
             var copy = bytes.AsSpan(at, CopyBytes);
             BinaryPrimitives.WriteUInt64LittleEndian(copy, Magic);
-            BinaryPrimitives.WriteInt32LittleEndian(copy[12..], Version);
+            BinaryPrimitives.WriteInt32LittleEndian(copy[12..], Format);
             BinaryPrimitives.WriteUInt64LittleEndian(copy[16..], Identity.Cluster);
             BinaryPrimitives.WriteUInt64LittleEndian(copy[24..], Identity.Node.Value);
             BinaryPrimitives.WriteUInt64LittleEndian(copy[32..], Identity.Incarnation);
@@ -54,9 +71,11 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
             }
 
             var version = BinaryPrimitives.ReadInt32LittleEndian(copy[12..]);
-            if (version != Version)
+            if (version is < Version or > VersionMax)
             {
-                throw new LogVersionException($"the data folder has format {version}; this program reads format {Version} only");
+                throw new LogVersionException(
+                    $"the data folder has format {version}; this program reads formats {Version} to {VersionMax}"
+                );
             }
 
             return Checked(
@@ -69,6 +88,9 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
                     BinaryPrimitives.ReadInt32LittleEndian(copy[40..]),
                     BinaryPrimitives.ReadInt32LittleEndian(copy[44..])
                 )
+                {
+                    Format = version,
+                }
             );
         }
 

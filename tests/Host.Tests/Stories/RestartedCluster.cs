@@ -58,9 +58,12 @@ internal sealed class RestartedCluster(WetwareOptions options) : IAsyncDisposabl
     {
         foreach (var node in nodes)
         {
-            _nodes[node] = await WetwareNode.StartAsync(Options(node), cancellationToken: Limit);
+            await StartAsync(node, Options(node));
         }
     }
+
+    public async Task StartAsync(int node, WetwareOptions own) =>
+        _nodes[node] = await WetwareNode.StartAsync(own, cancellationToken: Limit);
 
     public Task StopAsync(params int[] nodes) => Task.WhenAll(nodes.Select(node => _nodes[node]?.StopAsync(Limit) ?? Task.CompletedTask));
 

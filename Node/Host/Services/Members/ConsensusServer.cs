@@ -7,6 +7,8 @@ using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
+using Wetware.Host.Services.Digests;
+using Wetware.Host.Services.Upgrades;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
@@ -28,6 +30,8 @@ namespace Wetware.Host.Services.Members;
 /// <param name="self">This member.</param>
 /// <param name="desk">Handles orders about the members.</param>
 /// <param name="groups">Handles calls about placement groups.</param>
+/// <param name="upgrade">Marks the data folder for a higher level.</param>
+/// <param name="digests">Tells the digests of the replicas.</param>
 /// <param name="admission">Decides which nodes may become members.</param>
 /// <param name="copy">Tells the revocations and the policy.</param>
 /// <param name="known">Decides which nodes take part in the consensus.</param>
@@ -43,6 +47,8 @@ internal sealed class ConsensusServer(
     NodeId self,
     MemberDesk desk,
     GroupDesk groups,
+    ClusterUpgrade upgrade,
+    DigestExchange digests,
     IAdmission admission,
     AdmissionCopy copy,
     KnownSenders known,
@@ -262,7 +268,7 @@ internal sealed class ConsensusServer(
 
     public ValueTask StatusAsync(CallContext<Wire.Consensus.StatusParams.Reader, Wire.Consensus.StatusResults.Builder> call)
     {
-        GroupStatusCodec.Write(call.Results.InitGroups, loop, desk.Note, call.Params.All);
+        GroupStatusCodec.Write(call.Results.InitGroups, loop, desk.Note, upgrade.Release, call.Params.All);
         return ValueTask.CompletedTask;
     }
 
@@ -280,6 +286,16 @@ internal sealed class ConsensusServer(
 
     public ValueTask AdmissionAsync(CallContext<Wire.Consensus.AdmissionParams.Reader, Wire.Consensus.AdmissionResults.Builder> call) =>
         copy.AnswerAsync(call);
+
+    public async ValueTask MarkLevelAsync(CallContext<Wire.Consensus.MarkLevelParams.Reader, Wire.Consensus.MarkLevelResults.Builder> call)
+    {
+        // The syncs must not stall the connection, which carries heartbeats.
+        var level = call.Params.Level;
+        await Task.Run(() => upgrade.Mark(peer, level), call.Cancellation).ConfigureAwait(false);
+    }
+
+    public ValueTask DigestsAsync(CallContext<Wire.Consensus.DigestsParams.Reader, Wire.Consensus.DigestsResults.Builder> call) =>
+        digests.AnswerAsync(call);
 
     /// <summary>Whether a message counts. Nodes forward commands and transfers in other ways than by these messages.</summary>
     private bool IsHeard(GroupId group, in Message message) =>

@@ -10,8 +10,15 @@ internal static class GroupStatusCodec
     /// <param name="list">Creates the list in the message, with the given length.</param>
     /// <param name="loop">The loop of the groups.</param>
     /// <param name="note">What an operator should know about the node.</param>
+    /// <param name="release">The build of the node.</param>
     /// <param name="all">Whether to write more than the first group.</param>
-    public static void Write(Func<int, StructListBuilder<GroupStatus.Builder>> list, RaftLoop loop, string note, bool all)
+    public static void Write(
+        Func<int, StructListBuilder<GroupStatus.Builder>> list,
+        RaftLoop loop,
+        string note,
+        Protocol.Release release,
+        bool all
+    )
     {
         var groups = (all ? loop.Survey() : loop.Status.Take(1)).ToArray();
         var wire = list(groups.Length);
@@ -26,12 +33,19 @@ internal static class GroupStatusCodec
             entry.Applied = status.Applied.Value;
             entry.Digest = status.Digest;
             (entry.Bytes, entry.FreeBytes) = (status.Bytes, status.FreeBytes);
+            (entry.Level, entry.DigestState) = ((ushort)status.Level, (byte)status.DigestState);
+            if (i == 0)
+            {
+                release.Write(entry.InitRelease());
+            }
+
             entry.Ready = status.IsReady;
             entry.History = loop.Find(status.Group)?.Directory.History ?? 0;
             entry.RepairsUpTo = status.RepairsUpTo.Value;
             entry.SetNote(
                 i == 0 ? note
-                : loop.Find(status.Group) is { } group ? group.Refusal + group.Fork.Others
+                : loop.Find(status.Group) is { } group
+                    ? (group.Refusal.Length > 0 ? group.Refusal : group.Mismatch.Finding) + group.Fork.Others
                 : ""
             );
             MessageCodec.Write(entry.InitVoters(status.Voters.Length), status.Voters);

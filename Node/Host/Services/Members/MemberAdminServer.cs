@@ -2,6 +2,7 @@ using Wetware.Core;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Upgrades;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Wire;
@@ -16,6 +17,7 @@ internal sealed class MemberAdminServer(
     RaftLoop loop,
     ClusterBackups backups,
     GroupAdmin groups,
+    ClusterUpgrade upgrade,
     RevocationBook revocations
 ) : MemberAdmin.IServer
 {
@@ -36,7 +38,7 @@ internal sealed class MemberAdminServer(
 
     public ValueTask StatusAsync(CallContext<MemberAdmin.StatusParams.Reader, MemberAdmin.StatusResults.Builder> call)
     {
-        GroupStatusCodec.Write(call.Results.InitGroups, loop, desk.Note, all: true);
+        GroupStatusCodec.Write(call.Results.InitGroups, loop, desk.Note, upgrade.Release, all: true);
         return ValueTask.CompletedTask;
     }
 
@@ -73,6 +75,12 @@ internal sealed class MemberAdminServer(
             MessageCodec.Write(wire.InitWanted(group.Wanted.Length), group.Wanted);
             MessageCodec.Write(wire.InitDown(group.Down.Length), group.Down);
         }
+    }
+
+    public async ValueTask UpgradeAsync(CallContext<MemberAdmin.UpgradeParams.Reader, MemberAdmin.UpgradeResults.Builder> call)
+    {
+        var asked = call.Params.Finalizes ? upgrade.FinalizeAsync(call.Cancellation) : upgrade.StatusAsync(call.Cancellation);
+        (await asked.ConfigureAwait(false)).Write(call.Results.InitStatus());
     }
 
     public ValueTask GrowAsync(CallContext<MemberAdmin.GrowParams.Reader, MemberAdmin.GrowResults.Builder> call) =>

@@ -45,6 +45,12 @@ internal sealed class MemberScope(MemberAdmin.IServer members, PolicyDesk polici
         await members.GroupsAsync(call).ConfigureAwait(false);
     }
 
+    public ValueTask UpgradeAsync(CallContext<MemberAdmin.UpgradeParams.Reader, MemberAdmin.UpgradeResults.Builder> call)
+    {
+        Require(call.Params.Finalizes ? GrantText.Change : GrantText.Read);
+        return AmongFewAsync(() => members.UpgradeAsync(call));
+    }
+
     public ValueTask GrowAsync(CallContext<MemberAdmin.GrowParams.Reader, MemberAdmin.GrowResults.Builder> call)
     {
         Require(GrantText.Change);

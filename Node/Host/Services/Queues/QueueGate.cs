@@ -214,7 +214,10 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             case Wire.Command.Which.Tick or Wire.Command.Which.CloseSession:
                 break;
             default:
-                throw new WetwareException(FailureReason.Invalid, "the command is of an unknown kind");
+                throw new WetwareException(
+                    FailureReason.Invalid,
+                    $"the command is of a kind that this node does not take from clients; it runs Wetware {Release.Current}"
+                );
         }
 
         return new(creates ? QueueCodec.ForAccount(command, _account) : command);

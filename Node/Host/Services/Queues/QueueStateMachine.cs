@@ -30,6 +30,8 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public ulong Digest => _machine.Digest;
 
+    public int Level => _machine.Level;
+
     public ulong Clock => _machine.Clock;
 
     public long Bytes => _machine.SnapshotBytes;
@@ -40,9 +42,25 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     private MemoryUse Use => new(_machine.BytesNeeded, _machine.PackedBytes, _machine.BytesHeld, _machine.ReplyBytes);
 
+    /// <summary>The digest and the snapshot of an empty state at a level, with which a cluster is founded.</summary>
+    public static (ulong Digest, byte[] Snapshot) Blank(int level)
+    {
+        using var machine = new QueueMachine();
+        machine.Apply(new LogIndex(1), time: 0, GroupCalls.Encode(QueueCommand.RaiseLevel(level)).Span, new ArrayBufferWriter<byte>());
+        Invariant.Check(machine.Level == level);
+        var snapshot = new ArrayBufferWriter<byte>();
+        machine.Snapshot(snapshot);
+        return (machine.Digest, snapshot.WrittenSpan.ToArray());
+    }
+
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
         _machine.Apply(index, time, command, reply);
+        if (_machine.UnsupportedLevel > 0)
+        {
+            throw new UnsupportedLevelException(_machine.UnsupportedLevel, Protocol.Release.Current);
+        }
+
         _idleCalls = 0;
         Charge(Use);
         Observed?.Invoke(_machine);

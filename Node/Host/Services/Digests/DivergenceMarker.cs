@@ -1,0 +1,43 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client.Identity;
+using Wetware.Core;
+
+namespace Wetware.Host.Services.Digests;
+
+/// <summary>
+/// The file <c>log/diverged</c>, which names a group whose replica differs from the majority and may be replaced. It goes aside together
+/// with the log.
+/// </summary>
+/// <param name="logFolder">The folder of the log.</param>
+/// <param name="logger">Learns if the file cannot be changed.</param>
+internal sealed class DivergenceMarker(string logFolder, ILogger logger)
+{
+    private readonly string _path = Path.Combine(logFolder, "diverged");
+
+    /// <summary>The marked group; null if there is none.</summary>
+    public GroupId? Read() => File.Exists(_path) && ulong.TryParse(File.ReadAllText(_path), out var group) ? new GroupId(group) : null;
+
+    /// <summary>Marks a group, or none.</summary>
+    /// <returns>Whether that has worked.</returns>
+    public bool Write(GroupId? group)
+    {
+        try
+        {
+            if (group is { } marked)
+            {
+                PrivateFile.Write(_path, $"{marked.Value}");
+            }
+            else
+            {
+                File.Delete(_path);
+            }
+
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or StorageException)
+        {
+            Log.MarkerFailed(logger, _path, failure.Message);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
+
+namespace Wetware.Host.Services.Upgrades;
+
+/// <summary>
+/// Brings this node's data folder, and the groups that it leads, to the highest level of its replicas. A new placement group starts at
+/// level 1, a new member learns the level from its first snapshot, and finalizing can be interrupted. Safe for concurrent use.
+/// </summary>
+internal sealed class LevelSync : IAsyncDisposable
+{
+    private readonly RaftGroups _groups;
+    private readonly FolderLevel _folder;
+    private readonly ClusterUpgrade _upgrade;
+    private readonly Chore _job;
+
+    public LevelSync(RaftGroups groups, FolderLevel folder, ClusterUpgrade upgrade, ILogger logger)
+    {
+        (_groups, _folder, _upgrade) = (groups, folder, upgrade);
+        _job = new Chore("the cluster level", TimeSpan.FromMilliseconds(250), SyncAsync, logger);
+    }
+
+    /// <summary>Called when a replica has started, or has another level.</summary>
+    public void Wake() => _job.Wake();
+
+    /// <summary>Brings groups to this node's level at once. A split needs that, because it copies state from one to the other.</summary>
+    public async Task AlignAsync(IEnumerable<GroupId> groups, CancellationToken stop)
+    {
+        var level = _groups.All[0].Status.Level;
+        foreach (var group in groups.Where(group => (_groups.Find(group)?.Status.Level ?? Protocol.ClusterLevel.First) < level))
+        {
+            await _upgrade.RaiseAsync(group, level, stop).ConfigureAwait(false);
+        }
+    }
+
+    public ValueTask DisposeAsync() => _job.DisposeAsync();
+
+    private async Task<bool> SyncAsync(CancellationToken stop)
+    {
+        var replicas = _groups.All.Select(static group => group.Status).ToArray();
+        var level = replicas.Max(static replica => replica.Level);
+        if (level > _folder.Level)
+        {
+            _folder.Raise(level);
+        }
+
+        var behind = Array.FindAll(replicas, replica => replica.Level < level);
+        await Task.WhenAll(behind.Where(static one => one.IsLeader).Select(one => _upgrade.RaiseAsync(one.Group, level, stop)))
+            .ConfigureAwait(false);
+        return behind.Length > 0;
+    }
+}

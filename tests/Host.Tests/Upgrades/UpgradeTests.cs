@@ -1,0 +1,123 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Tests.Stories;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Tests.Upgrades;
+
+/// <summary>Nodes of two releases. This build plays the older one, with its range of levels.</summary>
+public sealed class UpgradeTests
+{
+    private static readonly Release s_old = new("0.1.9", "", 1, 1);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_new_cluster_and_its_groups_have_the_highest_level_and_refuse_an_older_release()
+    {
+        await using var cluster = await LocalCluster.StartAsync(1);
+        var node = cluster.Nodes[0];
+        await node.WhenReadyAsync(Limit);
+        Assert.Equal((ClusterLevel.Max, Release.Current), (node.Groups[0].Level, node.Session.Release));
+        await node.Session.Groups.GrowAsync(2, 3, s_patience, Limit);
+        await UntilAsync(node, static groups => groups is [_, { Level: var level }] && level == ClusterLevel.Max);
+
+        var old = WetwareOptions.Default with
+        {
+            DataFolder = Path.Combine(cluster.Folder, "old"),
+            Join = [$"{node.Addresses[0]}"],
+            Release = s_old,
+            JoinTimeout = TimeSpan.FromSeconds(1),
+        };
+        // The gossip may find the cluster before the login is refused. Then the node waits outside, and says why.
+        var starting = WetwareNode.StartAsync(old, cancellationToken: Limit);
+        var refusal = await Record.ExceptionAsync(() => starting) is { } failure ? failure.Message : await NoteOfAsync(await starting);
+        Assert.Contains($"level {ClusterLevel.Max}, and Wetware 0.1.9 supports levels up to 1", refusal, StringComparison.Ordinal);
+        Assert.Contains($"{Release.Current}", refusal, StringComparison.Ordinal);
+        Assert.Empty(node.Groups[0].Learners);
+    }
+
+    [Fact]
+    public async Task The_old_release_can_return_until_the_upgrade_is_finalized()
+    {
+        await using var cluster = new RestartedCluster(WetwareOptions.Default);
+        for (var node = 0; node < 3; node++)
+        {
+            await cluster.StartAsync(node, cluster.Options(node) with { Release = s_old });
+        }
+
+        await cluster.WholeAsync();
+        await RestartAsync(1, Release.Current);
+        await RestartAsync(2, Release.Current);
+        var (upgrade, last) = (cluster[1].Session.Upgrade, cluster[0].Groups[0].Node);
+        var mixed = await Assert.ThrowsAnyAsync<WetwareException>(() => upgrade.FinalizeAsync(Limit));
+        Assert.Contains($"member {last} runs Wetware 0.1.9, which supports levels up to 1", mixed.Message, StringComparison.Ordinal);
+
+        // The refusal has marked no folder.
+        await RestartAsync(2, s_old);
+        await RestartAsync(2, Release.Current);
+        await cluster.StopAsync(0);
+        await cluster.PutAsync(1, "without one");
+        var silent = await Assert.ThrowsAnyAsync<WetwareException>(() => upgrade.FinalizeAsync(Limit));
+        Assert.Contains($"member {last} does not answer", silent.Message, StringComparison.Ordinal);
+
+        await RestartAsync(0, Release.Current);
+        await Processes.Dialogue.UntilAsync(async () => (await upgrade.StatusAsync(Limit)).Blocking.Count == 0);
+        Assert.Equal(1, (await upgrade.StatusAsync(Limit)).Level);
+        Assert.Equal(ClusterLevel.Max, (await upgrade.FinalizeAsync(Limit)).Level);
+        Assert.Equal(ClusterLevel.Max, (await upgrade.FinalizeAsync(Limit)).Level);
+        await cluster.UntilAsync(2, static status => status.Level == ClusterLevel.Max);
+
+        var late = await Assert.ThrowsAnyAsync<WetwareException>(() => RestartAsync(2, s_old));
+        Assert.Contains("Wetware 0.1.9 supports levels up to 1", late.Message, StringComparison.Ordinal);
+        await RestartAsync(2, Release.Current);
+        Assert.True(await cluster.HasAsync(2, "without one"));
+
+        async Task RestartAsync(int node, Release release)
+        {
+            await cluster.StopAsync(node);
+            await cluster.StartAsync(node, cluster.Options(node) with { Release = release });
+            await cluster.UntilAsync(node, static status => status.IsReady);
+        }
+    }
+
+    [Fact]
+    public async Task A_node_stops_at_a_level_above_its_range_and_clients_cannot_ask_for_one()
+    {
+        await using var cluster = await LocalCluster.StartAsync(1);
+        var (node, raise) = (cluster.Nodes[0], QueueCommand.RaiseLevel(ClusterLevel.Max + 1));
+        await node.WhenReadyAsync(Limit);
+        await using (var client = await WetwareClient.ConnectAsync([$"{node.Addresses[0]}"], WetwareClientOptions.Default, Limit))
+        {
+            await Assert.ThrowsAnyAsync<WetwareException>(async () => await client.Session.Queues.Commands.ExecuteAsync(raise, Limit));
+        }
+
+        Assert.False(node.Completion.IsCompleted);
+        await node.Consensus.Loop.ProposeAsync(ConsensusStack.QueueGroup, Host.Services.Queues.GroupCalls.Encode(raise), s_patience);
+        var stop = await Assert.ThrowsAnyAsync<WetwareException>(() => node.Completion.WaitAsync(s_patience, Limit));
+        Assert.StartsWith(
+            $"the cluster is at level {ClusterLevel.Max + 1}, and Wetware {Release.Current}",
+            stop.Message,
+            StringComparison.Ordinal
+        );
+    }
+
+    private static async Task<string> NoteOfAsync(WetwareNode node)
+    {
+        await using (node)
+        {
+            await Processes.Dialogue.UntilAsync(() => Task.FromResult(node.Note.Contains("level", StringComparison.Ordinal)));
+            return node.Note;
+        }
+    }
+
+    private static async Task UntilAsync(WetwareNode node, Predicate<IReadOnlyList<GroupStatus>> holds)
+    {
+        for (var changed = node.GroupsChanged; !holds(node.Groups); changed = node.GroupsChanged)
+        {
+            await changed.WaitAsync(s_patience, Limit);
+        }
+    }
+}
