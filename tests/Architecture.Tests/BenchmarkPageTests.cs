@@ -1,0 +1,34 @@
+using Wetware.Architecture.Tests.Code;
+using Wetware.Bench.Reports;
+
+namespace Wetware.Architecture.Tests;
+
+/// <summary>The figures in the documentation are those of the committed result file.</summary>
+public class BenchmarkPageTests
+{
+    private readonly PublishedResults _results = new(Sources.Root);
+
+    [Fact]
+    public void The_pages_quote_the_result_file()
+    {
+        foreach (var page in _results.Pages)
+        {
+            var text = File.ReadAllText(page).ReplaceLineEndings("\n");
+            Assert.Contains("<!-- bench ", text, StringComparison.Ordinal);
+            Assert.True(text == _results.Render(text), $"{page} differs from the results. Run: bench publish --render-only");
+        }
+    }
+
+    [Fact]
+    public void An_edited_figure_is_replaced_and_other_text_stays()
+    {
+        var page = _results.Render("before\n<!-- bench headline -->\ninvented\n<!-- /bench -->\nafter");
+        Assert.StartsWith("before\n<!-- bench headline -->\n\n| throughput | Wetware |", page, StringComparison.Ordinal);
+        Assert.EndsWith("<!-- /bench -->\nafter", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("invented", page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_quotation_without_results_is_an_error() =>
+        Assert.Throws<InvalidDataException>(() => _results.Render("<!-- bench absent --><!-- /bench -->"));
+}
