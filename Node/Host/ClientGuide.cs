@@ -10,7 +10,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Host;
 
-/// <summary>Tells clients why they can trust this node, and where they can continue when it fails. Safe for concurrent use.</summary>
+/// <summary>
+/// Tells clients why they can trust this node, and where they can continue when it fails. Every client gets this, whatever its rights,
+/// because a failover must not depend on the policy. Safe for concurrent use.
+/// </summary>
 /// <param name="group">The group, whose leader clients need.</param>
 /// <param name="all">All groups of this node.</param>
 /// <param name="table">The known nodes.</param>

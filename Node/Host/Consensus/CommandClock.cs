@@ -20,7 +20,10 @@ internal sealed class CommandClock(ulong zero)
     private bool _hasHeard;
     private ulong _last;
 
-    /// <summary>Whether this is the time of the group. Otherwise, it comes from a system's clock, which may be wrong.</summary>
+    /// <summary>
+    /// Whether this is the time of the group. Otherwise, it comes from a system's clock, which may be wrong, and must be compared with the
+    /// clocks of the voters before it stamps a command.
+    /// </summary>
     public bool IsKnown { get; private set; }
 
     /// <summary>Returns the time at a moment of the loop's clock, and changes nothing.</summary>

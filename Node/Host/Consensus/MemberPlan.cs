@@ -28,7 +28,10 @@ internal sealed class MemberPlan(RawNode node, MemberDirectory directory, Member
             .FirstOrDefault();
     }
 
-    /// <summary>Whether a learner has nearly all of the leader's entries and is running.</summary>
+    /// <summary>
+    /// Whether a learner has nearly all of the leader's entries and is running. It must have acknowledged one, however short the log is.
+    /// Otherwise, a young cluster could lose its quorum to a node that has nothing.
+    /// </summary>
     public bool IsCaughtUp(NodeId learner) =>
         node.TryProgress(learner, out var progress)
         && progress.RecentActive

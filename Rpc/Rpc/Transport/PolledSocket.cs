@@ -2,7 +2,10 @@ using System.Net.Sockets;
 
 namespace Wetware.Rpc.Transport;
 
-/// <summary>A non-blocking socket that uses only the base library. A receive first waits in a poll.</summary>
+/// <summary>
+/// A non-blocking socket that uses only the base library. A receive first waits in a poll. It must not block with a timeout instead: a
+/// send that times out does not say how much it has written.
+/// </summary>
 internal sealed class PolledSocket : StreamSocket
 {
     public PolledSocket(Socket socket)
