@@ -1,0 +1,65 @@
+using Wetware.Formats;
+using Wetware.Host;
+using Wetware.Host.Backup;
+using Wetware.Protocol;
+
+// Records a fixture into the folder that the argument names. The backup stores a snapshot of each group, so the folder has the first
+// workload in snapshots and the second in its log. The lists of items are what this release reads from the packed files.
+using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(5));
+var limit = timeout.Token;
+var scratch = Directory.CreateTempSubdirectory("ww-record-").FullName;
+var (data, backup) = (Path.Combine(scratch, "data"), Path.Combine(Directory.CreateDirectory($"{scratch}/backup").FullName, "backup"));
+IReadOnlyList<GroupStatus> groups;
+using (new FixtureSite())
+{
+    await using var node = await WetwareNode.StartAsync(ServedItems.Options(data), cancellationToken: limit);
+    await node.WhenReadyAsync(limit);
+    await node.Session.Groups.GrowAsync(2, 3, TimeSpan.FromMinutes(1), limit);
+    var first = new Workload(node.Session, "snapshot", limit);
+    await first.WriteLargeAsync();
+    await first.WriteAsync();
+    using (var copy = await node.Session.OpenBackupAsync(cancellationToken: limit))
+    {
+        await using var file = File.Create(backup);
+        while (file.Position < copy.Bytes)
+        {
+            await file.WriteAsync(await copy.ReadAsync(file.Position, 1 << 20, limit), limit);
+        }
+
+        await copy.FinishAsync(limit);
+    }
+
+    await new Workload(node.Session, "log", limit).WriteAsync();
+    groups = node.Groups;
+}
+
+var digests = StoredItems.DigestsOf(data);
+Require(Directory.GetFiles(Path.Combine(data, "log"), "*.part").Length > 0, "the snapshot has no part files");
+Require(digests.Count(line => line.StartsWith("group 1 ", StringComparison.Ordinal)) > 80, "a later snapshot has replaced the log");
+Require(
+    digests.Exists(line => line.Contains($"digest {groups[0].Digest:x16}", StringComparison.Ordinal)),
+    "the replay differs from the node"
+);
+
+var fixture = Directory.CreateDirectory(Path.Combine(args[0], $"format-{ItemText.FormatOf(data)}")).FullName;
+FixtureArchive.Pack(data, Path.Combine(fixture, "folder.tar.br"));
+FixtureArchive.Pack(Path.GetDirectoryName(backup)!, Path.Combine(fixture, "backup.tar.br"));
+Save("digests", digests);
+Save("folder-stored", StoredItems.OfFolder(data));
+Save("backup-stored", StoredItems.OfBackup(backup));
+Save("folder-served", await ServedItems.ListAsync(data, hasBlobs: true, limit));
+var restored = Path.Combine(scratch, "restored");
+Restorer.Restore(backup, ServedItems.Options(restored));
+Save("backup-served", await ServedItems.ListAsync(restored, hasBlobs: ItemText.FormatOf(data) > 3, limit));
+Directory.Delete(scratch, recursive: true);
+Console.WriteLine($"recorded {fixture}");
+
+void Save(string name, List<string> lines) => File.WriteAllLines(Path.Combine(fixture, name + ".txt"), lines);
+
+static void Require(bool condition, string problem)
+{
+    if (!condition)
+    {
+        throw new InvalidOperationException(problem);
+    }
+}

@@ -1,0 +1,96 @@
+using Wetware.Client;
+using Wetware.Host;
+using Wetware.Protocol.Queues;
+using static Wetware.Formats.ItemText;
+
+namespace Wetware.Formats;
+
+/// <summary>
+/// Starts a node on a data folder, lists what clients get from it, and continues its work. The result does not depend on the date. The
+/// recorder and the tests share this code, which uses the public API only.
+/// </summary>
+internal static class ServedItems
+{
+    /// <summary>The options of a fixture's node. Only a closed cluster stores a policy, so it has an allow list.</summary>
+    public static WetwareOptions Options(string dataFolder) =>
+        new() { DataFolder = dataFolder, Allow = ["12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"] };
+
+    public static async Task<List<string>> ListAsync(string dataFolder, bool hasBlobs, CancellationToken limit)
+    {
+        // A node that was alone a moment ago does not wait for a leader.
+        await File.WriteAllTextAsync(Path.Combine(dataFolder, "alone"), Line($"{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}"), limit);
+        await using var node = await WetwareNode.StartAsync(Options(dataFolder), cancellationToken: limit);
+        await node.WhenReadyAsync(limit);
+        var (session, items) = (node.Session, new List<string>());
+        var queues = (await session.Queues.ListAsync(limit)).Select(static queue => queue.Name).Order(StringComparer.Ordinal);
+        foreach (var name in queues.Where(static name => !name.StartsWith("ww/", StringComparison.Ordinal)))
+        {
+            await AddQueueAsync(items, session, await session.Queues.FindAsync(name, limit), limit);
+        }
+
+        foreach (var group in await session.Groups.ListAsync(limit))
+        {
+            await foreach (var key in session.Keys.In(group.Id).ListAsync("", limit))
+            {
+                items.Add(Line($"key {group.Id} {key.Key} expires {key.Expires?.ToUnixTimeMilliseconds()} {Show(key.Value)}"));
+            }
+        }
+
+        await AddCrawlsAsync(items, session, limit);
+        items.Add($"policy {Show(Utf8((await session.Members.GetPolicyAsync(limit)).Text))}");
+        foreach (var blob in hasBlobs ? (await session.Blobs.ListAsync(limit)).OrderBy(static one => one.Size).ToArray() : [])
+        {
+            using var content = new MemoryStream();
+            await session.Blobs.GetAsync(blob.Cid, content, limit);
+            items.Add(Line($"blob {blob.Cid} replicas {blob.Replicas} {Show(content.ToArray())}"));
+        }
+
+        return items;
+    }
+
+    private static async Task AddQueueAsync(List<string> items, WetwareSession session, MessageQueue queue, CancellationToken limit)
+    {
+        items.Add(Line($"queue {queue.Name} in group {queue.Group} {StoredItems.Describe(queue.Options)}"));
+        await foreach (var (offset, state, attempts, payload, headers, priority) in queue.ScanAsync(cancellationToken: limit))
+        {
+            // A lease lasts a day at most.
+            var lasting = state == MessageState.Leased ? MessageState.Ready : state;
+            items.Add(Line($"  message {offset} {lasting} attempts {attempts} priority {priority} {Show(payload)} {Show(headers)}"));
+        }
+
+        if (queue.Options.Dedupe)
+        {
+            items.Add($"  a known key: {(await queue.PublishAsync(Utf8("again"), PublishOptions.Keyed("key 0"), limit)).Outcome}");
+        }
+        else if (queue.Name.EndsWith("/stream", StringComparison.Ordinal))
+        {
+            var reader = await session.Queues.OpenReaderAsync(queue, "audit", cancellationToken: limit);
+            items.Add($"  its reader continues with {Show((await reader.ReadAsync(limit).FirstAsync(limit)).Payload)}");
+        }
+        else if (queue.Name.EndsWith("/full", StringComparison.Ordinal))
+        {
+            await foreach (var lease in queue.ConsumeAsync(cancellationToken: limit).Take(3))
+            {
+                items.Add(Line($"  with its outbox: {lease.Offset} {Show(lease.Payload)}"));
+                await lease.AckAsync(limit);
+            }
+        }
+    }
+
+    private static async Task AddCrawlsAsync(List<string> items, WetwareSession session, CancellationToken limit)
+    {
+        foreach (var crawl in await session.Crawls.ListAsync(limit))
+        {
+            items.Add(Line($"crawl {crawl.Id} {crawl.Seeds[0]} {crawl.State} {crawl.Found} {crawl.Waiting} {crawl.Pages} {crawl.Failed}"));
+            await foreach (var (offset, item) in session.Crawls.ResultsAsync(crawl.Id, cancellationToken: limit))
+            {
+                items.Add(Line($"  result {offset} {item.Url} {item.Status} '{item.Title}' {item.FetchedAt} {Show(item.ContentHash)}"));
+            }
+
+            await foreach (var (offset, response) in session.Crawls.ArchiveAsync(crawl.Id, cancellationToken: limit))
+            {
+                items.Add(Line($"  archive {offset} {response.Url} {Show(response.Records)}"));
+            }
+        }
+    }
+}

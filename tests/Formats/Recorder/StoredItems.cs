@@ -1,0 +1,167 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+using Wetware.Raft.Log.Files;
+using static Wetware.Formats.ItemText;
+
+namespace Wetware.Formats;
+
+/// <summary>
+/// Lists the replicated state in a data folder or a backup, without a node. No time passes, so the result never changes. The recorder and
+/// the tests share this code, which uses the public API only.
+/// </summary>
+internal static class StoredItems
+{
+    /// <summary>Bytes of an entry before its command. The last eight are the time.</summary>
+    private const int HeaderBytes = 24;
+
+    /// <summary>Every queue, message and key after the whole log.</summary>
+    public static List<string> OfFolder(string dataFolder)
+    {
+        var items = new List<string>();
+        Replay(dataFolder, static _ => { }, (group, machine) => items.AddRange(Describe(group, machine)));
+        return items;
+    }
+
+    /// <summary>The digest of each group at its snapshot, and the digest and the reply after each command in its log.</summary>
+    public static List<string> DigestsOf(string dataFolder)
+    {
+        var digests = new List<string>();
+        Replay(dataFolder, digests.Add, static (_, _) => { });
+        return digests;
+    }
+
+    /// <summary>Every queue, message and key in a backup.</summary>
+    public static List<string> OfBackup(string file)
+    {
+        var items = new List<string>();
+        using var backup = SnapshotFile.Open(file);
+        foreach (var snapshot in backup.Groups.OrderBy(static one => one.Group.Value))
+        {
+            using var machine = Load(snapshot);
+            items.AddRange(Describe(snapshot.Group, machine));
+        }
+
+        return items;
+    }
+
+    /// <summary>Loads the snapshot of each group, and applies its log. Changes nothing on disk.</summary>
+    public static void Replay(string dataFolder, Action<string> step, Action<GroupId, QueueMachine> end)
+    {
+        using var files = new OverlayFileSystem(Path.Combine(dataFolder, "log"));
+        using var log = WriteAheadLog.Open(files, new LogOptions { Identity = WriteAheadLog.ReadIdentity(files) });
+        foreach (var group in log.Groups.OrderBy(static one => one.Id.Value))
+        {
+            using var snapshot = log.Snapshots.Open(group.Id, group.LatestSnapshot!);
+            using var machine = Load(snapshot);
+            step(Line($"group {group.Id} index {snapshot.Metadata.Index} digest {machine.Digest:x16} snapshot"));
+            var entries = new EntryBuffer();
+            if (snapshot.Metadata.Index < group.LastIndex)
+            {
+                _ = group.Entries(snapshot.Metadata.Index.Next, group.LastIndex.Next, ulong.MaxValue, entries);
+            }
+
+            foreach (var entry in entries.Span.ToArray().Where(static one => !one.IsConfChange && one.Data.Length >= HeaderBytes))
+            {
+                var reply = new ArrayBufferWriter<byte>();
+                machine.Apply(
+                    entry.Index,
+                    BitConverter.ToUInt64(entry.Data.Span[(HeaderBytes - 8)..]),
+                    entry.Data.Span[HeaderBytes..],
+                    reply
+                );
+                step(Line($"group {group.Id} index {entry.Index} digest {machine.Digest:x16} reply {Show(reply.WrittenMemory)}"));
+            }
+
+            end(group.Id, machine);
+        }
+    }
+
+    public static QueueAnswer Ask(QueueMachine machine, QueueQuery query)
+    {
+        var (bytes, answer) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        QueueCodec.Encode(query, bytes);
+        machine.Query(bytes.WrittenSpan, answer);
+        return QueueCodec.DecodeAnswer(answer.WrittenMemory);
+    }
+
+    public static IEnumerable<ScannedMessage> Scan(QueueMachine machine, QueueId queue)
+    {
+        for (var from = 0UL; Ask(machine, QueueQuery.Scan(queue, from, 1000)) is { Entries.Count: > 0 } page; from = page.Next)
+        {
+            foreach (var message in page.Entries)
+            {
+                yield return message;
+            }
+        }
+    }
+
+    public static string Describe(QueueOptions options) =>
+        Line($"dedupe {options.Dedupe} {options.DedupeMilliseconds} accepts {options.AcceptedMax} attempts {options.AttemptsMax} ")
+        + Line($"holds {options.MessagesMax} {options.BytesMax} {options.DropsOldest} {options.RetentionMilliseconds} ")
+        + $"dead letters '{options.DeadLetters}'";
+
+    private static QueueMachine Load(SnapshotReader snapshot)
+    {
+        var machine = new QueueMachine();
+        var state = new State(snapshot);
+        if (state.Length > 0)
+        {
+            machine.Restore(state);
+        }
+
+        return machine;
+    }
+
+    private static IEnumerable<string> Describe(GroupId group, QueueMachine machine)
+    {
+        yield return Line($"group {group} clock {machine.Clock} revision {machine.Revision} digest {machine.Digest:x16}");
+        foreach (var (id, name, options, stats) in Ask(machine, QueueQuery.Queues).Queues)
+        {
+            yield return Line($"queue {id.Value} {name} {Describe(options)}");
+            yield return Line($"  now {stats.Ready} {stats.Delayed} {stats.Leased} {stats.Waiting} {stats.Dead} bytes {stats.Bytes}");
+            yield return Line(
+                $"  ever {stats.Accepted} {stats.Acked} {stats.Dropped} {stats.Duplicates} {stats.Refused} {stats.Expired} {stats.Nacked}"
+            );
+            foreach (var (offset, state, attempts, payload, headers, priority) in Scan(machine, id))
+            {
+                yield return Line($"  message {offset} {state} attempts {attempts} priority {priority} {Show(payload)} {Show(headers)}");
+            }
+        }
+
+        foreach (var isReserved in (bool[])[false, true])
+        {
+            for (
+                KeyValue last = default;
+                Ask(machine, QueueQuery.List(default, last.Key, 0, isReserved)).Keys is [_, ..] page;
+                last = page[^1]
+            )
+            {
+                foreach (var key in page)
+                {
+                    yield return Line($"key {Show(key.Key)} revision {key.Revision} expires {key.Expires} {Show(key.Value)}");
+                }
+            }
+        }
+    }
+
+    /// <summary>A snapshot without the list of members at its start.</summary>
+    private sealed class State(SnapshotReader snapshot) : IStoredBytes
+    {
+        private readonly int _start = sizeof(int) + BitConverter.ToInt32(snapshot.ReadChunk(0));
+
+        public long Length => snapshot.Reference.Bytes - _start;
+
+        public void Read(long position, Span<byte> destination) => snapshot.Read(_start + position, destination);
+
+        public IStoredBytes? OpenPart(long position) => snapshot.OpenPart(_start + position);
+
+        public void Dispose()
+        {
+            // The caller owns the snapshot.
+        }
+    }
+}

@@ -1,0 +1,183 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Queues;
+using static Wetware.Formats.ItemText;
+
+namespace Wetware.Formats;
+
+/// <summary>Stores a little of everything under a prefix. Whatever a release adds to its stored data belongs here too.</summary>
+internal sealed class Workload(WetwareSession session, string prefix, CancellationToken limit)
+{
+    private static readonly TimeSpan s_lifetime = TimeSpan.FromDays(90 * 365);
+    private static readonly GroupId s_second = new(2);
+
+    /// <summary>Stores so many bytes that snapshots refer to part files, instead of copying the payloads.</summary>
+    public async Task WriteLargeAsync()
+    {
+        var queue = await OpenAsync("large");
+        for (var i = 0; i < 9; i++)
+        {
+            await queue.PublishAsync(Bytes(7_600_000 + i), cancellationToken: limit);
+        }
+    }
+
+    public async Task WriteAsync()
+    {
+        await WriteStatesAsync();
+        await WriteOptionsAsync();
+        await WriteKeysAsync();
+        await WriteGroupsAsync();
+        await WriteCrawlsAsync();
+        var blob = await session.Blobs.PutAsync(new MemoryStream(Bytes(300_000 + prefix.Length)), cancellationToken: limit);
+        await session.Blobs.PinAsync(blob, 1, limit);
+        await session.Members.SetPolicyAsync($"[anyone]\nview = true\n\n[role.{prefix}]\nqueues = {{ publish = \"{prefix}/*\" }}\n", limit);
+    }
+
+    /// <summary>Zeros, which pack well, with a mark of their position in every 50,000.</summary>
+    private static byte[] Bytes(int length)
+    {
+        var bytes = new byte[length];
+        for (var at = 0; at + sizeof(int) <= length; at += 50_000)
+        {
+            BitConverter.TryWriteBytes(bytes.AsSpan(at), length + at);
+        }
+
+        return bytes;
+    }
+
+    private async Task WriteStatesAsync()
+    {
+        var queue = await OpenAsync("states", new(AttemptsMax: 2));
+        await PublishAsync(queue, 6);
+        var leases = await LeaseAsync(queue, 5);
+        await ExecuteAsync(
+            QueueOperation.Ack(queue.Id, leases[0]),
+            QueueOperation.Extend(queue.Id, leases[1], 80_000_000),
+            QueueOperation.Nack(queue.Id, leases[2]),
+            QueueOperation.Nack(queue.Id, leases[3], (ulong)s_lifetime.TotalMilliseconds),
+            QueueOperation.Nack(queue.Id, leases[4], givesBack: true)
+        );
+        await ExecuteAsync([.. (await LeaseAsync(queue, 2)).Select(lease => QueueOperation.Nack(queue.Id, lease))]);
+        PublishOptions[] kinds =
+        [
+            new() { Delay = s_lifetime },
+            new() { At = DateTimeOffset.UtcNow + s_lifetime },
+            new() { TimeToLive = s_lifetime },
+            new() { Priority = 7 },
+            new() { Headers = new Dictionary<string, string>(StringComparer.Ordinal) { ["trace"] = prefix } },
+            new() { Group = "customer" },
+            new() { Group = "customer" },
+        ];
+        foreach (var (i, options) in kinds.Index())
+        {
+            await queue.PublishAsync(Utf8($"kind {i}"), options, limit);
+        }
+
+        await queue.PublishAsync(Bytes(400_000), cancellationToken: limit);
+    }
+
+    private async Task WriteOptionsAsync()
+    {
+        var years = (ulong)s_lifetime.TotalMilliseconds;
+        await PublishAsync(await OpenAsync("ring", new(MessagesMax: 3) { DropsOldest = true, BytesMax = 4096 }), 5);
+        await PublishAsync(await OpenAsync("capped", new(AcceptedMax: 2)), 3);
+        var keyed = await OpenAsync("keyed", new(Dedupe: true) { DedupeMilliseconds = years });
+        foreach (var i in (int[])[0, 1, 2, 1])
+        {
+            await keyed.PublishAsync(Utf8($"keyed {i}"), PublishOptions.Keyed($"key {i}"), limit);
+        }
+
+        await ExecuteAsync(QueueOperation.Ack(keyed.Id, (await LeaseAsync(keyed, 1))[0]));
+        var letters = await OpenAsync("letters");
+        var failing = await OpenAsync("failing", new(AttemptsMax: 1) { DeadLetters = letters.Name });
+        await PublishAsync(failing, 2);
+        await ExecuteAsync(QueueOperation.Nack(failing.Id, (await LeaseAsync(failing, 1))[0]));
+        var stream = await OpenAsync("stream", new() { RetentionMilliseconds = years });
+        await PublishAsync(stream, 4);
+        await (await session.Queues.OpenReaderAsync(stream, "audit", cancellationToken: limit)).CommitAsync(1, cancellationToken: limit);
+        var deleted = await OpenAsync("deleted");
+        await PublishAsync(deleted, 2);
+        await deleted.PurgeAsync(limit);
+        await session.Queues.DeleteAsync(deleted.Name, limit);
+    }
+
+    private async Task WriteKeysAsync()
+    {
+        foreach (var keys in (KeyClient[])[session.Keys, session.Keys.In(s_second)])
+        {
+            await keys.PutAsync($"{prefix}/small", Utf8("first"), cancellationToken: limit);
+            await keys.PutAsync($"{prefix}/small", Utf8("second"), cancellationToken: limit);
+            await keys.PutAsync($"{prefix}/empty", default, cancellationToken: limit);
+            await keys.PutAsync($"{prefix}/large", Bytes(200_000), cancellationToken: limit);
+            await keys.PutAsync($"{prefix}/expiring", Utf8("later"), new() { TimeToLive = s_lifetime }, limit);
+            await keys.PutAsync($"{prefix}/deleted", Utf8("gone"), cancellationToken: limit);
+            await keys.DeleteAsync($"{prefix}/deleted", cancellationToken: limit);
+        }
+    }
+
+    /// <summary>The first message fills a queue of the second group, so the others wait in an outbox.</summary>
+    private async Task WriteGroupsAsync()
+    {
+        var full = await session.Queues.Placed(QueuePlacement.In(s_second)).OpenAsync($"{prefix}/full", new(MessagesMax: 1), limit);
+        await session
+            .Queues.Transaction(new GroupId(1))
+            .Publish(full, Utf8("delivered"))
+            .Put($"{prefix}/sent", Utf8("1"))
+            .CommitAsync(limit);
+        await UntilAsync(async () => (await full.StatsAsync(limit)).Ready == 1);
+        var more = session.Queues.Transaction(new GroupId(1)).Publish(full, Utf8("waiting 1")).Publish(full, Utf8("waiting 2"));
+        await more.Put($"{prefix}/sent", Utf8("3")).CommitAsync(limit);
+        var moved = await OpenAsync("moved");
+        await PublishAsync(moved, 2);
+        await session.Groups.SplitAsync(new GroupId(1), new() { Queues = [moved.Name] }, TimeSpan.FromMinutes(1), limit);
+    }
+
+    private async Task WriteCrawlsAsync()
+    {
+        var request = new CrawlRequest([FixtureSite.Url])
+        {
+            IgnoreRobots = true,
+            Fetch = new() { AllowedNetworks = ["loopback"], Archive = true },
+        };
+        var done = await session.Crawls.StartAsync(request, limit);
+        await UntilAsync(async () => await session.Crawls.StatusAsync(done, limit) is { HasEnded: true });
+        var paused = await session.Crawls.StartAsync(request with { Delay = TimeSpan.FromHours(1) }, limit);
+        await UntilAsync(async () => (await session.Crawls.StatusAsync(paused, limit)).Results == 1);
+        await session.Crawls.PauseAsync(paused, limit);
+    }
+
+    private Task<MessageQueue> OpenAsync(string name, QueueOptions options = default) =>
+        session.Queues.Placed(QueuePlacement.In(new GroupId(1))).OpenAsync($"{prefix}/{name}", options, limit);
+
+    private async Task PublishAsync(MessageQueue queue, int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            await queue.PublishAsync(Utf8($"{queue.Name} {i}"), cancellationToken: limit);
+        }
+    }
+
+    private async Task<LeaseToken[]> LeaseAsync(MessageQueue queue, int count) =>
+        [
+            .. (await session.Queues.Commands.ExecuteAsync(QueueCommand.Lease(queue.Id, count, 70_000_000), limit)).Messages.Select(
+                static message => message.Token
+            ),
+        ];
+
+    private async Task ExecuteAsync(params QueueOperation[] operations)
+    {
+        if (await session.Queues.Commands.ExecuteAsync(QueueCommand.Transact(operations), limit) is { Status: not QueueStatus.Ok } reply)
+        {
+            throw new InvalidOperationException($"a transaction has failed: {reply.Status}");
+        }
+    }
+
+    private async Task UntilAsync(Func<Task<bool>> condition)
+    {
+        while (!await condition())
+        {
+            await Task.Delay(20, limit);
+        }
+    }
+}

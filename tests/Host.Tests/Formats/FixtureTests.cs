@@ -1,0 +1,67 @@
+using Wetware.Formats;
+using Wetware.Host.Backup;
+
+namespace Wetware.Host.Tests.Formats;
+
+/// <summary>What a release has stored opens, whole, in every later one. <c>tests/Formats/record</c> adds the fixture of a format.</summary>
+public sealed class FixtureTests : IDisposable
+{
+    private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
+        TestContext.Current.CancellationToken
+    );
+
+    public FixtureTests() => _limit.CancelAfter(TimeSpan.FromMinutes(3));
+
+    /// <summary>Format 2 is migrated, and has its own tests.</summary>
+    public static TheoryData<int> Formats => [.. Fixture.Formats.Where(static format => format > 2)];
+
+    public void Dispose() => _limit.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Formats))]
+    public void The_log_replays_to_the_digests_and_replies_of_its_release(int format)
+    {
+        using var fixture = new Fixture(format, "folder");
+
+        Assert.Equal(fixture.Expected("digests"), StoredItems.DigestsOf(fixture.Folder));
+    }
+
+    [Theory]
+    [MemberData(nameof(Formats))]
+    public async Task A_data_folder_has_every_item_and_a_node_serves_it(int format)
+    {
+        using var fixture = new Fixture(format, "folder");
+
+        Assert.Empty(Verifier.Verify(fixture.Folder).Problems);
+        Assert.Equal(fixture.Expected("folder-stored"), StoredItems.OfFolder(fixture.Folder));
+        Assert.Equal(fixture.Expected("folder-served"), await ServedItems.ListAsync(fixture.Folder, hasBlobs: true, _limit.Token));
+        Assert.Equal(format, ItemText.FormatOf(fixture.Folder));
+    }
+
+    [Theory]
+    [MemberData(nameof(Formats))]
+    public async Task A_backup_has_every_item_and_a_restored_node_serves_it(int format)
+    {
+        using var fixture = new Fixture(format, "backup");
+        var (backup, restored) = (Path.Combine(fixture.Folder, "backup"), Path.Combine(fixture.Folder, "restored"));
+
+        Assert.Equal(fixture.Expected("backup-stored"), StoredItems.OfBackup(backup));
+        Restorer.Restore(backup, ServedItems.Options(restored));
+
+        // Backups of format 3 have no blobs.
+        Assert.Equal(fixture.Expected("backup-served"), await ServedItems.ListAsync(restored, hasBlobs: format > 3, _limit.Token));
+    }
+
+    [Fact]
+    public async Task The_format_of_a_new_cluster_and_each_earlier_one_have_a_fixture()
+    {
+        await using var cluster = await Stories.LocalCluster.StartAsync(1);
+        await cluster.Nodes[0].WhenReadyAsync(_limit.Token);
+        await cluster.Nodes[0].StopAsync(_limit.Token);
+        var current = ItemText.FormatOf(Path.Combine(cluster.Folder, "0"));
+
+        var missing = Enumerable.Range(3, current - 2).Except(Fixture.Formats).ToArray();
+
+        Assert.True(missing.Length == 0, $"format {string.Join(", ", missing)} has no fixture; run tests/Formats/record PATH/TO/ww");
+    }
+}
