@@ -22,6 +22,7 @@ internal static class CrawlFollower
     {
         var started = TimeProvider.System.GetTimestamp();
         var answered = started;
+        var guard = new IncarnationGuard($"'ww crawl ls' shows whether crawl {id} is still there");
         WetwareClient? client = null;
         try
         {
@@ -31,15 +32,22 @@ internal static class CrawlFollower
                 try
                 {
                     client ??= await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+                    guard.Check(client);
                     var status = await Answers
                         .WithinAsync(connector.Timeout, stop => client.Session.Crawls.ShowAsync(id, hosts, stop), cancellationToken)
                         .ConfigureAwait(false);
+                    guard.Check(client);
                     answered = TimeProvider.System.GetTimestamp();
                     show(status, TimeProvider.System.GetElapsedTime(started));
                     if (status.HasEnded)
                     {
                         return status;
                     }
+                }
+                catch (IncarnationException) when (client is not null)
+                {
+                    guard.Check(client);
+                    throw;
                 }
                 catch (WetwareException failure)
                     when (failure.Reason is not (FailureReason.NotFound or FailureReason.Denied)

@@ -102,7 +102,14 @@ internal sealed class ResultsCommand
         );
         using IResultSink sink = folder is null
             ? new StreamSink(Header(null))
-            : new FolderSink(Path.Combine(folder, $"crawl-{id}"), format, seeds + _filter.Describe(parsed), fileBytes, Header);
+            : new FolderSink(
+                Path.Combine(folder, $"crawl-{id}"),
+                format,
+                seeds + _filter.Describe(parsed),
+                fileBytes,
+                Header,
+                client.Incarnation
+            );
         var count = 0L;
         var follower = new ResultsFollower(connector, id, Math.Max(sink.Next, parsed.GetValue(_from)))
         {

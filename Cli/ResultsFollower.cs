@@ -11,6 +11,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
     private readonly ulong _first = from;
+    private readonly IncarnationGuard _guard = new($"if crawl {crawl} is still there, read its results again from the start");
     private ulong _next = from;
     private long _movedAt = TimeProvider.System.GetTimestamp();
     private bool _hasReported;
@@ -72,6 +73,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
         {
             while (true)
             {
+                _guard.Check(client);
                 // The state comes first: a crawl that has ended gets no more results.
                 var crawls = client.Session.Crawls;
                 var isLast =
@@ -80,6 +82,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
                 var results = Answers.WithinAsync(connector.Timeout, stop => source(crawls)(crawl, _next, stop), cancellationToken);
                 await foreach (var (offset, item) in results)
                 {
+                    _guard.Check(client);
                     take(offset, item);
                     (_next, _movedAt, _hasReported) = (offset + 1, TimeProvider.System.GetTimestamp(), false);
                 }
@@ -93,6 +96,11 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
                 _movedAt = TimeProvider.System.GetTimestamp();
                 await Task.Delay(s_pause, cancellationToken);
             }
+        }
+        catch (IncarnationException)
+        {
+            _guard.Check(client);
+            throw;
         }
         catch (WetwareException failure) when (failure.IsTransient)
         {

@@ -29,7 +29,8 @@ internal sealed class FolderSink : IResultSink
     /// <param name="source">Describes the crawl and the filters. An export continues only with the same ones.</param>
     /// <param name="fileBytes">The size from which the next result starts a new file.</param>
     /// <param name="header">The first bytes of a file with a name.</param>
-    public FolderSink(string stem, ResultFormat format, string source, long fileBytes, Func<string, byte[]> header)
+    /// <param name="incarnation">The incarnation of the cluster; zero if unknown. In another one, offsets stand for other results.</param>
+    public FolderSink(string stem, ResultFormat format, string source, long fileBytes, Func<string, byte[]> header, ulong incarnation = 0)
     {
         (_stem, _fileBytes, _header) = (Path.GetFullPath(stem), fileBytes, header);
         _extension = format switch
@@ -52,6 +53,8 @@ internal sealed class FolderSink : IResultSink
         _written = _saved ?? new Checkpoint(source, 0, 0, 0, 0);
         var conflict =
             _written.Source != source ? $"{CheckpointPath} belongs to the export of {_written.Source}"
+            : incarnation != 0 && _written.Incarnation != 0 && _written.Incarnation != incarnation
+                ? $"the cluster was restored or replaced since the export of {CheckpointPath}"
             : _saved is null && File.Exists(DataPath) ? $"{DataPath} exists, but has no valid checkpoint"
             : LengthOf(DataPath) < _written.DataBytes || LengthOf(IndexPath) < _written.IndexBytes
                 ? $"{DataPath} or its index is shorter than the last export left it"
@@ -61,6 +64,8 @@ internal sealed class FolderSink : IResultSink
             _lock.Dispose();
             throw new CommandException($"{conflict}; export to another folder");
         }
+
+        _written = incarnation == 0 ? _written : _written with { Incarnation = incarnation };
     }
 
     public ulong Next => _written.Next;
@@ -182,5 +187,5 @@ internal sealed class FolderSink : IResultSink
         _files = null;
     }
 
-    private sealed record Checkpoint(string Source, ulong Next, int File, long DataBytes, long IndexBytes);
+    private sealed record Checkpoint(string Source, ulong Next, int File, long DataBytes, long IndexBytes, ulong Incarnation = 0);
 }

@@ -56,7 +56,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         OutageMax = outageMax;
         _dialer = dialer;
         _nodes = new KnownNodes(addresses);
-        _connected = new Connected(remote);
+        _connected = new Connected(remote, new Incarnation());
         _watching = Task.Run(WatchAsync);
     }
 
@@ -130,7 +130,9 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 
             // The session is not disposed, because calls may be reading it. The garbage collector frees it after the last of them.
             await connected.Remote.CloseAsync().ConfigureAwait(false);
-            _connected = new Connected(next ?? await RedialAsync(connected.Remote.Peer).ConfigureAwait(false));
+            connected.Services.IsLost = true;
+            next ??= await RedialAsync(connected.Remote.Peer).ConfigureAwait(false);
+            _connected = new Connected(next, connected.Services.Incarnation);
             connected.Replaced.TrySetResult();
         }
     }
@@ -194,6 +196,8 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     private (bool IsLed, NodeId? Leads) Learn(NodeDirections directions)
     {
         _nodes.Learn(directions);
+        // The first node may have joined its cluster after the login. It restarts before it joins another.
+        _ = Current.Incarnation.Learn(directions.Clusters.FirstOrDefault());
         NodeId? others = directions.LeadsOthers ? NodeId.None : null;
         return (directions.Leader != NodeId.None, directions.Leads ? directions.Leader : others);
     }
@@ -326,6 +330,11 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             {
                 _trouble = $"{node.Address} has data from before 'ww recover'";
             }
+            else if (found.Directions.Clusters.IsEmpty && Current.Incarnation.Id != 0)
+            {
+                // It may join another incarnation while a command waits there.
+                _trouble = $"{node.Address} has not joined a cluster yet";
+            }
             else if (suits(found))
             {
                 return found;
@@ -345,11 +354,11 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     }
 
     /// <summary>The connection to one node.</summary>
-    private sealed class Connected(RemoteNode remote)
+    private sealed class Connected(RemoteNode remote, Incarnation before)
     {
         public RemoteNode Remote => remote;
 
-        public HeldServices Services { get; } = new(remote.Session);
+        public HeldServices Services { get; } = new(remote.Session, before.Learn(remote.Directions.Clusters.FirstOrDefault()));
 
         public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -86,6 +86,10 @@ internal sealed class ConsumerGroup : IAsyncDisposable
             {
                 SetRefused(true);
             }
+            catch (WetwareException failure) when (IncarnationException.HasCaused(failure))
+            {
+                continue;
+            }
 
             await _expired.WaitAsync(timeToLive / 3, _stop.Token).ConfigureAwait(false);
         }

@@ -11,12 +11,17 @@ namespace Wetware.Client;
 /// The distributed crawler. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call.
 /// If the node is lost, calls continue through another one, except those that start or delete a crawl or read its results.
 /// </summary>
+/// <remarks>
+/// After a restore of the cluster, a number that this client knows from before fails as a conflict until <see cref="ListAsync"/> returns
+/// it. Results must then be read from offset 0.
+/// </remarks>
 public sealed class CrawlClient
 {
     /// <summary>The number of results that wait for a slow reader. Each may contain a page's text.</summary>
     private const int ItemsWaitingMax = 256;
 
     private readonly ISessionSource _source;
+    private readonly KnownCrawls _known = new();
 
     /// <param name="source">Provides the node.</param>
     internal CrawlClient(ISessionSource source) => _source = source;
@@ -75,7 +80,7 @@ public sealed class CrawlClient
         AskAsync(
             async node =>
             {
-                using var answer = node.Crawler.Status(id, hostsMax, cancellationToken);
+                using var answer = ServiceFor(id, node).Status(id, hostsMax, cancellationToken);
                 return CrawlStatusCodec.Read((await answer.ConfigureAwait(false)).Status);
             },
             cancellationToken
@@ -86,7 +91,7 @@ public sealed class CrawlClient
         AskAsync(
             async node =>
             {
-                using var answer = node.Crawler.Pause(id, cancellationToken);
+                using var answer = ServiceFor(id, node).Pause(id, cancellationToken);
                 await answer.ConfigureAwait(false);
                 return true;
             },
@@ -98,7 +103,7 @@ public sealed class CrawlClient
         AskAsync(
             async node =>
             {
-                using var answer = node.Crawler.Resume(id, cancellationToken);
+                using var answer = ServiceFor(id, node).Resume(id, cancellationToken);
                 await answer.ConfigureAwait(false);
                 return true;
             },
@@ -115,6 +120,7 @@ public sealed class CrawlClient
                 foreach (var wire in (await answer.ConfigureAwait(false)).Crawls)
                 {
                     crawls.Add(CrawlStatusCodec.Read(wire));
+                    _known.Learn(crawls[^1].Id, node.Incarnation);
                 }
 
                 return (IReadOnlyList<CrawlStatus>)crawls;
@@ -127,7 +133,7 @@ public sealed class CrawlClient
         AskAsync(
             async node =>
             {
-                using var answer = node.Crawler.Cancel(id, cancellationToken);
+                using var answer = ServiceFor(id, node).Cancel(id, cancellationToken);
                 await answer.ConfigureAwait(false);
                 return true;
             },
@@ -139,7 +145,7 @@ public sealed class CrawlClient
         RpcFailures.TranslateAsync(
             async () =>
             {
-                using var answer = _source.Current.Crawler.Delete(id, cancellationToken);
+                using var answer = ServiceFor(id, _source.Current).Delete(id, cancellationToken);
                 await answer.ConfigureAwait(false);
                 return true;
             },
@@ -189,9 +195,11 @@ public sealed class CrawlClient
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
+        var node = _source.Current;
+        _known.RequireOffset(id, isArchive, from, node.Incarnation);
         var items = new Inflow<(ulong, byte[])>(ItemsWaitingMax);
         using var handler = CrawlService.Handler.Client.Serve(new ItemHandler(items));
-        var request = _source.Current.Crawler.ResultsRequest();
+        var request = node.Crawler.ResultsRequest();
         request.Params.Id = id;
         request.Params.From = from;
         request.Params.Archive = isArchive;
@@ -204,6 +212,13 @@ public sealed class CrawlClient
         }
     }
 
+    /// <exception cref="IncarnationException">The number is from another incarnation than the node.</exception>
+    private CrawlService.Client ServiceFor(ulong id, HeldServices node)
+    {
+        _known.Require(id, node.Incarnation);
+        return node.Crawler;
+    }
+
     private Task<T> AskAsync<T>(Func<HeldServices, Task<T>> ask, CancellationToken cancellationToken) =>
         RpcFailures.TranslateAsync(() => _source.AskAsync(ask, cancellationToken), cancellationToken);
 
@@ -211,7 +226,8 @@ public sealed class CrawlClient
         RpcFailures.TranslateAsync(
             async () =>
             {
-                var call = _source.Current.Crawler.StartRequest();
+                var node = _source.Current;
+                var call = node.Crawler.StartRequest();
                 CrawlSpecCodec.Write(call.Params.InitSpec(), request);
                 call.Params.SetRom(request.Rom.Span);
                 call.Params.IsLoading = isLoading;
@@ -222,7 +238,9 @@ public sealed class CrawlClient
                 }
 
                 using var answer = call.Send(cancellationToken);
-                return (await answer.ConfigureAwait(false)).Id;
+                var id = (await answer.ConfigureAwait(false)).Id;
+                _known.Learn(id, node.Incarnation);
+                return id;
             },
             cancellationToken
         );
@@ -231,7 +249,7 @@ public sealed class CrawlClient
         AskAsync(
             async node =>
             {
-                var call = node.Crawler.AddRequest();
+                var call = ServiceFor(id, node).AddRequest();
                 call.Params.Id = id;
                 var list = call.Params.InitSeeds(seeds.Length);
                 for (var i = 0; i < seeds.Length; i++)

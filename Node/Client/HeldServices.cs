@@ -7,7 +7,8 @@ namespace Wetware.Client;
 
 /// <summary>The capabilities of a session, borrowed from it. Reading one that was not granted throws.</summary>
 /// <param name="held">The session.</param>
-internal sealed class HeldServices(HeldSession held)
+/// <param name="incarnation">The incarnation of the node's cluster.</param>
+internal sealed class HeldServices(HeldSession held, Incarnation incarnation)
 {
     private readonly View.Client _view = held.Wire.View;
     private readonly QueueService.Client _queue = held.Wire.Queue;
@@ -20,8 +21,18 @@ internal sealed class HeldServices(HeldSession held)
     private readonly ProcessNames.Client _names = held.Wire.Names;
     private readonly BlobStore.Client _blobs = held.Wire.Blobs;
     private readonly MemberAdmin.Client _members = held.Wire.Members;
+    private volatile bool _isLost;
 
     public HeldSession Session { get; } = held;
+
+    public Incarnation Incarnation => incarnation;
+
+    /// <summary>Whether the connection is known to be closed, so that further calls do not reach the node.</summary>
+    public bool IsLost
+    {
+        get => _isLost;
+        set => _isLost = value;
+    }
 
     /// <summary>The node that serves the session.</summary>
     public PeerId Peer { get; } = PeerId.TryFromBytes(held.Wire.Local.Peer.Utf8, out var peer) ? peer : PeerId.None;

@@ -34,7 +34,8 @@ public sealed class KeyClient
     /// <exception cref="WetwareException">No quorum answered.</exception>
     public async Task<KeyEntry?> GetAsync(string key, CancellationToken cancellationToken = default)
     {
-        var answer = await AskAsync(QueueQuery.Get(KeyNames.Encode(key)), cancellationToken).ConfigureAwait(false);
+        var query = QueueQuery.Get(KeyNames.Encode(key));
+        var answer = await _commands.RetryAsync(commands => AskAsync(commands, query, cancellationToken)).ConfigureAwait(false);
         return answer.Keys.Count == 0 ? null : Entry(answer.Keys[0]);
     }
 
@@ -87,7 +88,7 @@ public sealed class KeyClient
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
-        await foreach (var page in PagesAsync(prefix, cancellationToken).ConfigureAwait(false))
+        await foreach (var page in PagesAsync(_commands.Current, prefix, cancellationToken).ConfigureAwait(false))
         {
             foreach (var key in page.Keys)
             {
@@ -98,7 +99,7 @@ public sealed class KeyClient
 
     /// <summary>
     /// The changes of keys with a prefix, in their order, without gaps. It continues when its node is lost. If it is away for too long,
-    /// it yields a <see cref="KeyChangeKind.Reset"/> and then all existing keys.
+    /// or the cluster is restored, it yields a <see cref="KeyChangeKind.Reset"/> and then all existing keys.
     /// </summary>
     /// <param name="prefix">The start of the keys; empty for all.</param>
     /// <param name="from">The first revision. By default, it starts with a reset and all existing keys.</param>
@@ -110,20 +111,53 @@ public sealed class KeyClient
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
+        for (; ; from = 0)
+        {
+            var changes = WatchInAsync(_commands.Current, prefix, from, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            await using (changes.ConfigureAwait(false))
+            {
+                while (await TryMoveAsync(changes).ConfigureAwait(false))
+                {
+                    yield return changes.Current;
+                }
+            }
+        }
+
+        static async ValueTask<bool> TryMoveAsync(IAsyncEnumerator<KeyChange> changes)
+        {
+            try
+            {
+                return await changes.MoveNextAsync().ConfigureAwait(false);
+            }
+            catch (IncarnationException)
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <summary>Watches until the incarnation ends.</summary>
+    private async IAsyncEnumerable<KeyChange> WatchInAsync(
+        PinnedCommands commands,
+        string prefix,
+        ulong from,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
         var start = Encoding.UTF8.GetBytes(prefix);
         while (true)
         {
             var answer =
                 from == 0
                     ? new QueueAnswer { Status = QueueStatus.Compacted }
-                    : await _commands
+                    : await commands
                         .AwaitChangesAsync(QueueQuery.Changes(start, from).In(_group), s_wait, cancellationToken)
                         .ConfigureAwait(false);
             if (answer.Status == QueueStatus.Compacted)
             {
                 from = 0;
                 yield return new KeyChange(KeyChangeKind.Reset, "", default, 0);
-                await foreach (var page in PagesAsync(prefix, cancellationToken).ConfigureAwait(false))
+                await foreach (var page in PagesAsync(commands, prefix, cancellationToken).ConfigureAwait(false))
                 {
                     // Keys that change while they are listed are changes after the first page.
                     from = from == 0 ? page.Revision + 1 : from;
@@ -146,12 +180,16 @@ public sealed class KeyClient
         }
     }
 
-    private async IAsyncEnumerable<QueueAnswer> PagesAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<QueueAnswer> PagesAsync(
+        PinnedCommands commands,
+        string prefix,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         var (start, after) = (Encoding.UTF8.GetBytes(prefix), ReadOnlyMemory<byte>.Empty);
         while (true)
         {
-            var page = await AskAsync(QueueQuery.List(start, after), cancellationToken).ConfigureAwait(false);
+            var page = await AskAsync(commands, QueueQuery.List(start, after), cancellationToken).ConfigureAwait(false);
             yield return page;
             if (page.IsLast || page.Keys.Count == 0)
             {
@@ -162,9 +200,9 @@ public sealed class KeyClient
         }
     }
 
-    private async Task<QueueAnswer> AskAsync(QueueQuery query, CancellationToken cancellationToken)
+    private async Task<QueueAnswer> AskAsync(PinnedCommands commands, QueueQuery query, CancellationToken cancellationToken)
     {
-        var answer = await _commands.QueryAsync(query.In(_group) with { IsStale = _isStale }, cancellationToken).ConfigureAwait(false);
+        var answer = await commands.QueryAsync(query.In(_group) with { IsStale = _isStale }, cancellationToken).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(answer.Status, "");
         return answer;
     }

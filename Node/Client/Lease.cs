@@ -10,22 +10,22 @@ namespace Wetware.Client;
 public sealed class Lease : IAsyncDisposable
 {
     private static readonly TimeSpan s_giveBackMax = TimeSpan.FromSeconds(5);
-    private readonly QueueCommands _commands;
+    private readonly HeldLeases? _held;
     private readonly LeaseToken _token;
     private readonly uint _visibilityMilliseconds;
     private readonly ReadOnlyMemory<byte> _headers;
     private LeaseKeeper _keeper;
 
-    internal Lease(QueueCommands commands, MessageQueue queue, in LeasedMessage message, uint visibilityMilliseconds)
+    internal Lease(QueueBinding binding, HeldLeases? held, in LeasedMessage message, uint visibilityMilliseconds)
     {
-        (_commands, Queue, _token, _visibilityMilliseconds) = (commands, queue, message.Token, visibilityMilliseconds);
+        (Binding, _held, _token, _visibilityMilliseconds) = (binding, held, message.Token, visibilityMilliseconds);
         (Payload, Attempts, Priority) = (message.Payload, message.Attempts, message.Priority);
         _headers = message.Headers;
         _keeper = Keep();
     }
 
     /// <summary>The queue of the message.</summary>
-    public MessageQueue Queue { get; }
+    public MessageQueue Queue => Binding.Queue;
 
     /// <summary>The message.</summary>
     public ReadOnlyMemory<byte> Payload { get; }
@@ -45,6 +45,12 @@ public sealed class Lease : IAsyncDisposable
 
     /// <summary>Cancelled when the lease is lost. Another consumer may then have the message, so stop working on it.</summary>
     public CancellationToken Lost => _keeper.Lost;
+
+    /// <summary>The queue in the incarnation that has granted the lease.</summary>
+    internal QueueBinding Binding { get; }
+
+    /// <summary>Whether the lease is lost, even if no renewal has noticed it yet.</summary>
+    internal bool IsLost => Lost.IsCancellationRequested || Binding.Commands.Session.HasEnded;
 
     /// <summary>Whether a command that ends the lease has been sent.</summary>
     internal bool IsSettled { get; private set; }
@@ -71,10 +77,10 @@ public sealed class Lease : IAsyncDisposable
     /// <inheritdoc cref="DisposeAsync"/>
     public ValueTask ReleaseAsync() => GiveBackAsync(isTry: false);
 
-    internal QueueOperation Ack() => QueueOperation.Ack(Queue.Id, _token);
+    internal QueueOperation Ack() => QueueOperation.Ack(Binding.Id, _token);
 
     internal QueueOperation Nack(TimeSpan delay) =>
-        QueueOperation.Nack(Queue.Id, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"));
+        QueueOperation.Nack(Binding.Id, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"));
 
     /// <summary>Gives the message back.</summary>
     /// <param name="isTry">Whether the attempt counts.</param>
@@ -91,11 +97,11 @@ public sealed class Lease : IAsyncDisposable
             return;
         }
 
-        var back = QueueOperation.Nack(Queue.Id, _token, delayMilliseconds: 0, givesBack: !isTry);
+        var back = QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: !isTry);
         using var limit = new CancellationTokenSource(s_giveBackMax);
         try
         {
-            await _commands.ExecuteAsync(QueueCommand.Transact(back), limit.Token).ConfigureAwait(false);
+            await Binding.Commands.ExecuteAsync(QueueCommand.Transact(back), limit.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
@@ -109,7 +115,7 @@ public sealed class Lease : IAsyncDisposable
     {
         RequireHeld();
         IsSettled = true;
-        _commands.Held?.Remove(_keeper);
+        _held?.Remove(_keeper);
         await _keeper.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -132,8 +138,8 @@ public sealed class Lease : IAsyncDisposable
 
     private LeaseKeeper Keep()
     {
-        var keeper = new LeaseKeeper(_commands, Queue.Id, _token, _visibilityMilliseconds, TimeProvider.System);
-        _commands.Held?.Add(keeper);
+        var keeper = new LeaseKeeper(Binding.Commands, Binding.Id, _token, _visibilityMilliseconds, TimeProvider.System);
+        _held?.Add(keeper);
         return keeper;
     }
 
@@ -143,7 +149,7 @@ public sealed class Lease : IAsyncDisposable
         await BeginSettlingAsync().ConfigureAwait(false);
         try
         {
-            var reply = await _commands.ExecuteAsync(QueueCommand.Transact(operation), cancellationToken).ConfigureAwait(false);
+            var reply = await Binding.Commands.ExecuteAsync(QueueCommand.Transact(operation), cancellationToken).ConfigureAwait(false);
             QueueFailures.ThrowUnlessOk(reply.Status, Queue.Name);
         }
         catch (WetwareException failure) when (failure.Reason is not (FailureReason.OutcomeUnknown or FailureReason.Conflict))

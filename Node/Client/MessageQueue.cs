@@ -5,6 +5,10 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>A replicated queue of messages. Each message is delivered until a consumer acks it. Safe for concurrent use.</summary>
+/// <remarks>
+/// After a restore or a recovery of the cluster, the next call finds the queue again by its name. It fails if there is no such queue, or
+/// if that has other options. Leases, scans and readers from before fail as conflicts.
+/// </remarks>
 public sealed class MessageQueue
 {
     /// <summary>How long to wait for a message at a node before its quorum is checked.</summary>
@@ -16,26 +20,29 @@ public sealed class MessageQueue
     /// <summary>How long to wait after a node has refused to wait.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
     private readonly QueueCommands _commands;
-    private readonly QueueId _id;
+    private volatile QueueBinding _binding;
     private bool _isChecked;
 
-    internal MessageQueue(QueueCommands commands, string name, QueueId id, QueueOptions options)
+    internal MessageQueue(QueueCommands commands, PinnedCommands pinned, string name, QueueId id, QueueOptions options)
     {
-        _commands = commands;
-        (Name, _id, Options) = (name, id, options);
+        (_commands, Name, Options) = (commands, name, options);
+        _binding = new QueueBinding(this, pinned, id);
     }
 
     /// <summary>Its name.</summary>
     public string Name { get; }
 
     /// <summary>Its number in commands.</summary>
-    public QueueId Id => _commands.Moves.Follow(_id);
+    public QueueId Id => _binding.Id;
 
     /// <summary>Its placement group, as far as this client knows. Only a split changes it.</summary>
     public GroupId Group => Id.Group;
 
     /// <summary>The options of the queue.</summary>
     public QueueOptions Options { get; }
+
+    /// <summary>The queue in the incarnation of its last use.</summary>
+    internal QueueBinding Binding => _binding;
 
     /// <summary>Publishes a message. After this method has returned, the message survives the loss of a minority of the nodes.</summary>
     /// <param name="payload">At most 8 MiB. Must not change until this method returns.</param>
@@ -50,20 +57,29 @@ public sealed class MessageQueue
         CancellationToken cancellationToken = default
     )
     {
-        var command = QueueCommand.Transact(QueueFailures.Publish(this, payload, options));
-        var reply = await _commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-        QueueFailures.ThrowUnlessOk(reply.Status, Name, Options);
-        return PublishResult.Of(reply.Outcomes[0]);
+        while (true)
+        {
+            var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
+            var command = QueueCommand.Transact(QueueFailures.Publish(binding, payload, options));
+            try
+            {
+                var reply = await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+                QueueFailures.ThrowUnlessOk(reply.Status, Name, Options);
+                return PublishResult.Of(reply.Outcomes[0]);
+            }
+            catch (IncarnationException)
+            {
+                // The command had no effect.
+            }
+        }
     }
 
     /// <summary>The queue's counts.</summary>
     /// <exception cref="WetwareException">No quorum answered.</exception>
-    public async Task<QueueStats> StatsAsync(CancellationToken cancellationToken = default)
-    {
-        var answer = await _commands.QueryAsync(QueueQuery.Stats(Id), cancellationToken).ConfigureAwait(false);
-        QueueFailures.ThrowUnlessOk(answer.Status, Name);
-        return answer.Stats;
-    }
+    public Task<QueueStats> StatsAsync(CancellationToken cancellationToken = default) =>
+        _commands.RetryAsync(async _ =>
+            await StatsAsync(await BindAsync(cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false)
+        );
 
     /// <summary>
     /// Removes all messages that were published before this call, whatever their state. Consumers lose their leases on them. The keys stay
@@ -76,8 +92,9 @@ public sealed class MessageQueue
     /// <summary>Purges, and tells the number of messages that each command has removed.</summary>
     internal async Task<long> PurgeAsync(Action<long>? progress, CancellationToken cancellationToken)
     {
-        var below = (await StatsAsync(cancellationToken).ConfigureAwait(false)).Accepted;
-        var (status, purged) = await _commands.PurgeAsync(Id, below, progress, cancellationToken).ConfigureAwait(false);
+        var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
+        var below = (await StatsAsync(binding, cancellationToken).ConfigureAwait(false)).Accepted;
+        var (status, purged) = await binding.Commands.PurgeAsync(binding.Id, below, progress, cancellationToken).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(status, Name);
         return purged;
     }
@@ -93,9 +110,10 @@ public sealed class MessageQueue
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
+        var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
         while (true)
         {
-            var answer = await ScanPageAsync(from, deadOnly, cancellationToken).ConfigureAwait(false);
+            var answer = await ScanPageAsync(binding, from, deadOnly, cancellationToken).ConfigureAwait(false);
             foreach (var message in answer.Entries)
             {
                 yield return message;
@@ -116,16 +134,24 @@ public sealed class MessageQueue
     /// </summary>
     /// <param name="start">The first message.</param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="WetwareException">The queue was deleted, or no quorum answered for a minute.</exception>
-    public async IAsyncEnumerable<ScannedMessage> FollowAsync(
-        QueuePosition start = default,
-        [EnumeratorCancellation] CancellationToken cancellationToken = default
+    /// <exception cref="WetwareException">
+    /// The queue was deleted, the cluster was restored (a conflict), or no quorum answered for a minute.
+    /// </exception>
+    public IAsyncEnumerable<ScannedMessage> FollowAsync(QueuePosition start = default, CancellationToken cancellationToken = default) =>
+        FollowInAsync(binding: null, start, cancellationToken);
+
+    /// <summary>Follows the queue in one incarnation; without a binding, in the current one.</summary>
+    internal async IAsyncEnumerable<ScannedMessage> FollowInAsync(
+        QueueBinding? binding,
+        QueuePosition start,
+        [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var from = await OffsetOfAsync(start, cancellationToken).ConfigureAwait(false);
+        binding ??= await BindAsync(cancellationToken).ConfigureAwait(false);
+        var from = await OffsetInAsync(binding, start, cancellationToken).ConfigureAwait(false);
         while (true)
         {
-            var answer = await ScanPageAsync(from, deadOnly: false, cancellationToken).ConfigureAwait(false);
+            var answer = await ScanPageAsync(binding, from, deadOnly: false, cancellationToken).ConfigureAwait(false);
             foreach (var message in answer.Entries)
             {
                 yield return message;
@@ -133,7 +159,7 @@ public sealed class MessageQueue
 
             if (answer.Next == from)
             {
-                await AwaitOffsetAsync(from, cancellationToken).ConfigureAwait(false);
+                await AwaitOffsetAsync(binding, from, cancellationToken).ConfigureAwait(false);
             }
 
             from = answer.Next;
@@ -142,12 +168,16 @@ public sealed class MessageQueue
 
     /// <summary>The offset of a position. The next message is at this offset or after it.</summary>
     /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
-    public async Task<ulong> OffsetOfAsync(QueuePosition start, CancellationToken cancellationToken = default)
+    public async Task<ulong> OffsetOfAsync(QueuePosition start, CancellationToken cancellationToken = default) =>
+        await OffsetInAsync(await BindAsync(cancellationToken).ConfigureAwait(false), start, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>The offset of a position in one incarnation.</summary>
+    internal async Task<ulong> OffsetInAsync(QueueBinding binding, QueuePosition start, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (start.IsEnd)
         {
-            return (await StatsAsync(cancellationToken).ConfigureAwait(false)).Accepted;
+            return (await StatsAsync(binding, cancellationToken).ConfigureAwait(false)).Accepted;
         }
 
         if (start.Time is not { } time)
@@ -156,7 +186,9 @@ public sealed class MessageQueue
         }
 
         var since = (ulong)Math.Max(1, time.ToUnixTimeMilliseconds());
-        var answer = await _commands.QueryAsync(QueueQuery.Scan(Id, 0, 1, since: since), cancellationToken).ConfigureAwait(false);
+        var answer = await binding
+            .Commands.QueryAsync(QueueQuery.Scan(binding.Id, 0, 1, since: since), cancellationToken)
+            .ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(answer.Status, Name);
         return answer.Entries.Count > 0 ? answer.Entries[0].Offset : answer.Next;
     }
@@ -190,7 +222,7 @@ public sealed class MessageQueue
 
                 while (waiting.TryDequeue(out var lease))
                 {
-                    if (!lease.Lost.IsCancellationRequested)
+                    if (!lease.IsLost)
                     {
                         yield return lease;
                     }
@@ -206,21 +238,62 @@ public sealed class MessageQueue
         }
     }
 
-    private async Task<QueueAnswer> ScanPageAsync(ulong from, bool deadOnly, CancellationToken cancellationToken)
+    /// <summary>Returns the queue in the current incarnation of the cluster.</summary>
+    /// <exception cref="WetwareException">It does not exist there, or has other options, or no quorum answered for a minute.</exception>
+    internal ValueTask<QueueBinding> BindAsync(CancellationToken cancellationToken) =>
+        _binding is { Commands.Session.HasEnded: false } binding ? new(binding) : new(RebindAsync(cancellationToken));
+
+    private async Task<QueueBinding> RebindAsync(CancellationToken cancellationToken)
     {
-        var query = QueueQuery.Scan(Id, from, QueueLimits.ScanCountMax, deadOnly: deadOnly);
-        var answer = await _commands.QueryAsync(query, cancellationToken).ConfigureAwait(false);
+        const string Restored = "the cluster was restored or replaced";
+        for (var since = TimeProvider.System.GetTimestamp(); ; )
+        {
+            var commands = _commands.Current;
+            try
+            {
+                var found = await commands.DescribeAsync(Name, cancellationToken).ConfigureAwait(false);
+                return _binding =
+                    found.Options == Options
+                        ? new QueueBinding(this, commands, found.Id)
+                        : throw new WetwareException(FailureReason.Conflict, $"{Restored}, and its queue '{Name}' has other options");
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.NotFound)
+            {
+                throw new WetwareException(FailureReason.NotFound, $"{Restored}, and has no queue '{Name}'", failure);
+            }
+            catch (WetwareException failure)
+                when (failure is IncarnationException or { Reason: FailureReason.Unavailable }
+                    && TimeProvider.System.GetElapsedTime(since) < commands.Session.OutageMax
+                )
+            {
+                // A command waits for a quorum, and so must the lookup before it.
+                await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task<QueueStats> StatsAsync(QueueBinding binding, CancellationToken cancellationToken)
+    {
+        var answer = await binding.Commands.QueryAsync(QueueQuery.Stats(binding.Id), cancellationToken).ConfigureAwait(false);
+        QueueFailures.ThrowUnlessOk(answer.Status, Name);
+        return answer.Stats;
+    }
+
+    private async Task<QueueAnswer> ScanPageAsync(QueueBinding binding, ulong from, bool deadOnly, CancellationToken cancellationToken)
+    {
+        var query = QueueQuery.Scan(binding.Id, from, QueueLimits.ScanCountMax, deadOnly: deadOnly);
+        var answer = await binding.Commands.QueryAsync(query, cancellationToken).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(answer.Status, Name);
         return answer;
     }
 
     /// <summary>Waits until the queue may have a message at an offset.</summary>
-    private async ValueTask AwaitOffsetAsync(ulong offset, CancellationToken cancellationToken)
+    private static async ValueTask AwaitOffsetAsync(QueueBinding binding, ulong offset, CancellationToken cancellationToken)
     {
         try
         {
             // The next scan needs a quorum. So a node without one is noticed after each wait.
-            await _commands.AwaitOffsetAsync(Id, offset, s_wait, cancellationToken).ConfigureAwait(false);
+            await binding.Commands.AwaitOffsetAsync(binding.Id, offset, s_wait, cancellationToken).ConfigureAwait(false);
         }
         catch (WetwareException failure) when (failure.IsTransient)
         {
@@ -229,16 +302,16 @@ public sealed class MessageQueue
         }
     }
 
-    private async ValueTask<bool> AwaitReadyAsync(CancellationToken cancellationToken)
+    private async ValueTask<bool> AwaitReadyAsync(QueueBinding binding, CancellationToken cancellationToken)
     {
         if (Interlocked.Exchange(ref _isChecked, true))
         {
-            return await _commands.AwaitReadyAsync(Id, s_longWait, cancellationToken).ConfigureAwait(false);
+            return await binding.Commands.AwaitReadyAsync(binding.Id, s_longWait, cancellationToken).ConfigureAwait(false);
         }
 
         try
         {
-            return await _commands.AwaitReadyAsync(Id, s_wait, cancellationToken).ConfigureAwait(false);
+            return await binding.Commands.AwaitReadyAsync(binding.Id, s_wait, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -249,16 +322,21 @@ public sealed class MessageQueue
     /// <summary>Waits until the queue may have a message to lease.</summary>
     internal async ValueTask RestAsync(CancellationToken cancellationToken)
     {
+        var binding = _binding;
         try
         {
-            while (!await AwaitReadyAsync(cancellationToken).ConfigureAwait(false))
+            while (!await AwaitReadyAsync(binding, cancellationToken).ConfigureAwait(false))
             {
                 // A node without a quorum receives no messages, so waiting there would have no end.
-                if ((await StatsAsync(cancellationToken).ConfigureAwait(false)).Ready > 0)
+                if ((await StatsAsync(binding, cancellationToken).ConfigureAwait(false)).Ready > 0)
                 {
                     return;
                 }
             }
+        }
+        catch (IncarnationException)
+        {
+            // The next lease finds the queue again.
         }
         catch (WetwareException failure) when (failure is { IsTransient: true, InnerException: not TimeoutException })
         {
@@ -271,13 +349,24 @@ public sealed class MessageQueue
     internal async ValueTask LeaseAsync(Queue<Lease> waiting, ConsumeOptions options, CancellationToken cancellationToken)
     {
         var visibility = QueueFailures.Milliseconds(options.Visibility, "a lease's visibility");
-        var reply = await _commands
-            .ExecuteAsync(QueueCommand.Lease(Id, options.NextCount, visibility), cancellationToken)
-            .ConfigureAwait(false);
+        var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
+        QueueReply reply;
+        try
+        {
+            var command = QueueCommand.Lease(binding.Id, options.NextCount, visibility);
+            reply = await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (IncarnationException.HasCaused(failure))
+        {
+            // Whatever it has leased is void.
+            await LeaseAsync(waiting, options, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
         QueueFailures.ThrowUnlessOk(reply.Status, Name, Options);
         foreach (var message in reply.Messages)
         {
-            waiting.Enqueue(new Lease(_commands, this, message, visibility));
+            waiting.Enqueue(new Lease(binding, _commands.Held, message, visibility));
         }
     }
 }

@@ -85,7 +85,7 @@ public sealed class PartitionedQueue
 
                     while (waiting.TryDequeue(out var lease))
                     {
-                        if (!lease.Lost.IsCancellationRequested)
+                        if (!lease.IsLost)
                         {
                             yield return lease;
                         }

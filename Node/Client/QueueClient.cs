@@ -35,25 +35,7 @@ public sealed class QueueClient
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         QueueFailures.RequireName(name);
-        var (command, placement) = (QueueCommand.CreateQueue(name, options), _placement);
-        // A queue is created beside the one for its dead letters, wherever that is.
-        var reply =
-            placement == default && options.DeadLetters.Length == 0
-                ? await Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)
-                : null;
-
-        // The node knows the other groups, and can make room by removing the outboxes of deleted queues.
-        if (reply is null or { Status: QueueStatus.QueueElsewhere or QueueStatus.QueuesFull or QueueStatus.AccountFull })
-        {
-            reply = await Commands.CreateAsync(command, placement, cancellationToken).ConfigureAwait(false);
-        }
-
-        QueueFailures.ThrowUnlessOk(reply.Status, name);
-        return
-            placement.Group == default
-            || await Commands.Moves.WasInAsync(placement.Group, reply.Queue, cancellationToken).ConfigureAwait(false)
-            ? new MessageQueue(Commands, name, reply.Queue, options)
-            : throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists in group {reply.Queue.Group}");
+        return await Commands.RetryAsync(commands => CreateAsync(commands, name, options, cancellationToken)).ConfigureAwait(false);
     }
 
     /// <summary>Creates a queue of values, or finds an existing one.</summary>
@@ -77,8 +59,15 @@ public sealed class QueueClient
     /// <exception cref="WetwareException">There is no such queue, or no quorum answered.</exception>
     public async Task<MessageQueue> FindAsync(string name, CancellationToken cancellationToken = default)
     {
-        var queue = await DescribeAsync(name, cancellationToken).ConfigureAwait(false);
-        return new MessageQueue(Commands, queue.Name, queue.Id, queue.Options);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        QueueFailures.RequireName(name);
+        return await Commands.RetryAsync(FindInAsync).ConfigureAwait(false);
+
+        async Task<MessageQueue> FindInAsync(PinnedCommands commands)
+        {
+            var queue = await commands.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
+            return new MessageQueue(Commands, commands, queue.Name, queue.Id, queue.Options);
+        }
     }
 
     /// <summary>Creates a queue with partitions, or finds an existing one. Its partitions are queues named like "jobs#1of4".</summary>
@@ -140,33 +129,21 @@ public sealed class QueueClient
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         QueueFailures.RequireName(name);
-        var answer = await Commands.QueryAsync(QueueQuery.Find(name), cancellationToken).ConfigureAwait(false);
-        // A split can move the queue between two questions.
-        var asked = GroupInfo.First;
-        while (
-            answer.Status == QueueStatus.QueueUnknown
-            && (await Commands.LocateAsync(name, cancellationToken).ConfigureAwait(false)).Find(home => home.Name == name)
-                is (not null, { Group: var group })
-            && group != asked
-        )
-        {
-            asked = group;
-            answer = await Commands.QueryAsync(QueueQuery.Find(name).In(group), cancellationToken).ConfigureAwait(false);
-        }
-
-        QueueFailures.ThrowUnlessOk(answer.Status, name);
-        return answer.Queue ?? throw new WetwareException($"the node's answer about queue '{name}' is incomplete");
+        return await Commands.RetryAsync(commands => commands.DescribeAsync(name, cancellationToken)).ConfigureAwait(false);
     }
 
     /// <summary>All queues, by their placement groups, the oldest of each first.</summary>
     /// <exception cref="WetwareException">No quorum answered.</exception>
-    public async Task<IReadOnlyList<QueueInfo>> ListAsync(CancellationToken cancellationToken = default)
+    public Task<IReadOnlyList<QueueInfo>> ListAsync(CancellationToken cancellationToken = default) =>
+        Commands.RetryAsync(commands => ListInAsync(commands, cancellationToken));
+
+    private static async Task<IReadOnlyList<QueueInfo>> ListInAsync(PinnedCommands commands, CancellationToken cancellationToken)
     {
-        var homes = (await Commands.LocateAsync("", cancellationToken).ConfigureAwait(false))
+        var homes = (await commands.LocateAsync("", cancellationToken).ConfigureAwait(false))
             .Select(static home => (home.Name, home.Id.Group))
             .ToHashSet();
         var groups = homes.Select(static home => home.Group).Append(GroupInfo.First).Distinct().Order();
-        var answers = await Task.WhenAll(groups.Select(group => Commands.QueryAsync(QueueQuery.Queues.In(group), cancellationToken)))
+        var answers = await Task.WhenAll(groups.Select(group => commands.QueryAsync(QueueQuery.Queues.In(group), cancellationToken)))
             .ConfigureAwait(false);
         var placed = homes.Select(static home => home.Name).ToHashSet(StringComparer.Ordinal);
         return
@@ -189,11 +166,11 @@ public sealed class QueueClient
     /// <summary>Deletes a queue, and tells the number of messages that each purge has removed.</summary>
     internal async Task DeleteAsync(string name, Action<long>? progress, CancellationToken cancellationToken)
     {
-        var queue = await DescribeAsync(name, cancellationToken).ConfigureAwait(false);
-        QueueFailures.ThrowUnlessOk(await Commands.DeleteAsync(queue.Id, progress, cancellationToken).ConfigureAwait(false), name);
+        var queue = (await FindAsync(name, cancellationToken).ConfigureAwait(false)).Binding;
+        QueueFailures.ThrowUnlessOk(await queue.Commands.DeleteAsync(queue.Id, progress, cancellationToken).ConfigureAwait(false), name);
         try
         {
-            var keys = new KeyClient(Commands).In(Commands.Moves.Follow(queue.Id).Group);
+            var keys = new KeyClient(Commands).In(queue.Id.Group);
             await foreach (var key in keys.ListAsync(ReaderKeys.Prefix(name), cancellationToken).ConfigureAwait(false))
             {
                 if (ReaderKeys.Decode(queue.Id, key.Value.Span) is not null)
@@ -244,14 +221,43 @@ public sealed class QueueClient
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.NotFound)
         {
+            var commands = Commands.Current;
             var left =
-                from queue in await ListAsync(cancellationToken).ConfigureAwait(false)
+                from queue in await ListInAsync(commands, cancellationToken).ConfigureAwait(false)
                 where PartitionNames.QueueOf(queue.Name) == name
-                select new MessageQueue(Commands, queue.Name, queue.Id, queue.Options);
+                select new MessageQueue(Commands, commands, queue.Name, queue.Id, queue.Options);
             return left.Take(PartitionedQueue.PartitionsMax).ToArray() is [_, ..] some
                 ? new(new(Commands), name, some)
                 : throw QueueFailures.Explain(QueueStatus.QueueUnknown, name);
         }
+    }
+
+    private async Task<MessageQueue> CreateAsync(
+        PinnedCommands commands,
+        string name,
+        QueueOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var (command, placement) = (QueueCommand.CreateQueue(name, options), _placement);
+        // A queue is created beside the one for its dead letters, wherever that is.
+        var reply =
+            placement == default && options.DeadLetters.Length == 0
+                ? await commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)
+                : null;
+
+        // The node knows the other groups, and can make room by removing the outboxes of deleted queues.
+        if (reply is null or { Status: QueueStatus.QueueElsewhere or QueueStatus.QueuesFull or QueueStatus.AccountFull })
+        {
+            reply = await commands.CreateAsync(command, placement, cancellationToken).ConfigureAwait(false);
+        }
+
+        QueueFailures.ThrowUnlessOk(reply.Status, name);
+        return
+            placement.Group == default
+            || await commands.Moves.WasInAsync(placement.Group, reply.Queue, cancellationToken).ConfigureAwait(false)
+            ? new MessageQueue(Commands, commands, name, reply.Queue, options)
+            : throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists in group {reply.Queue.Group}");
     }
 
     /// <summary>Finds partitions. For one that does not answer, the directory has the number, and another one the options.</summary>
@@ -265,12 +271,12 @@ public sealed class QueueClient
                 is { } first
         )
         {
-            var options = (await first.ConfigureAwait(false)).Options;
-            foreach (var (partition, id) in await Commands.LocateAsync(name, stop).ConfigureAwait(false))
+            var (options, commands) = ((await first.ConfigureAwait(false)).Options, Commands.Current);
+            foreach (var (partition, id) in await commands.LocateAsync(name, stop).ConfigureAwait(false))
             {
                 if (Array.IndexOf(names, partition) is >= 0 and var i && id.Value > 0 && IsSilent(asked[i]))
                 {
-                    asked[i] = Task.FromResult(new MessageQueue(Commands, partition, id, options));
+                    asked[i] = Task.FromResult(new MessageQueue(Commands, commands, partition, id, options));
                 }
             }
         }
@@ -303,7 +309,9 @@ public sealed class QueueClient
             ? count
             : PartitionNames.Count(
                 name,
-                (await Commands.LocateAsync(name, cancellationToken).ConfigureAwait(false)).Select(static home => home.Name)
+                (await Commands.RetryAsync(commands => commands.LocateAsync(name, cancellationToken)).ConfigureAwait(false)).Select(
+                    static home => home.Name
+                )
             );
     }
 }

@@ -16,8 +16,9 @@ internal static class QueueFailures
 
     /// <summary>Checks a message and creates its operation.</summary>
     /// <exception cref="WetwareException">A part exceeds a limit, or the queue requires a key and the message has none.</exception>
-    public static QueueOperation Publish(MessageQueue queue, ReadOnlyMemory<byte> payload, in PublishOptions options)
+    public static QueueOperation Publish(QueueBinding binding, ReadOnlyMemory<byte> payload, in PublishOptions options)
     {
+        var queue = binding.Queue;
         PeerText.Require("a message's payload", payload.Length, ExceededLimit.Of(QueueLimits.PayloadBytesMax));
         PeerText.Require("a message's priority", options.Priority, ExceededLimit.Of(QueueLimits.PriorityMax));
         ArgumentOutOfRangeException.ThrowIfNegative(options.Priority, nameof(options));
@@ -42,8 +43,8 @@ internal static class QueueFailures
 
         PeerText.Require("a message's key", options.Key?.Length ?? 0, ExceededLimit.Of(QueueLimits.KeyBytesMax));
         var operation = options.Key is { } key
-            ? QueueOperation.Enqueue(queue.Id, key, payload, delay)
-            : QueueOperation.Enqueue(queue.Id, payload, delay);
+            ? QueueOperation.Enqueue(binding.Id, key, payload, delay)
+            : QueueOperation.Enqueue(binding.Id, payload, delay);
         return operation with
         {
             Headers = headers,

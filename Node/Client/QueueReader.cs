@@ -7,16 +7,18 @@ namespace Wetware.Client;
 /// Reads a queue for a group of readers, which is any name without a slash. The cluster remembers the position of each group. One reader
 /// of a group can be active: when another one opens, the next commit of the first one fails. Not safe for concurrent use.
 /// </summary>
+/// <remarks>After a restore of the cluster, it fails as a conflict. Open it again to continue at the restored position.</remarks>
 public sealed class QueueReader
 {
     private readonly QueueCommands _commands;
+    private readonly QueueBinding _binding;
     private readonly string _key;
     private ulong _revision;
 
-    private QueueReader(QueueCommands commands, MessageQueue queue, string key) => (_commands, Queue, _key) = (commands, queue, key);
+    private QueueReader(QueueCommands commands, QueueBinding binding, string key) => (_commands, _binding, _key) = (commands, binding, key);
 
     /// <summary>The queue.</summary>
-    public MessageQueue Queue { get; }
+    public MessageQueue Queue => _binding.Queue;
 
     /// <summary>The offset of the first message that the group has not committed.</summary>
     public ulong Position { get; private set; }
@@ -24,7 +26,7 @@ public sealed class QueueReader
     /// <summary>Reads messages from the position on, and waits for new ones, until the token is cancelled.</summary>
     /// <inheritdoc cref="MessageQueue.FollowAsync"/>
     public IAsyncEnumerable<ScannedMessage> ReadAsync(CancellationToken cancellationToken = default) =>
-        Queue.FollowAsync(QueuePosition.At(Position), cancellationToken);
+        Queue.FollowInAsync(_binding, QueuePosition.At(Position), cancellationToken);
 
     /// <summary>Remembers that the group has processed all messages up to one.</summary>
     /// <param name="offset">The offset of this message.</param>
@@ -37,7 +39,7 @@ public sealed class QueueReader
     {
         ArgumentOutOfRangeException.ThrowIfEqual(offset, ulong.MaxValue);
         transaction ??= new QueueTransaction(_commands, Queue.Group);
-        transaction.KeysBeside(Queue.Id).Expect(_key, _revision).Put(_key, ReaderKeys.Encode(Queue.Id, offset + 1));
+        transaction.KeysBeside(_binding).Expect(_key, _revision).Put(_key, ReaderKeys.Encode(_binding.Id, offset + 1));
         _revision = await transaction.CommitKeyAsync(cancellationToken).ConfigureAwait(false);
         Position = offset + 1;
     }
@@ -50,23 +52,24 @@ public sealed class QueueReader
         CancellationToken cancellationToken
     )
     {
-        var reader = new QueueReader(commands, queue, ReaderKeys.Prefix(queue.Name) + group);
         while (true)
         {
-            var entry = await new KeyClient(commands, queue.Group).GetAsync(reader._key, cancellationToken).ConfigureAwait(false);
+            var binding = await queue.BindAsync(cancellationToken).ConfigureAwait(false);
+            var reader = new QueueReader(commands, binding, ReaderKeys.Prefix(queue.Name) + group);
+            var entry = await new KeyClient(commands, binding.Id.Group).GetAsync(reader._key, cancellationToken).ConfigureAwait(false);
             reader._revision = entry?.Revision ?? 0;
-            reader.Position = ReaderKeys.Decode(queue.Id, entry is null ? [] : entry.Value.Span)
-                ?? await queue.OffsetOfAsync(start, cancellationToken).ConfigureAwait(false);
+            reader.Position = ReaderKeys.Decode(binding.Id, entry is null ? [] : entry.Value.Span)
+                ?? await queue.OffsetInAsync(binding, start, cancellationToken).ConfigureAwait(false);
             try
             {
                 // This changes the revision, so that the last reader cannot commit any more.
-                var take = new QueueTransaction(commands, queue.Group).KeysBeside(queue.Id).Expect(reader._key, reader._revision);
-                reader._revision = await take.Put(reader._key, ReaderKeys.Encode(queue.Id, reader.Position))
+                var take = new QueueTransaction(commands, binding.Id.Group).KeysBeside(binding).Expect(reader._key, reader._revision);
+                reader._revision = await take.Put(reader._key, ReaderKeys.Encode(binding.Id, reader.Position))
                     .CommitKeyAsync(cancellationToken)
                     .ConfigureAwait(false);
                 return reader;
             }
-            catch (WetwareException changed) when (changed.Reason == FailureReason.Conflict)
+            catch (WetwareException changed) when (changed is { Reason: FailureReason.Conflict } and not IncarnationException)
             {
                 // Another reader was opened or has committed in the meantime.
             }

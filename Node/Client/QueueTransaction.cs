@@ -16,9 +16,10 @@ public sealed class QueueTransaction
 {
     private readonly QueueCommands _commands;
     private readonly List<QueueOperation> _operations = [];
-    private readonly List<MessageQueue?> _queues = [];
+    private readonly List<QueueBinding?> _queues = [];
     private readonly List<Lease> _leases = [];
     private QueueId _keys;
+    private QueueBinding? _keysQueue;
     private bool _isCommitted;
 
     internal QueueTransaction(QueueCommands commands, GroupId keys) => (_commands, _keys) = (commands, new() { Group = keys });
@@ -28,7 +29,8 @@ public sealed class QueueTransaction
     public QueueTransaction Publish(MessageQueue queue, ReadOnlyMemory<byte> payload, PublishOptions options = default)
     {
         ArgumentNullException.ThrowIfNull(queue);
-        return Add(QueueFailures.Publish(queue, payload, options), queue);
+        var binding = queue.Binding;
+        return Add(QueueFailures.Publish(binding, payload, options), binding);
     }
 
     /// <summary>Publishes a value.</summary>
@@ -43,7 +45,7 @@ public sealed class QueueTransaction
     public QueueTransaction Ack(Lease lease)
     {
         Take(lease);
-        return Add(lease.Ack(), lease.Queue);
+        return Add(lease.Ack(), lease.Binding);
     }
 
     /// <inheritdoc cref="Ack(Lease)"/>
@@ -57,7 +59,7 @@ public sealed class QueueTransaction
     public QueueTransaction Nack(Lease lease, TimeSpan delay = default)
     {
         Take(lease);
-        return Add(lease.Nack(delay), lease.Queue);
+        return Add(lease.Nack(delay), lease.Binding);
     }
 
     /// <summary>Removes a dead message, which has used all its attempts.</summary>
@@ -66,7 +68,8 @@ public sealed class QueueTransaction
     public QueueTransaction Drop(MessageQueue queue, ulong offset)
     {
         ArgumentNullException.ThrowIfNull(queue);
-        return Add(QueueOperation.Drop(queue.Id, offset), queue);
+        var binding = queue.Binding;
+        return Add(QueueOperation.Drop(binding.Id, offset), binding);
     }
 
     /// <summary>Makes a dead message ready again and resets its attempts.</summary>
@@ -74,7 +77,8 @@ public sealed class QueueTransaction
     public QueueTransaction Revive(MessageQueue queue, ulong offset)
     {
         ArgumentNullException.ThrowIfNull(queue);
-        return Add(QueueOperation.Revive(queue.Id, offset), queue);
+        var binding = queue.Binding;
+        return Add(QueueOperation.Revive(binding.Id, offset), binding);
     }
 
     /// <summary>Sets the value of a key.</summary>
@@ -129,9 +133,9 @@ public sealed class QueueTransaction
         (await CommitAllAsync(cancellationToken).ConfigureAwait(false)).Outcomes[^1].Offset;
 
     /// <summary>Lets the keys of further operations follow a queue to its group.</summary>
-    internal QueueTransaction KeysBeside(QueueId queue)
+    internal QueueTransaction KeysBeside(QueueBinding queue)
     {
-        _keys = queue;
+        (_keys, _keysQueue) = (queue.Id, queue);
         return this;
     }
 
@@ -174,7 +178,7 @@ public sealed class QueueTransaction
             throw ExplainFull(status);
         }
 
-        if (_queues[failed] is { } queue)
+        if (_queues[failed]?.Queue is { } queue)
         {
             QueueFailures.ThrowUnlessOk(status, queue.Name, queue.Options);
         }
@@ -194,8 +198,8 @@ public sealed class QueueTransaction
     /// <summary>Names the queues that the transaction can have filled, with their limits.</summary>
     private WetwareException ExplainFull(QueueStatus status)
     {
-        var home = _commands.Moves.Follow(QueueCommand.Transact(_operations)).Group;
-        var targets = _queues.Where((_, i) => _operations[i].Kind == OperationKind.Enqueue).OfType<MessageQueue>();
+        var home = _commands.Current.Moves.Follow(QueueCommand.Transact(_operations)).Group;
+        var targets = _queues.Where((_, i) => _operations[i].Kind == OperationKind.Enqueue).Select(static one => one!.Queue);
         var causes = targets.DistinctBy(static queue => queue.Id).Where(CanFill).Select(Explain).ToArray();
         return causes switch
         {
@@ -220,14 +224,40 @@ public sealed class QueueTransaction
 
     private async ValueTask<QueueReply> ExecuteAsync(CancellationToken cancellationToken)
     {
-        try
+        while (true)
         {
-            return await _commands.ExecuteAsync(QueueCommand.Transact(_operations), cancellationToken).ConfigureAwait(false);
+            var commands = _commands.Current;
+            try
+            {
+                await BindAsync(commands.Session, cancellationToken).ConfigureAwait(false);
+                return await commands.ExecuteAsync(QueueCommand.Transact(_operations), cancellationToken).ConfigureAwait(false);
+            }
+            catch (IncarnationException) when (commands.Session.HasEnded)
+            {
+                // It had no effect, and may be valid in the next incarnation.
+            }
+            catch (WetwareException failure) when (failure.Reason is not FailureReason.OutcomeUnknown)
+            {
+                _leases.ForEach(static lease => lease.UndoSettling());
+                throw;
+            }
         }
-        catch (WetwareException failure) when (failure.Reason is not FailureReason.OutcomeUnknown)
+    }
+
+    /// <summary>Directs the messages to the queues of an incarnation. Operations with leases or offsets must be from there.</summary>
+    /// <exception cref="WetwareException">One is not, or a queue is missing.</exception>
+    private async ValueTask BindAsync(PinnedSession session, CancellationToken cancellationToken)
+    {
+        _keysQueue?.Commands.Session.RequireValidIn(session);
+        for (var i = 0; i < _queues.Count; i++)
         {
-            _leases.ForEach(static lease => lease.UndoSettling());
-            throw;
+            if (_queues[i] is { Commands.Session.HasEnded: true } former && _operations[i].Kind == OperationKind.Enqueue)
+            {
+                var binding = await former.Queue.BindAsync(cancellationToken).ConfigureAwait(false);
+                (_queues[i], _operations[i]) = (binding, _operations[i].Beside(binding.Id));
+            }
+
+            _queues[i]?.Commands.Session.RequireValidIn(session);
         }
     }
 
@@ -243,7 +273,7 @@ public sealed class QueueTransaction
         _leases.Add(lease);
     }
 
-    private QueueTransaction Add(in QueueOperation operation, MessageQueue? queue)
+    private QueueTransaction Add(in QueueOperation operation, QueueBinding? queue)
     {
         if (_operations.Count >= QueueLimits.OperationsMax)
         {

@@ -37,6 +37,13 @@ public sealed class WetwareClient : IAsyncDisposable
     /// </summary>
     public bool IsPinned => !_link.Remote.Address.Peer.IsNone;
 
+    /// <summary>
+    /// The id of the cluster's incarnation; zero until the first node has joined a cluster. It changes when the client reaches a cluster
+    /// that was restored, recovered or founded anew. Queues are then found again by their names, and watches reset. Leases, readers and
+    /// crawls from before fail as conflicts. Offsets that the program has stored can stand for other messages.
+    /// </summary>
+    public ulong Incarnation => _link.Current.Incarnation.Id;
+
     /// <summary>Completes when the connection to the current node has ended. The client then looks for another node.</summary>
     public Task Closed => _link.Remote.Closed;
 

@@ -114,6 +114,11 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         {
             return (await _session.ExecuteAsync(_extend, limit.Token).ConfigureAwait(false)).Status;
         }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Conflict)
+        {
+            // The lease is from another incarnation of the cluster.
+            return QueueStatus.LeaseLost;
+        }
         catch (Exception failure) when (failure is WetwareException or ObjectDisposedException)
         {
             // A lease can outlive its client.

@@ -59,8 +59,20 @@ public sealed class FolderSinkTests : IDisposable
         Assert.Throws<CommandException>(() => Open("one"));
     }
 
-    private FolderSink Open(string source) =>
-        new(Path.Combine(_folder.FullPath, "crawl"), ResultFormat.Warc, source, 80, _ => "head\n"u8.ToArray());
+    [Fact]
+    public void An_export_does_not_continue_in_another_incarnation()
+    {
+        foreach (var incarnation in (ulong[])[0, 7, 7])
+        {
+            using var sink = Open("one", incarnation);
+            sink.Finish();
+        }
+
+        Assert.Contains("was restored", Assert.Throws<CommandException>(() => Open("one", 8)).Message, StringComparison.Ordinal);
+    }
+
+    private FolderSink Open(string source, ulong incarnation = 0) =>
+        new(Path.Combine(_folder.FullPath, "crawl"), ResultFormat.Warc, source, 80, _ => "head\n"u8.ToArray(), incarnation);
 
     private string[] Files(string pattern) => [.. Directory.GetFiles(_folder.FullPath, pattern).Order(StringComparer.Ordinal)];
 }

@@ -1,0 +1,18 @@
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>A request was not sent, because it belongs to another <see cref="Incarnation"/> than that of the client's node.</summary>
+/// <param name="own">The incarnation of the request.</param>
+/// <param name="current">The incarnation of the node.</param>
+/// <param name="consequence">What that means for the caller.</param>
+internal sealed class IncarnationException(ulong own, ulong current, string consequence)
+    : WetwareException(
+        FailureReason.Conflict,
+        $"the cluster was restored or replaced (incarnation {Lineage.Text(current)} instead of {Lineage.Text(own)}); {consequence}"
+    )
+{
+    /// <summary>Whether the end of an incarnation has caused a failure. The request may have taken effect before.</summary>
+    public static bool HasCaused(Exception? failure) =>
+        failure is not null && (failure is IncarnationException || HasCaused(failure.InnerException));
+}

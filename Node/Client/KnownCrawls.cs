@@ -1,0 +1,69 @@
+using System.Collections.Concurrent;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Remembers in which incarnation a client has learned the number of a crawl, and offsets of its results. Safe for concurrent use.
+/// </summary>
+internal sealed class KnownCrawls
+{
+    /// <summary>Entries that are kept. Beyond that, all are forgotten, and count as new at their next use.</summary>
+    private const int EntriesMax = 1 << 16;
+
+    private readonly ConcurrentDictionary<(ulong Crawl, Part Part), Incarnation> _known = new();
+
+    private enum Part
+    {
+        Number,
+        Results,
+        Archive,
+    }
+
+    /// <summary>Records that a node has named a crawl.</summary>
+    public void Learn(ulong crawl, Incarnation incarnation) => Set((crawl, Part.Number), incarnation);
+
+    /// <exception cref="IncarnationException">The client knows the number from another incarnation.</exception>
+    public void Require(ulong crawl, Incarnation incarnation)
+    {
+        if (FindOther((crawl, Part.Number), incarnation) is { } other)
+        {
+            throw new IncarnationException(other.Id, incarnation.Id, $"list the crawls to see whether crawl {crawl} is still there");
+        }
+    }
+
+    /// <exception cref="IncarnationException">The client knows the number or the offset from another incarnation.</exception>
+    public void RequireOffset(ulong crawl, bool isArchive, ulong from, Incarnation incarnation)
+    {
+        Require(crawl, incarnation);
+        var key = (crawl, isArchive ? Part.Archive : Part.Results);
+        if (from == 0)
+        {
+            Set(key, incarnation);
+        }
+        else if (FindOther(key, incarnation) is { } other)
+        {
+            throw new IncarnationException(other.Id, incarnation.Id, $"read the results of crawl {crawl} again from offset 0");
+        }
+    }
+
+    private Incarnation? FindOther((ulong, Part) key, Incarnation incarnation)
+    {
+        if (_known.TryGetValue(key, out var known))
+        {
+            return known == incarnation ? null : known;
+        }
+
+        Set(key, incarnation);
+        return null;
+    }
+
+    private void Set((ulong, Part) key, Incarnation incarnation)
+    {
+        if (_known.TryAdd(key, incarnation) && _known.Count > EntriesMax)
+        {
+            _known.Clear();
+        }
+
+        _known[key] = incarnation;
+    }
+}
