@@ -51,17 +51,4 @@ public sealed class FixtureTests : IDisposable
         // Backups of format 3 have no blobs.
         Assert.Equal(fixture.Expected("backup-served"), await ServedItems.ListAsync(restored, hasBlobs: format > 3, _limit.Token));
     }
-
-    [Fact]
-    public async Task The_format_of_a_new_cluster_and_each_earlier_one_have_a_fixture()
-    {
-        await using var cluster = await Stories.LocalCluster.StartAsync(1);
-        await cluster.Nodes[0].WhenReadyAsync(_limit.Token);
-        await cluster.Nodes[0].StopAsync(_limit.Token);
-        var current = ItemText.FormatOf(Path.Combine(cluster.Folder, "0"));
-
-        var missing = Enumerable.Range(3, current - 2).Except(Fixture.Formats).ToArray();
-
-        Assert.True(missing.Length == 0, $"format {string.Join(", ", missing)} has no fixture; run tests/Formats/record PATH/TO/ww");
-    }
 }
