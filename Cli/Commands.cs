@@ -146,6 +146,7 @@ internal static class Commands
             new("health", HealthCommand.Create),
             new("member", MemberCommand.Create),
             new("group", GroupCommand.Create),
+            new("upgrade", UpgradeCommand.Create),
             new("auth", AuthCommand.Create),
             new("policy", PolicyCommand.Create),
             new("whoami", WhoAmICommand.Create),

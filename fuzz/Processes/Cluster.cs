@@ -33,6 +33,9 @@ internal sealed class Cluster : IDisposable
     /// <summary>Null if machines cannot be disconnected here.</summary>
     public Lan? Network { get; }
 
+    /// <summary>The build that new machines run.</summary>
+    public string[] Program { get; init; } = WwCommand.Program;
+
     /// <summary>The current machines, in the order in which they were added.</summary>
     public List<Machine> Machines { get; } = [];
 
@@ -56,7 +59,11 @@ internal sealed class Cluster : IDisposable
     /// <summary>Adds a machine whose node does not run, and which is not expected to be a member.</summary>
     public Machine AddSpare(int descriptorsMax = 0)
     {
-        var machine = new Machine(_all.Count, _folder, Network, _options, _hasSmallDisks) { DescriptorsMax = descriptorsMax };
+        var machine = new Machine(_all.Count, _folder, Network, _options, _hasSmallDisks)
+        {
+            DescriptorsMax = descriptorsMax,
+            Program = Program,
+        };
         _all.Add(machine);
         return machine;
     }

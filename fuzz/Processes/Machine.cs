@@ -49,6 +49,9 @@ internal sealed class Machine : IDisposable
     /// <summary>The number of file descriptors that its node can have; 0 for the limit of this process.</summary>
     public int DescriptorsMax { get; init; }
 
+    /// <summary>The build that its next start runs.</summary>
+    public string[] Program { get; set; } = WwCommand.Program;
+
     public string Address { get; }
 
     public bool IsUp => _process is not null;
@@ -87,7 +90,7 @@ internal sealed class Machine : IDisposable
         string[] command =
         [
             .. _launcher,
-            .. WwCommand.Program,
+            .. Program,
             "start",
             "--open",
             "--listen",
@@ -132,6 +135,26 @@ internal sealed class Machine : IDisposable
     {
         RequireAlive();
         End();
+    }
+
+    /// <summary>SIGTERM: the node stops in order.</summary>
+    public async Task TerminateAsync(CancellationToken cancellationToken)
+    {
+        Signal("TERM");
+        if (!await EndsAsync(TimeSpan.FromSeconds(30), cancellationToken))
+        {
+            throw new ProcessFailure($"node {Number} does not end after SIGTERM");
+        }
+    }
+
+    /// <summary>Waits for its node to end by itself, after which it can be started again.</summary>
+    public async Task<bool> EndsAsync(TimeSpan within, CancellationToken cancellationToken)
+    {
+        await Task.WhenAny(_process!.WaitForExitAsync(cancellationToken), Task.Delay(within, cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
+        var hasEnded = HasEnded;
+        End();
+        return hasEnded;
     }
 
     /// <summary>SIGSTOP: connections stay open, but nothing moves.</summary>

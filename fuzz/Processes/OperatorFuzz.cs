@@ -23,6 +23,7 @@ internal static class OperatorFuzz
             groups,
             damage,
             CrawlChaos.Command(ReportAsync),
+            RollingUpgrade.Command(ReportAsync),
             Story(
                 "growth",
                 7,
