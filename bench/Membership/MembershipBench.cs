@@ -36,6 +36,7 @@ internal static class MembershipBench
             quiet,
             seed,
             Part("table", "The routing table alone, one thread.", Table),
+            Part("gossip", "Failure detection and traffic of simulated clusters, in virtual time.", Gossip),
             Part("view", "Queries of a million records in another process, over TCP and TLS.", View),
             ViewOfProcess(),
             Node(),
@@ -70,9 +71,11 @@ internal static class MembershipBench
     }
 
     private static int All(bool isSmoke) =>
-        Table(isSmoke) | View(isSmoke) | (isSmoke ? Real(NodesMin, s_waveNodes, TimeSpan.FromSeconds(2), 1) : 0);
+        Table(isSmoke) | Gossip(isSmoke) | View(isSmoke) | (isSmoke ? Real(NodesMin, s_waveNodes, TimeSpan.FromSeconds(2), 1) : 0);
 
     private static int Table(bool isSmoke) => RoutingBench.Run(isSmoke);
+
+    private static int Gossip(bool isSmoke) => ClusterBench.Run(isSmoke) ? 0 : 1;
 
     private static int View(bool isSmoke) => ViewBench.RunAsync(isSmoke).GetAwaiter().GetResult();
 

@@ -41,7 +41,7 @@ internal static class RoutingBench
         Expire(records);
         AfterSnapshot(records);
         First(many);
-        return ClusterBench.Run(isSmoke) && !s_failed ? 0 : 1;
+        return s_failed ? 1 : 0;
     }
 
     private static void Renew(PeerRecord[] records)
