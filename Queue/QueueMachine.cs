@@ -89,6 +89,9 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The number of keys with values. Any thread can read it.</summary>
     public int KeyCount => _state.Keys.Count;
 
+    /// <summary>The highest number that a queue has had. Later queues get higher ones.</summary>
+    public QueueId LastQueue => new((uint)_state.Queues.LastNumber);
+
     /// <summary>The revision of the last change of a key.</summary>
     public ulong Revision => _state.Keys.Revision;
 
@@ -222,6 +225,16 @@ public sealed class QueueMachine : IDisposable
         replay();
         Salvage.DropKeys(_state, lostKeys);
         return Salvage.End(_state, _sessions);
+    }
+
+    /// <summary>
+    /// Lets later changes of keys have higher revisions than this one, and resets watchers from before. Only for the first replica of a new
+    /// cluster, because the state then differs from others.
+    /// </summary>
+    public void SkipRevisions(ulong revision)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(revision, Revision);
+        _state.Keys.RestoreRevision(revision);
     }
 
     /// <summary>Writes the replicated state as a snapshot.</summary>

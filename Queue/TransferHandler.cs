@@ -88,6 +88,13 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
             case TransferStep.Release:
                 return Delete(queue, QueuePhase.Leaving, QueueLimits.PurgeCountMax);
             case TransferStep.Discard:
+                if (state.Level > Protocol.ClusterLevel.First && wire.From > state.Keys.Revision)
+                {
+                    Require(wire.From < long.MaxValue);
+                    state.Keys.EndChange();
+                    state.Keys.RestoreRevision(wire.From);
+                }
+
                 // A late step must not create it.
                 state.Queues.RestoreLastNumber(Math.Max(state.Queues.LastNumber, (int)wire.Queue));
                 return Delete(queue, QueuePhase.Arriving, QueueLimits.PurgeCountMax);

@@ -30,7 +30,10 @@ internal enum TransferStep : byte
     /// <summary>Deletes a closed queue in the source, or some of its messages.</summary>
     Release,
 
-    /// <summary>Deletes a copy that was not opened, or some of its messages.</summary>
+    /// <summary>
+    /// Deletes a copy that was not opened, or some of its messages. Later queues get higher numbers. From level 2 on, later changes of keys
+    /// get higher revisions than the step's start.
+    /// </summary>
     Discard,
 
     /// <summary>Opens all closed queues again, and deletes all copies that were not opened. Only for a cluster that does not run.</summary>
