@@ -3,7 +3,7 @@ namespace Wetware.Raft.Log;
 /// <summary>
 /// Whether the log's disk has failed. The first failure is final: afterwards, the state of all data that had not been synced is unknown.
 /// </summary>
-internal sealed class DiskHealth(string folder)
+internal sealed class DiskHealth(IFileSystem files)
 {
     private Exception? _failure;
 
@@ -27,5 +27,20 @@ internal sealed class DiskHealth(string folder)
         }
     }
 
-    private LogFailedException Stopped() => new($"the log in {folder} has stopped because the disk failed ({_failure!.Message})", _failure);
+    /// <summary>Fails the log if a name no longer leads to its file.</summary>
+    /// <exception cref="LogFailedException">It does not.</exception>
+    public void RequireLinked(string name, IFile? file)
+    {
+        if (!files.IsLinked(name, file))
+        {
+            throw Fail(new LogRemovedException($"its file {name} was deleted, moved or replaced"));
+        }
+    }
+
+    private LogFailedException Stopped() =>
+        new(
+            $"the log in {files.Name} has stopped because "
+                + (_failure is LogRemovedException ? _failure.Message : $"the disk failed ({_failure!.Message})"),
+            _failure
+        );
 }

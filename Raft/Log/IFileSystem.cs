@@ -21,6 +21,11 @@ public interface IFileSystem
     /// <summary>Reads a range of a file if that needs no disk. Returns whether it has filled the destination.</summary>
     bool TryReadCached(string name, long position, Span<byte> destination) => false;
 
+    /// <summary>Whether a name still leads to a file. Called after each batch, so it must be cheap.</summary>
+    /// <param name="name">The name.</param>
+    /// <param name="file">The file, which was opened here; null for any file.</param>
+    bool IsLinked(string name, IFile? file) => true;
+
     /// <summary>Creates an empty file and reserves <paramref name="bytes"/> bytes. Replaces an existing file of that name.</summary>
     IFile Create(string name, long bytes);
 

@@ -134,6 +134,12 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         {
             throw health.Fail(failure);
         }
+
+        // A write to a deleted file succeeds. The check follows the write, so that no deletion before its end is missed.
+        foreach (ref readonly var batch in _flushing.Batches)
+        {
+            health.RequireLinked(batch.Segment.Name, batch.Segment.File);
+        }
     }
 
     /// <summary>Marks the closed batch as durable.</summary>

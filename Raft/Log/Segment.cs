@@ -8,6 +8,8 @@ internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDi
 {
     public ulong Number { get; } = number;
 
+    public string Name { get; } = FileNames.Segment(number);
+
     public IFile File { get; } = file;
 
     public uint Salt { get; } = SegmentHeader.Salt(number, incarnation);

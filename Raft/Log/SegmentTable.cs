@@ -49,6 +49,15 @@ internal sealed class SegmentTable
         return oldest;
     }
 
+    /// <exception cref="LogFailedException">The file of a segment is gone.</exception>
+    public void RequireLinked(DiskHealth health)
+    {
+        foreach (var segment in _inOrder)
+        {
+            health.RequireLinked(segment.Name, segment.File);
+        }
+    }
+
     /// <summary>Closes all files.</summary>
     public void Close()
     {

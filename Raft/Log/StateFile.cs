@@ -21,6 +21,8 @@ internal sealed class StateFile : IDisposable
         _pairs = pairs;
     }
 
+    public IFile File => _file;
+
     /// <summary>Creates an empty state file. The caller must sync the folder.</summary>
     public static StateFile Create(IFileSystem files, int sectorBytes, ulong incarnation) =>
         new(files.Create(FileNames.State, 0), sectorBytes, incarnation, 0);

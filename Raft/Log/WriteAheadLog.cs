@@ -34,7 +34,7 @@ public sealed class WriteAheadLog : IDisposable
         _segments = segments;
         _state = state;
         _maker = new(files, options.Identity, options.SegmentBytes, options.SectorBytes);
-        _health = new(files.Name);
+        _health = new(files);
         _tail = new(options, segments, _maker, _health);
         Room = new(files, segments, _tail, _health, new(state), _groups.Values, options.SegmentBytes);
         Snapshots = new(files);
@@ -193,6 +193,18 @@ public sealed class WriteAheadLog : IDisposable
         }
 
         _touchedFlushing.Clear();
+    }
+
+    /// <summary>
+    /// Checks that the folder still has the files that opening the log needs. Each flush checks only the segments that it writes. Must not
+    /// be called during a flush or a reclaim.
+    /// </summary>
+    /// <exception cref="LogFailedException">One is gone, and the log has stopped.</exception>
+    public void RequireFiles()
+    {
+        _health.RequireLinked(FileNames.Identity, file: null);
+        _health.RequireLinked(FileNames.State, _state.File);
+        _segments.RequireLinked(_health);
     }
 
     /// <summary>Stops background work, and closes all files and the lock. Data that was not flushed is lost.</summary>

@@ -16,7 +16,7 @@ internal sealed class LogWriter : ILogWriter
     /// <summary>The number of ticks before the log tries again to remove data, after there was no disk space.</summary>
     private const int PauseTicks = 200;
 
-    /// <summary>The interval at which the disk space is checked, in ticks.</summary>
+    /// <summary>The interval at which the disk space and the presence of the files are checked, in ticks.</summary>
     private const int LookTicks = 20;
 
     private readonly WriteAheadLog _log;
@@ -35,6 +35,7 @@ internal sealed class LogWriter : ILogWriter
     private bool _isBusy;
     private bool _isReclaiming;
     private bool _isReclaimed;
+    private bool _isFileCheckDue;
     private int _reclaimPause;
     private uint _ticks;
     private uint? _toldAt;
@@ -183,6 +184,7 @@ internal sealed class LogWriter : ILogWriter
         }
 
         Look();
+        _isFileCheckDue = true;
         // After a crash, the commit index decides which voters this member knows, and which entries it defends.
         _isFlushDue |= Space == LogSpace.Enough && _log.PendingBytes > 0;
     }
@@ -200,6 +202,12 @@ internal sealed class LogWriter : ILogWriter
         if (_isBusy)
         {
             return false;
+        }
+
+        if (_isFileCheckDue)
+        {
+            _isFileCheckDue = false;
+            _log.RequireFiles();
         }
 
         if (_log.Room.IsLookDue)

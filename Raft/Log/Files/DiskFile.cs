@@ -9,6 +9,7 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
     // A second handle that bypasses the kernel's cache. Its writes are on disk when they return. Null if the system does not support it.
     private SafeFileHandle? _direct;
     private bool _isDirectTried;
+    private FileLink? _link;
 
     public long Length => RandomAccess.GetLength(handle);
 
@@ -49,6 +50,9 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
             }
         }
     }
+
+    /// <summary>Whether a name leads to this file. It may have had another one when it was opened.</summary>
+    public bool IsLinked(string folder, string name) => (_link?.Name == name ? _link : _link = new FileLink(handle, folder, name)).IsIntact;
 
     public void Dispose()
     {

@@ -55,6 +55,9 @@ public sealed class DiskFileSystem : IFileSystem
         CachedReads.TryRead(PathOf(name), position, destination);
 
     /// <inheritdoc/>
+    public bool IsLinked(string name, IFile? file) => file is DiskFile own ? own.IsLinked(_folder, name) : File.Exists(PathOf(name));
+
+    /// <inheritdoc/>
     public IFile Create(string name, long bytes)
     {
         try

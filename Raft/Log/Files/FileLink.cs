@@ -1,0 +1,59 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+
+namespace Wetware.Raft.Log.Files;
+
+/// <summary>
+/// The link from a path to an open file. On Linux, a check compares inode numbers with one system call, and allocates nothing. Elsewhere,
+/// it only finds out whether the path exists.
+/// </summary>
+internal sealed unsafe partial class FileLink
+{
+    // AT_FDCWD, AT_EMPTY_PATH, STATX_INO, the size of struct statx and the offset of stx_ino, and EACCES.
+    private const int CurrentFolder = -100;
+    private const int EmptyPath = 0x1000;
+    private const uint InodeField = 0x100;
+    private const int StatusBytes = 256;
+    private const int InodeOffset = 32;
+    private const int AccessDenied = 13;
+
+    private readonly string _path;
+    private readonly byte[] _nativePath;
+
+    /// <summary>Zero if the system does not tell.</summary>
+    private readonly ulong _inode;
+
+    public FileLink(SafeFileHandle file, string folder, string name)
+    {
+        (Name, _path) = (name, Path.Combine(folder, name));
+        _nativePath = Encoding.UTF8.GetBytes(_path + '\0');
+        try
+        {
+            _inode = OperatingSystem.IsLinux() ? InodeOf((int)file.DangerousGetHandle(), [0], EmptyPath) : 0;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            // The C library is older than statx.
+            _inode = 0;
+        }
+    }
+
+    public string Name { get; }
+
+    /// <summary>Whether the path still leads to the file.</summary>
+    public bool IsIntact =>
+        _inode == 0 ? File.Exists(_path)
+        : InodeOf(CurrentFolder, _nativePath, 0) is var found and not 0 ? found == _inode
+        : Marshal.GetLastPInvokeError() == AccessDenied || File.Exists(_path);
+
+    /// <summary>Asks for no times: after such a query, Linux would update the inode at the next write. Returns zero on failure.</summary>
+    private static ulong InodeOf(int descriptor, ReadOnlySpan<byte> path, int flags)
+    {
+        var status = stackalloc ulong[StatusBytes / sizeof(ulong)];
+        return StatX(descriptor, path, flags, InodeField, status) == 0 ? status[InodeOffset / sizeof(ulong)] : 0;
+    }
+
+    [LibraryImport("libc", EntryPoint = "statx", SetLastError = true)]
+    private static partial int StatX(int descriptor, ReadOnlySpan<byte> path, int flags, uint mask, ulong* status);
+}
