@@ -15,6 +15,8 @@ namespace Wetware.Host;
 /// <param name="consensus">The consensus.</param>
 /// <param name="membership">The known nodes.</param>
 /// <param name="folder">The data folder.</param>
+/// <param name="history">Whether the folder has held a log.</param>
+/// <param name="guard">Keeps an open node out of a closed cluster.</param>
 /// <param name="dialer">Opens connections to other nodes.</param>
 /// <param name="pool">The open connections.</param>
 /// <param name="copy">Copies the revocations and the policy from other nodes.</param>
@@ -24,6 +26,8 @@ internal sealed class ClusterEntry(
     ConsensusStack consensus,
     MembershipStack membership,
     DataFolder folder,
+    FolderHistory history,
+    SecurityGuard guard,
     Dialer dialer,
     PeerPool pool,
     AdmissionCopy copy,
@@ -34,6 +38,7 @@ internal sealed class ClusterEntry(
 
     /// <summary>Starts all work that lasts as long as the node. A first start waits until a configured peer has answered.</summary>
     /// <exception cref="WetwareException">None of them answered.</exception>
+    /// <exception cref="StorageException">The folder has lost its log, and no member has found the node.</exception>
     public async Task<IReadOnlyList<Task>> StartAsync(CancellationToken stop, CancellationToken cancellationToken)
     {
         var (group, table) = (consensus.Group, membership.Gossip.Table);
@@ -41,7 +46,7 @@ internal sealed class ClusterEntry(
             group,
             consensus.Self,
             dialer,
-            copy.CopyAsync,
+            LearnAsync,
             note => consensus.Note = note,
             () => consensus.Advice.Length > 0 || group.Refusal.Length > 0,
             logger
@@ -57,6 +62,12 @@ internal sealed class ClusterEntry(
             await MeetAsync(joiner, cancellationToken).ConfigureAwait(false);
         }
 
+        if (founds && history.HasHeldLog)
+        {
+            await RequireClusterAsync(cancellationToken).ConfigureAwait(false);
+            founds = false;
+        }
+
         var lone = new LoneVoter(
             group,
             consensus.LastAtStart,
@@ -69,6 +80,7 @@ internal sealed class ClusterEntry(
         [
             _watch.RunAsync(membership.Say, stop),
             EnterAsync(),
+            MarkMemberAsync(stop),
             FollowAdmissionAsync(stop),
             lone.RunAsync(consensus.Loop, membership.Known, consensus.IsFresh, stop),
             new FormerVoters(group, table, pool, membership.Gossip.AddSeed).RunAsync(stop),
@@ -92,6 +104,41 @@ internal sealed class ClusterEntry(
 
             await joiner.RunAsync(() => membership.Known, AddressesOf, consensus.Loop.Ended, stop).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>
+    /// A new cluster would be empty, and its clients would not notice. So the node only waits for the members of its own.
+    /// </summary>
+    private async Task RequireClusterAsync(CancellationToken cancellationToken)
+    {
+        Founding.Log.LogLost(logger, membership.Listening.TotalSeconds);
+        if (!await _watch.IsExpectedAsync(membership.Listening, cancellationToken).ConfigureAwait(false))
+        {
+            throw new StorageException(history.LostLogAdvice);
+        }
+
+        Founding.Log.Belongs(logger);
+    }
+
+    private async Task MarkMemberAsync(CancellationToken stop)
+    {
+        for (var changed = consensus.Group.MembersChanged; consensus.Group.Status.Voters.IsEmpty; changed = consensus.Group.MembersChanged)
+        {
+            await changed.WaitAsync(stop).ConfigureAwait(false);
+        }
+
+        history.MarkMember();
+    }
+
+    private async Task LearnAsync(RemoteNode member, CancellationToken limit)
+    {
+        // Members continue while their cluster is closed node by node.
+        if (consensus.Group.Status.Voters.IsEmpty)
+        {
+            await guard.RequireOpenAsync(member, limit).ConfigureAwait(false);
+        }
+
+        await copy.CopyAsync(member, limit).ConfigureAwait(false);
     }
 
     /// <summary>A node serves clients while its replica is behind, so it asks others who is admitted.</summary>
@@ -141,14 +188,33 @@ internal sealed class ClusterEntry(
         }
     }
 
-    private Task MeetAsync(MemberJoiner joiner, CancellationToken cancellationToken) =>
-        joiner.MeetAsync(
-            [.. membership.Told],
-            AddressesOf,
-            isLastChance => _watch.IsExpectedAsync(isLastChance ? membership.Listening : TimeSpan.Zero, cancellationToken),
-            options.JoinTimeout,
-            cancellationToken
-        );
+    private async Task MeetAsync(MemberJoiner joiner, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await joiner
+                .MeetAsync(
+                    [.. membership.Told],
+                    AddressesOf,
+                    isLastChance =>
+                        guard.Refused.IsFaulted
+                            ? Task.FromResult(true)
+                            : _watch.IsExpectedAsync(isLastChance ? membership.Listening : TimeSpan.Zero, cancellationToken),
+                    options.JoinTimeout,
+                    cancellationToken
+                )
+                .ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (history.HasHeldLog)
+        {
+            throw new WetwareException($"{failure.Message}; {history.LostLogAdvice}", failure);
+        }
+
+        if (guard.Refused.IsFaulted)
+        {
+            await guard.Refused.ConfigureAwait(false);
+        }
+    }
 
     private IReadOnlyList<Multiaddr> AddressesOf(NodeId node) => membership.Find(node, consensus.Group.Directory)?.Addresses ?? [];
 

@@ -90,6 +90,9 @@ internal sealed class ServiceStack : IAsyncDisposable
     /// <summary>The policy of the cluster. Valid once the services are open.</summary>
     public PolicyBook Policies { get; private set; } = null!;
 
+    /// <summary>The security options in the replicated state. Valid once the services are open.</summary>
+    public SecurityBook Security { get; private set; } = null!;
+
     /// <summary>Creates the services. They cannot be reached until the node accepts connections.</summary>
     /// <param name="key">The key of this node.</param>
     /// <param name="server">The run of this process.</param>
@@ -119,6 +122,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         };
         var book = new CrawlBook(new CrawlStore(groups.Router, new Outboxes(groups.Router, _logger)));
         Policies = new PolicyBook(queues, groups.ReadAsync);
+        Security = new SecurityBook(SecurityRecord.Of(_options), queues, groups.ReadAsync, _logger);
         Copy = new AdmissionCopy(_admission, Revocations, _policy, Policies, () => consensus.Group.Status.IsReady);
         _crawls = new CrawlRunner(
             book,
@@ -184,7 +188,7 @@ internal sealed class ServiceStack : IAsyncDisposable
 
     private MemberAdminService NewMemberAdmin(MemberDesk desk, ConsensusStack consensus) =>
         new(
-            new MemberAdminServer(desk, consensus.Loop, _groups!.Backups, _groups.Admin, _groups.Upgrade, Revocations),
+            new MemberAdminServer(desk, consensus.Loop, _groups!.Backups, _groups.Admin, _groups.Upgrade, Security, Revocations),
             new PolicyDesk(_admission.Rules, _policy, Policies)
         );
 

@@ -38,6 +38,9 @@ public sealed class WetwareNode : IAsyncDisposable
     private readonly WetwareOptions _options;
     private readonly ILogger _logger;
     private readonly DataFolder _folder;
+    private readonly FolderHistory _history;
+    private readonly SecurityGuard _guard;
+    private readonly CertificateWatch _certificate;
     private readonly PeerKey _key;
     private readonly bool _hasNewKey;
     private readonly ClusterAdmission _admission;
@@ -61,6 +64,15 @@ public sealed class WetwareNode : IAsyncDisposable
         _logger = logger;
         _folder = folder;
         _key = key;
+        _history = FolderHistory.Open(folder);
+        _guard = new SecurityGuard(options, folder, _history, key, logger);
+        _certificate = new CertificateWatch(
+            options.IdentityFile ?? folder.IdentityFile,
+            key,
+            options.Namespace,
+            TimeProvider.System,
+            logger
+        );
         _admission = new ClusterAdmission(key.Peer, options, TimeProvider.System);
         foreach (var statement in folder.LoadRevocations())
         {
@@ -148,8 +160,8 @@ public sealed class WetwareNode : IAsyncDisposable
     /// <param name="options">The options of the node.</param>
     /// <param name="logs">Creates the node's logger; null turns logging off.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
-    /// <exception cref="WetwareOptionsException">An option cannot work.</exception>
-    /// <exception cref="StorageException">The data folder cannot be used.</exception>
+    /// <exception cref="WetwareOptionsException">An option cannot work, or a security option of the last start is missing.</exception>
+    /// <exception cref="StorageException">The data folder cannot be used, or has lost its log and no member is found.</exception>
     /// <exception cref="WetwareException">An address is in use, or none of the configured peers answered at the first start.</exception>
     public static async Task<WetwareNode> StartAsync(
         WetwareOptions options,
@@ -192,6 +204,16 @@ public sealed class WetwareNode : IAsyncDisposable
 
             throw;
         }
+    }
+
+    /// <summary>
+    /// Reads the policy file and the certificate of this node again within a second, even if the files seem unchanged. An invalid one is
+    /// logged, and the last one stays. <c>ww start</c> calls it on SIGHUP.
+    /// </summary>
+    public void Reload()
+    {
+        _policy.Reload();
+        _certificate.Reload();
     }
 
     /// <summary>Stops gracefully: leaves the cluster, waits for work in progress, and closes the log.</summary>
@@ -250,6 +272,7 @@ public sealed class WetwareNode : IAsyncDisposable
             .ConfigureAwait(false);
         _consensus.Damage = () => repair.Trouble;
         _services.Open(_key, Server, _consensus, _membership, _pool);
+        await _guard.CompleteAsync(_consensus.IsFresh ? null : _services.Security).ConfigureAwait(false);
         Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
         var servers = reception.Servers;
         _tasks.Add(reception.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
@@ -258,7 +281,7 @@ public sealed class WetwareNode : IAsyncDisposable
         _tasks.Add(Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), _stop.Token));
         _tasks.Add(Heap.WatchAsync(_stop.Token));
         _readings = Gauges.Add(Readings(_consensus, servers));
-        var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _dialer, _pool, _services.Copy, _logger);
+        var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _history, _guard, _dialer, _pool, _services.Copy, _logger);
         _tasks.AddRange(await entry.StartAsync(_stop.Token, cancellationToken).ConfigureAwait(false));
         _services.StartCrawls();
         _tasks.Add(_membership.FollowAsync(_stop.Token));
@@ -266,6 +289,7 @@ public sealed class WetwareNode : IAsyncDisposable
         [
             WatchDiskAsync(_consensus.Loop.Ended),
             _consensus.Links.Refused,
+            _guard.Refused,
             new DigestMonitor(_consensus.Loop, _services.Digests, _options.Release, _logger).RunAsync(
                 replacement.Marker,
                 () => replacement.HasRoom,
@@ -306,7 +330,7 @@ public sealed class WetwareNode : IAsyncDisposable
             _services.Policies,
             _folder.SaveRevocations,
             admission => Close(servers, admission),
-            new CertificateWatch(_options.IdentityFile ?? _folder.IdentityFile, _key, _options.Namespace, TimeProvider.System, _logger),
+            _certificate,
             _logger
         );
 
@@ -335,6 +359,12 @@ public sealed class WetwareNode : IAsyncDisposable
         {
             Consensus.Note = "consensus has stopped on this node: " + failure.Message;
             Log.ConsensusEnded(_logger, failure.Message);
+            if (failure.InnerException is LogRemovedException)
+            {
+                // A start could succeed with what is left, and hide the loss. An operator must decide.
+                return;
+            }
+
             do
             {
                 await Task.Delay(s_diskPause, _stop.Token).ConfigureAwait(false);
@@ -361,6 +391,7 @@ public sealed class WetwareNode : IAsyncDisposable
         {
             if (failure is GaveWayException)
             {
+                _history.Reset();
                 _folder.ForgetLog();
             }
 

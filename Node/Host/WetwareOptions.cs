@@ -4,6 +4,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Admission;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
 using Wetware.Host.Settings;
@@ -137,10 +138,25 @@ public sealed record WetwareOptions
 
     /// <summary>
     /// Confirms that every machine that can reach the node may join the cluster. <c>ww start</c> requires it if other machines can reach
-    /// the node, and neither <see cref="Authority"/> nor <see cref="Allow"/> is set.
+    /// the node, and neither <see cref="Authority"/> nor <see cref="Allow"/> is set. Every node requires it to start without them if its
+    /// data folder belongs to a closed cluster.
     /// </summary>
-    [Setting("Accept every machine that can reach this node as a member. For protected networks.")]
+    [Setting("Accept every machine that can reach this node as a member. For protected networks. Reopens a closed cluster.")]
     public bool Open { get; init; }
+
+    /// <summary>
+    /// Confirms that the node runs without a protection that its data folder remembers: <c>authority</c> (for an allow list, or an
+    /// unrelated authority), <c>policy</c> (<see cref="PolicyFile"/> or <see cref="SessionPolicy"/>) or <c>http-login</c>. One start
+    /// with it is enough. Only <see cref="Open"/> reopens a closed cluster.
+    /// </summary>
+    [Setting(
+        "Start without a protection that the data folder remembers: authority, policy or http-login. Repeat for several.",
+        Value = "name"
+    )]
+    public IReadOnlyList<string> DropSecurity { get; init; } = [];
+
+    /// <summary>Whether the HTTP port of <c>ww start</c> asks for tokens; null if there is none.</summary>
+    internal bool? HasHttpLogin { get; init; }
 
     /// <summary>Labels for queries. Keys must not contain '='.</summary>
     [Setting("Label for queries. Repeat for several.", "-m")]
@@ -342,6 +358,7 @@ public sealed record WetwareOptions
 
         var twins = Allow.Select(PeerId.Parse).Distinct().GroupBy(SessionRights.NumberOf).FirstOrDefault(static same => same.Count() > 1);
         Require(twins is null, $"{string.Join(" and ", twins?.ToArray() ?? [])} would share one account; replace the newer key");
+        Require(DropSecurity.All(SecurityGuard.Droppable.Contains), $"DropSecurity takes {string.Join(", ", SecurityGuard.Droppable)}");
         Require(KeyType is KeyKind.Ecdsa or KeyKind.Ed25519, "KeyType is ecdsa or ed25519");
         Require(DataFolder.Length > 0, "DataFolder must not be empty");
         foreach (var (key, value) in Meta)

@@ -50,6 +50,7 @@ internal sealed class AdmissionCopy(
 
         results.SetPolicy(text ?? "");
         (results.PolicyVersion, results.KnowsPolicy) = (version, knowsPolicy);
+        (results.IsClosed, results.KnowsAccess) = (!IsOpen, true);
     }
 
     /// <summary>Asks another node. It need not be admitted: its certificate may be from a successor that this node has missed.</summary>

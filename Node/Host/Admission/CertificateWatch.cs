@@ -17,12 +17,16 @@ internal sealed class CertificateWatch(string identity, PeerKey key, string ns, 
     private FileStamp _written = FileStamp.Of(IdentityFile.CertificateOf(identity));
     private DateTimeOffset _warned;
     private bool _isForeign;
+    private bool _isReloadDue;
+
+    /// <summary>Makes the next check read the file, even if it seems unchanged. Safe for concurrent use.</summary>
+    public void Reload() => Volatile.Write(ref _isReloadDue, true);
 
     /// <summary>Compares the file with the certificate in use.</summary>
     public void Check()
     {
         var written = FileStamp.Of(_file);
-        if (written != _written)
+        if (Interlocked.Exchange(ref _isReloadDue, false) || written != _written)
         {
             _written = written;
             Take();

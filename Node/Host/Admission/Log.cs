@@ -46,4 +46,14 @@ internal static partial class Log
 
     [LoggerMessage(1803, LogLevel.Warning, "the certificate in {File} is not for namespace '{Namespace}'; see 'ww auth issue --namespace'")]
     public static partial void OtherNamespace(ILogger logger, string file, string @namespace);
+
+    [LoggerMessage(2840, LogLevel.Warning, "this node no longer has {Option}, as its options confirm")]
+    public static partial void SecurityDropped(ILogger logger, string option);
+
+    [LoggerMessage(
+        2841,
+        LogLevel.Warning,
+        "the security options are not recorded in {Place}, so a start without them may succeed: {Reason}"
+    )]
+    public static partial void SecurityNotSaved(ILogger logger, string place, string reason);
 }

@@ -12,7 +12,8 @@ namespace Wetware.Host.Admission;
 /// <param name="read">Answers a query: either linearizable, or from the current state of this replica.</param>
 internal sealed class PolicyBook(IQueueCommands commands, Func<ReadOnlyMemory<byte>, bool, Task<byte[]>> read)
 {
-    private const string Queue = "ww/policy";
+    /// <summary>The queue.</summary>
+    public const string Queue = "ww/policy";
 
     /// <summary>How long the previous policy is leased while the new one replaces it.</summary>
     private const int LeaseMilliseconds = 5_000;

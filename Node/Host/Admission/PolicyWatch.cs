@@ -18,6 +18,7 @@ internal sealed class PolicyWatch
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private FileStamp _stamp;
+    private bool _isReloadDue;
     private volatile StoredPolicy _stored = new("", 0);
     private StoredPolicy? _offered;
     private StoredPolicy? _tried;
@@ -99,6 +100,9 @@ internal sealed class PolicyWatch
         }
     }
 
+    /// <summary>Makes the next check read the file, even if it seems unchanged. Safe for concurrent use.</summary>
+    public void Reload() => Volatile.Write(ref _isReloadDue, true);
+
     /// <summary>Reads a policy of the cluster.</summary>
     /// <returns>Null if it is empty: there is no policy.</returns>
     /// <exception cref="WetwareOptionsException">It is invalid.</exception>
@@ -122,7 +126,7 @@ internal sealed class PolicyWatch
     private void CheckFile(string file)
     {
         var stamp = FileStamp.Of(file);
-        if (stamp != _stamp)
+        if (Interlocked.Exchange(ref _isReloadDue, false) || stamp != _stamp)
         {
             _stamp = stamp;
 

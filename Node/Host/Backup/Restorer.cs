@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Storage;
@@ -54,6 +55,7 @@ public static class Restorer
                 RestoreGroups(all, log, self, options.PayloadCacheBytes, progress);
             }
 
+            SecurityGuard.MarkRestored(folder, options);
             folder.SaveAlone(DateTimeOffset.UtcNow);
             return reader.Metadata.Index.Value;
         }

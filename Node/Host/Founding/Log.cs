@@ -15,6 +15,9 @@ internal static partial class Log
     )]
     public static partial void Listens(ILogger logger, double seconds);
 
+    [LoggerMessage(2842, LogLevel.Warning, "the data folder has lost its log: for {Seconds} s, the node waits for members of its cluster")]
+    public static partial void LogLost(ILogger logger, double seconds);
+
     [LoggerMessage(222, LogLevel.Warning, "there is already a cluster with this name: the node joins it, and does not found another one")]
     public static partial void Belongs(ILogger logger);
 

@@ -10,6 +10,7 @@ namespace Wetware.Host.Storage;
 /// The data folder of a node: its identity, the remembered peers, and the log. One process at a time uses it. Only its user can read it.
 /// Layout: <c>identity.pem</c> (PKCS #8), <c>peers</c> (a sample of the cluster, see pex.capnp), <c>revocations</c> (lines of
 /// base64), <c>policy</c> (of the cluster), <c>alone</c> (when this node was last the only voter),
+/// <c>security</c> (the options that must not be left out), <c>new</c> (see <see cref="FolderHistory"/>),
 /// <c>log/</c>, <c>payloads/</c> (scratch space, deleted at each start), <c>lock</c>.
 /// </summary>
 internal sealed class DataFolder : IDisposable
@@ -47,6 +48,9 @@ internal sealed class DataFolder : IDisposable
 
     /// <summary>Whether a node ran with this folder before.</summary>
     public bool WasUsed => _before.Contains(LogFolder);
+
+    /// <summary>Whether the folder has a policy or revocations, which only the nodes of a closed cluster save.</summary>
+    public bool HasAdmissionFiles => File.Exists(PolicyFile) || File.Exists(RevocationsFile);
 
     /// <summary>The damaged logs that were set aside. Only an operator deletes them.</summary>
     public string[] DamagedLogs => Directory.GetDirectories(FullPath, "log.damaged-*");
@@ -124,7 +128,21 @@ internal sealed class DataFolder : IDisposable
     /// </returns>
     public (int Count, string? Failure) Close()
     {
-        string[] own = [LockName, "peers", "sequence", "revocations", "policy", "alone", "superseded", "log", "payloads", "blobs"];
+        string[] own =
+        [
+            LockName,
+            "peers",
+            "sequence",
+            "revocations",
+            "policy",
+            "alone",
+            "superseded",
+            "security",
+            "new",
+            "log",
+            "payloads",
+            "blobs",
+        ];
         var entries = own.Select(name => Path.Combine(FullPath, name)).Where(Path.Exists).ToList();
         entries.AddRange(entries.ToArray().SelectMany(FolderModes.Within));
         var isShared =
@@ -281,6 +299,9 @@ internal sealed class DataFolder : IDisposable
     /// nothing had happened.
     /// </summary>
     public void ForgetNew() => _forgetsNew = true;
+
+    /// <summary>Exempts a file from <see cref="ForgetNew"/>.</summary>
+    public void Keep(string file) => _before.Add(file);
 
     public void Dispose()
     {

@@ -175,12 +175,14 @@ public static class Consensus
         /// <summary>
         /// The next signed statements of the cluster's authority that this node has accepted, in its order, and the cluster's policy. Version
         /// zero means that none was stored. A node asks before it joins and while it is behind, because its replica cannot tell it then.
+        /// isClosed says that this node has an authority or an allow list. Release 0.1.0 sets neither it nor knowsAccess.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Consensus.AdmissionParams.Builder, global::Wetware.Protocol.Wire.Consensus.AdmissionResults.Reader, global::Wetware.Rpc.NoPipeline> AdmissionRequest() => new(Capability.NewRequest(TypeId, 14));
 
         /// <summary>
         /// The next signed statements of the cluster's authority that this node has accepted, in its order, and the cluster's policy. Version
         /// zero means that none was stored. A node asks before it joins and while it is behind, because its replica cannot tell it then.
+        /// isClosed says that this node has an authority or an allow list. Release 0.1.0 sets neither it nor knowsAccess.
         /// </summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Consensus.AdmissionResults.Reader, global::Wetware.Rpc.NoPipeline> Admission(uint from, global::System.Threading.CancellationToken cancellationToken = default)
         {
@@ -291,6 +293,7 @@ public static class Consensus
         /// <summary>
         /// The next signed statements of the cluster's authority that this node has accepted, in its order, and the cluster's policy. Version
         /// zero means that none was stored. A node asks before it joins and while it is behind, because its replica cannot tell it then.
+        /// isClosed says that this node has an authority or an allow list. Release 0.1.0 sets neither it nor knowsAccess.
         /// </summary>
         global::System.Threading.Tasks.ValueTask AdmissionAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.AdmissionParams.Reader, global::Wetware.Protocol.Wire.Consensus.AdmissionResults.Builder> call) => call.UnimplementedAsync();
 
@@ -2760,6 +2763,12 @@ public static class Consensus
             /// <summary>The field knowsPolicy.</summary>
             public bool KnowsPolicy => _raw.GetBool(64);
 
+            /// <summary>The field isClosed.</summary>
+            public bool IsClosed => _raw.GetBool(65);
+
+            /// <summary>The field knowsAccess.</summary>
+            public bool KnowsAccess => _raw.GetBool(66);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -2824,6 +2833,20 @@ public static class Consensus
             {
                 get => _raw.GetBool(64);
                 set => _raw.SetBool(64, value);
+            }
+
+            /// <summary>The field isClosed.</summary>
+            public bool IsClosed
+            {
+                get => _raw.GetBool(65);
+                set => _raw.SetBool(65, value);
+            }
+
+            /// <summary>The field knowsAccess.</summary>
+            public bool KnowsAccess
+            {
+                get => _raw.GetBool(66);
+                set => _raw.SetBool(66, value);
             }
 
             /// <summary>A reader of the current content.</summary>

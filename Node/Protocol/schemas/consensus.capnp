@@ -61,9 +61,11 @@ interface Consensus {
   places @13 (node :UInt64, history :UInt64) -> (places :List(Data));
   # Tells a member that an operator has removed where the groups are, so that it can delete its replicas. Empty for other nodes.
 
-  admission @14 (from :UInt32) -> (statements :List(Data), policy :Text, policyVersion :UInt64, knowsPolicy :Bool);
+  admission @14 (from :UInt32)
+    -> (statements :List(Data), policy :Text, policyVersion :UInt64, knowsPolicy :Bool, isClosed :Bool, knowsAccess :Bool);
   # The next signed statements of the cluster's authority that this node has accepted, in its order, and the cluster's policy. Version
   # zero means that none was stored. A node asks before it joins and while it is behind, because its replica cannot tell it then.
+  # isClosed says that this node has an authority or an allow list. Release 0.1.0 sets neither it nor knowsAccess.
 
   markLevel @15 (level :UInt16) -> ();
   # The first phase of finalizing an upgrade. From its return on, releases below this level can neither open the callee's data folder nor

@@ -122,6 +122,8 @@ public sealed class AdmissionTests : IDisposable
         }
 
         Directory.Delete(Path.Combine(_cluster.Folder, "one", "log"), recursive: true);
+        // Otherwise, a folder without its log would found no cluster.
+        await File.WriteAllTextAsync(Path.Combine(_cluster.Folder, "one", "new"), "", Limit);
         await using var again = await _cluster.StartAsync("one");
         await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(again, file));
         await using var other = await ClosedCluster.ConnectAsync(again, _cluster.Identity("other", "client").File);

@@ -18,6 +18,7 @@ internal sealed class MemberAdminServer(
     ClusterBackups backups,
     GroupAdmin groups,
     ClusterUpgrade upgrade,
+    SecurityBook security,
     RevocationBook revocations
 ) : MemberAdmin.IServer
 {
@@ -51,6 +52,11 @@ internal sealed class MemberAdminServer(
 
         try
         {
+            if (call.Params.Id == 0)
+            {
+                await security.SaveAsync(call.Cancellation).ConfigureAwait(false);
+            }
+
             using var copy = await backups.OpenAsync(call.Params.Id, call.Cancellation).ConfigureAwait(false);
             call.Results.SetBackup(copy.Client);
             (call.Results.Index, call.Results.Size, call.Results.Id) = (copy.Index.Value, copy.Size, copy.Id);

@@ -1,0 +1,193 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client.Identity;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Storage;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Admission;
+
+/// <summary>
+/// Refuses to start a node without a security option that it had before, unless the options say that this is intended. One such node would
+/// give every peer the data of the whole cluster. The file <c>security</c> in the data folder has the <see cref="SecurityRecord"/>.
+/// </summary>
+internal sealed class SecurityGuard
+{
+    public const string FileName = "security";
+
+    private const string Authority = "authority";
+    private const string Policy = "policy";
+    private const string HttpLogin = "http-login";
+
+    private readonly WetwareOptions _options;
+    private readonly DataFolder _folder;
+    private readonly PeerKey _key;
+    private readonly ILogger _logger;
+    private readonly SecurityRecord _now;
+    private readonly SecurityRecord? _stored;
+    private readonly TaskCompletionSource _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Compares the options with what the files of the folder remember.</summary>
+    /// <exception cref="WetwareOptionsException">One is missing.</exception>
+    /// <exception cref="StorageException">The record cannot be read.</exception>
+    public SecurityGuard(WetwareOptions options, DataFolder folder, FolderHistory history, PeerKey key, ILogger logger)
+    {
+        (_options, _folder, _key, _logger) = (options, folder, key, logger);
+        (_now, _stored) = (SecurityRecord.Of(options), Load(folder));
+
+        // Release 0.1.0 keeps no record. But only in a closed cluster does it save a policy or revocations, and use a certificate.
+        var hasEvidence = folder.HasAdmissionFiles || (_stored is null && history.HasHeldLog && !key.Certificate.IsEmpty);
+        var known = _stored ?? new();
+        Require(known with { IsClosed = known.IsClosed || (hasEvidence && !known.IsOpened) });
+    }
+
+    /// <summary>The values of <see cref="WetwareOptions.DropSecurity"/>.</summary>
+    public static IReadOnlyList<string> Droppable => [Authority, Policy, HttpLogin];
+
+    /// <summary>Fails if the node is open, and has tried to join a closed cluster.</summary>
+    public Task Refused => _refused.Task;
+
+    private bool IsOpened => !_now.IsClosed && (_options.Open || _stored?.IsOpened == true);
+
+    /// <summary>Records the options of a restore, and makes the first start read the record in the backup.</summary>
+    public static void MarkRestored(DataFolder folder, WetwareOptions options)
+    {
+        var record = SecurityRecord.Of(options);
+        Write(folder, record with { IsClosed = record.IsClosed || Load(folder)?.IsClosed == true, IsRestored = true });
+    }
+
+    /// <summary>
+    /// Compares the options with the record of a restored backup, and saves them. Must be called before clients are served.
+    /// </summary>
+    /// <param name="state">The replicated state; null if the log is empty.</param>
+    /// <exception cref="WetwareOptionsException">An option is missing.</exception>
+    public async Task CompleteAsync(SecurityBook? state)
+    {
+        if (state is not null && _stored is null or { IsRestored: true })
+        {
+            Require(await state.ReadAsync(isLinear: false).ConfigureAwait(false));
+        }
+
+        var hasHttpLogin = _options.HasHttpLogin ?? (_stored is { HasHttpLogin: true } && !Drops(HttpLogin, _stored));
+        var next = _now with { IsOpened = IsOpened, HasHttpLogin = hasHttpLogin };
+        try
+        {
+            if (next != _stored)
+            {
+                Write(_folder, next);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // A node must start on a full disk, so that clients can delete data.
+            Log.SecurityNotSaved(_logger, PathIn(_folder), StorageFault.Explain(failure));
+        }
+    }
+
+    /// <summary>
+    /// Asks a member before this node joins with an empty log. Its certificate would admit the node, although it is open.
+    /// </summary>
+    /// <exception cref="WetwareException">The cluster is closed. <see cref="Refused"/> has failed.</exception>
+    public async Task RequireOpenAsync(RemoteNode member, CancellationToken limit)
+    {
+        if (!_now.IsClosed && !IsOpened && await IsClosedAsync(member, limit).ConfigureAwait(false))
+        {
+            var refusal = StillClosed($"the cluster of member {member.Peer} is closed");
+            _refused.TrySetException(refusal);
+            throw new WetwareException(FailureReason.Denied, refusal.Message);
+        }
+    }
+
+    private static async Task<bool> IsClosedAsync(RemoteNode member, CancellationToken limit)
+    {
+        try
+        {
+            using var answer = member.Consensus.Admission(0, limit);
+            var results = await answer.ConfigureAwait(false);
+
+            // A member of release 0.1.0 only shows evidence.
+            return results.KnowsAccess ? results.IsClosed : results.Statements.Count > 0 || results.PolicyVersion > 0;
+        }
+        catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
+        {
+            return false;
+        }
+    }
+
+    private static string PathIn(DataFolder folder) => Path.Combine(folder.FullPath, FileName);
+
+    private static void Write(DataFolder folder, SecurityRecord record) => PrivateFile.Write(PathIn(folder), record.ToText());
+
+    private static SecurityRecord? Load(DataFolder folder)
+    {
+        try
+        {
+            return SecurityRecord.Parse(File.ReadAllText(PathIn(folder)));
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new StorageException($"{PathIn(folder)}: {StorageFault.Explain(failure)}", failure);
+        }
+    }
+
+    private static WetwareOptionsException StillClosed(string what) =>
+        new($"{what}, and this node would let every peer in. Start it with the cluster's --authority or --allow, or reopen it with --open");
+
+    private void Require(SecurityRecord known)
+    {
+        var folder = $"data folder {_folder.FullPath}";
+        if (known.IsClosed && !_now.IsClosed)
+        {
+            var what = $"{folder} belongs to a closed cluster" + (known.Authority.IsNone ? "" : $" (authority {known.Authority})");
+            Log.SecurityDropped(_logger, _options.Open ? "its authority or allow list" : throw StillClosed(what));
+        }
+        else if (!known.Authority.IsNone && !Continues(known.Authority))
+        {
+            Drop(Authority, $"--authority {known.Authority}");
+        }
+
+        if (known.HasPolicy && !_now.HasPolicy)
+        {
+            Drop(Policy, "--policy or a session policy");
+        }
+
+        if (known.HasHttpLogin && _options.HasHttpLogin == false)
+        {
+            Drop(HttpLogin, "--http-login");
+        }
+
+        void Drop(string name, string option) =>
+            Log.SecurityDropped(
+                _logger,
+                Drops(name, known)
+                    ? option
+                    : throw new WetwareOptionsException(
+                        $"{folder} was protected with {option}. Start the node with that again, or confirm with --drop-security {name}"
+                    )
+            );
+    }
+
+    /// <summary>An option that the node had before confirms nothing.</summary>
+    private bool Drops(string name, SecurityRecord known) => _options.DropSecurity.Contains(name) || (_options.Open && !known.IsOpened);
+
+    /// <summary>
+    /// Whether the authority of the options is the former one, is linked to it by successions, or has certified this node.
+    /// </summary>
+    private bool Continues(PeerId former) =>
+        !_now.Authority.IsNone
+        && (
+            _now.Authority == former
+            || MembershipCertificate.TryOpen(_key.Certificate.Span, _options.Namespace, _now.Authority, out _)
+            || _folder
+                .LoadRevocations()
+                .Select(bytes => Statement.Open(bytes, _options.Namespace))
+                .Any(statement =>
+                    statement is { IsRevocation: false } && (statement.Peer == _now.Authority || statement.Signer == _now.Authority)
+                )
+        );
+}

@@ -1,0 +1,140 @@
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Admission;
+using Wetware.Host.Backup;
+
+namespace Wetware.Host.Tests.Admission;
+
+/// <summary>A security option that is left out by mistake stops the node, and opens nothing.</summary>
+public sealed class RememberedSecurityTests : IDisposable
+{
+    private readonly ClosedCluster _cluster = new();
+
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    private string Authority => _cluster.Authority.Peer.ToString();
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_closed_folder_stays_closed_until_it_is_reopened(bool hasAuthority)
+    {
+        var open = Open("one");
+        var closed = hasAuthority ? open with { Authority = Authority } : open with { Allow = [Authority] };
+        await RunAsync(closed);
+        await RefusedAsync(open, "closed cluster");
+        await RefusedAsync(open with { Insecure = true, DropSecurity = ["authority"] }, "--open");
+        await RunAsync(closed);
+        await RunAsync(open with { Open = true });
+        await RunAsync(open);
+        await RunAsync(closed);
+        await RefusedAsync(open, "closed cluster");
+    }
+
+    [Theory]
+    [InlineData("policy")]
+    [InlineData("revocations")]
+    [InlineData("identity.cert")]
+    public async Task A_folder_without_a_record_is_judged_by_its_evidence(string evidence)
+    {
+        var open = Open("one");
+        await RunAsync(open);
+        File.Delete(Path.Combine(open.DataFolder, SecurityGuard.FileName));
+        if (evidence == "identity.cert")
+        {
+            _cluster.Identity("one", MembershipCertificate.NodeRole);
+        }
+        else
+        {
+            await File.WriteAllTextAsync(Path.Combine(open.DataFolder, evidence), "", Limit);
+        }
+
+        await RefusedAsync(open, "closed cluster");
+        await RunAsync(open with { Open = true });
+        await RunAsync(open);
+    }
+
+    [Fact]
+    public async Task An_authority_is_not_swapped_for_a_list_or_an_unrelated_key()
+    {
+        using var other = PeerKey.Create();
+        var closed = Open("one") with { Authority = Authority };
+        await RunAsync(closed);
+        await RefusedAsync(closed with { Authority = null, Allow = [Authority] }, "--drop-security authority");
+        await RefusedAsync(closed with { Authority = other.Peer.ToString() }, Authority);
+        _cluster.Identity("one", KeyKind.Ecdsa, other, MembershipCertificate.NodeRole);
+        await RunAsync(closed with { Authority = other.Peer.ToString() });
+        await RunAsync(closed with { DropSecurity = ["authority"] });
+    }
+
+    [Fact]
+    public async Task A_policy_file_and_the_http_login_are_remembered()
+    {
+        var policy = Path.Combine(_cluster.Folder, "policy.toml");
+        await File.WriteAllTextAsync(policy, "[role.shop]\nview = true\n", Limit);
+        var all = Open("one") with { Authority = Authority, PolicyFile = policy, HasHttpLogin = true };
+        await RunAsync(all);
+        await RefusedAsync(all with { PolicyFile = null, DropSecurity = ["http-login"] }, "--drop-security policy");
+        await RunAsync(all with { HasHttpLogin = null });
+        await RefusedAsync(all with { HasHttpLogin = false }, "--drop-security http-login");
+        var none = all with { PolicyFile = null, HasHttpLogin = false };
+        await RunAsync(none with { DropSecurity = ["policy", "http-login"] });
+        await RunAsync(none);
+    }
+
+    [Fact]
+    public async Task A_new_node_with_a_certificate_does_not_open_the_cluster_that_it_joins()
+    {
+        await using var one = await _cluster.StartAsync("one");
+        await one.WhenReadyAsync(Limit);
+        _cluster.Identity("two", MembershipCertificate.NodeRole);
+        await RefusedAsync(Open("two") with { Join = [one.Addresses[0].ToString()] }, "is closed");
+        Assert.Equal((1, 0), (one.Groups[0].Voters.Length, one.Groups[0].Learners.Length));
+    }
+
+    [Fact]
+    public async Task A_restored_backup_of_a_closed_cluster_stays_closed()
+    {
+        var file = Path.Combine(_cluster.Folder, "backup");
+        await using (var one = await _cluster.StartAsync("one"))
+        {
+            await one.Session.Keys.PutAsync("secret", "value"u8.ToArray(), default, Limit);
+            using var backup = await one.Session.OpenBackupAsync(cancellationToken: Limit);
+            await File.WriteAllBytesAsync(file, await backup.ReadAsync(0, (int)backup.Bytes, Limit), Limit);
+        }
+
+        var open = Open("restored");
+        Restorer.Restore(file, open);
+        await RefusedAsync(open, Authority);
+        await RefusedAsync(open, Authority);
+        await using var again = await WetwareNode.StartAsync(open with { Authority = Authority }, cancellationToken: Limit);
+        Assert.NotNull(await again.Session.Keys.GetAsync("secret", Limit));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("access clnsed\n")]
+    [InlineData("access open\nsomething\n")]
+    public void A_damaged_record_counts_as_closed(string text) => Assert.True(SecurityRecord.Parse(text).IsClosed);
+
+    private static async Task RunAsync(WetwareOptions options)
+    {
+        await using var node = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        await node.WhenReadyAsync(Limit);
+    }
+
+    private static async Task RefusedAsync(WetwareOptions options, string reason)
+    {
+        var refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() => WetwareNode.StartAsync(options, cancellationToken: Limit));
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+
+    private WetwareOptions Open(string name) =>
+        WetwareOptions.Default with
+        {
+            DataFolder = Path.Combine(_cluster.Folder, name),
+            RaftTick = TimeSpan.FromMilliseconds(10),
+        };
+}

@@ -1,0 +1,74 @@
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Tests.Admission;
+
+namespace Wetware.Host.Tests.Folders;
+
+/// <summary>Folders that lose their log, while the node runs or while it is stopped.</summary>
+public sealed class VanishedLogTests : IDisposable
+{
+    private readonly ClosedCluster _cluster = new();
+
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    private WetwareOptions Options => WetwareOptions.Default with { DataFolder = Path.Combine(_cluster.Folder, "one") };
+
+    private string Log => Path.Combine(Options.DataFolder, "log");
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData("*")]
+    [InlineData("sequence")]
+    [InlineData("security")]
+    public async Task A_folder_that_held_a_log_founds_no_cluster(string left)
+    {
+        await RunAsync(Options);
+        Directory.Delete(Log, recursive: true);
+        var kept = Directory.GetFiles(Options.DataFolder, left).Append(Path.Combine(Options.DataFolder, "identity.pem"));
+        Directory.GetFiles(Options.DataFolder).Except(kept).ToList().ForEach(File.Delete);
+
+        // The second start finds the empty log that the first one has left in this folder.
+        Directory.CreateDirectory(Log);
+        for (var i = 0; i < 2; i++)
+        {
+            var refusal = await Assert.ThrowsAsync<StorageException>(() => RunAsync(Options));
+            Assert.Contains("has lost its log", refusal.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_folder_with_a_key_and_a_certificate_is_new_until_a_start_has_made_it_a_member()
+    {
+        _cluster.Identity("one", MembershipCertificate.NodeRole);
+        Directory.CreateDirectory(Log);
+        await Assert.ThrowsAnyAsync<WetwareException>(() => RunAsync(Options with { Join = ["/ip4/127.0.0.1/tcp/1"] }));
+        var waiting = Options with { Advertise = ["/ip4/127.0.0.1/tcp/1"], FoundAfter = TimeSpan.FromHours(1) };
+        await (await WetwareNode.StartAsync(waiting, cancellationToken: Limit)).DisposeAsync();
+        await RunAsync(Options);
+    }
+
+    [Theory]
+    [InlineData("*", true)]
+    [InlineData("*.log", true)]
+    [InlineData("state", false)]
+    [InlineData("identity", false)]
+    public async Task A_node_whose_files_are_deleted_stops_acknowledging(string pattern, bool writes)
+    {
+        await using var node = await WetwareNode.StartAsync(Options with { RaftTick = TimeSpan.FromMilliseconds(10) }, null, Limit);
+        await node.Session.Keys.PutAsync("before", default, default, Limit);
+        Array.ForEach(Directory.GetFiles(Log, pattern), File.Delete);
+        var write = writes ? node.Session.Keys.PutAsync("after", default, default, Limit) : null;
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => node.Consensus.Loop.Ended.WaitAsync(TimeSpan.FromMinutes(1), Limit));
+        Assert.Contains("was deleted, moved or replaced", failure.Message, StringComparison.Ordinal);
+        await node.StopAsync(new CancellationToken(canceled: true));
+        Assert.False(node.Groups[0].IsReady);
+        Assert.False(write?.IsCompletedSuccessfully ?? false);
+    }
+
+    private static async Task RunAsync(WetwareOptions options)
+    {
+        await using var node = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        await node.Session.Keys.PutAsync("key", default, default, Limit);
+    }
+}
