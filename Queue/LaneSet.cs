@@ -68,7 +68,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>When the next lane with a message ends its rest, or enters the new round; 0 if there is none.</summary>
     public ulong NextDue => IsReleasing ? _clock : _resting.Min?.Record.RestsUntil ?? 0;
 
-    /// <summary>Whether a round is beginning. Nothing is leased meanwhile, so that no message of the round after it joins this one.</summary>
+    /// <summary>Whether a round is beginning. Nothing is leased meanwhile, so that no message of the next round joins it.</summary>
     private bool IsReleasing => Progress.Releasing > 0;
 
     private Lane? Next => IsReleasing ? null : _due.Min;

@@ -28,12 +28,22 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         var bytesMax = command.LeaseBytes is 0 or > QueueLimits.LeaseBytesMax ? QueueLimits.LeaseBytesMax : (int)command.LeaseBytes;
         var count = 0;
         var bytes = 0;
+        DueWork.CatchUp(state, queue, (int)command.LeaseCount);
+        var (visible, skipped) = (Retention.FirstVisible(state, queue), 0);
         while (
             count < command.LeaseCount
+            && skipped < QueueLimits.LeaseCountMax
             && !(command.LeaseIdleOnly && queue.Lanes?.HasIdle == false)
             && state.Offer(queue) is not 0 and var first
         )
         {
+            if (state.Messages.OffsetOf(first) < visible || DueWork.HasExpired(state, first))
+            {
+                state.Discard(queue, first);
+                skipped++;
+                continue;
+            }
+
             bytes += state.Messages.Read(first).Payload.Length;
             if (count > 0 && bytes > bytesMax)
             {

@@ -134,7 +134,7 @@ internal static class Limits
     /// <summary>Milliseconds that a lease lasts at least after a split, because its holder could not extend it meanwhile.</summary>
     internal const ulong TransferGraceMilliseconds = 5_000;
 
-    /// <summary>Milliseconds that it lasts longer for each step that is left until its queue opens: about the time of a slow step.</summary>
+    /// <summary>Milliseconds that it lasts longer for each step that is left until its queue opens: the time of a slow step.</summary>
     internal const ulong TransferStepMilliseconds = 50;
 
     /// <summary>Checks the relations between the limits once, when the first machine is made.</summary>

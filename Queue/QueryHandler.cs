@@ -236,10 +236,11 @@ internal sealed class QueryHandler : IDisposable
         var count = 0;
         var bytes = 0;
         next = scan.Since == 0 ? scan.From : Math.Max(scan.From, queue.Timeline.FindFrom(scan.Since, queue.NextOffset));
+        next = Math.Max(next, Retention.FirstVisible(state, queue));
         for (var seen = 0; seen < ScannedMax && count < countMax && queue.Index.FindFrom(next) is not 0 and var slot; seen++)
         {
             ref readonly var message = ref state.Messages.Read(slot);
-            if (!scan.DeadOnly || message.State == MessageState.Dead)
+            if (scan.DeadOnly ? message.State == MessageState.Dead : !DueWork.HasExpired(state, slot))
             {
                 bytes += message.Payload.Length;
                 if (count > 0 && bytes > bytesMax)

@@ -74,6 +74,32 @@ public sealed class DueWorkTests
         Assert.Equal(8UL, _one.Stats(dead).Ready);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_expired_message_is_leased_or_read(bool isRetention)
+    {
+        var queue = Begin(new() { RetentionMilliseconds = isRetention ? 2 * Deadline : 0 });
+
+        // The last ones expire last, and are leased first.
+        Fill(Many, i =>
+            QueueOperation.Enqueue(queue, default) with
+            {
+                TimeToLiveMilliseconds = isRetention ? 0 : 2 * Deadline,
+                Priority = (byte)(i * 8 / Many),
+            }
+        );
+        _one.Now += Deadline;
+        Fill(1, _ => QueueOperation.Enqueue(queue, default));
+        _one.Now += Deadline;
+        Assert.Empty(Lease(queue, 10));
+        Assert.InRange(_one.Stats(queue).Dropped, 1UL, Many / 2UL);
+
+        Assert.Equal((ulong)Many, Assert.Single(_one.Ask(QueueQuery.Scan(queue, 0, 10)).Entries).Offset);
+        Drain();
+        Assert.Equal((ulong)Many, Assert.Single(Lease(queue, 10)).Token.Offset);
+    }
+
     [Fact]
     public void A_queue_that_is_full_of_expired_messages_accepts_new_ones()
     {
