@@ -25,6 +25,7 @@ internal static class QueueBench
         );
         command.Subcommands.Add(BacklogBench.Command());
         command.Subcommands.Add(CaptureBench.Command());
+        command.Subcommands.Add(DueBench.Command());
         command.Subcommands.Add(IndexBench.Command());
         return command;
     }
