@@ -7,7 +7,18 @@ namespace Wetware.Cli;
 /// <summary>The output of a started node: its identity and its addresses.</summary>
 internal static class Announcement
 {
-    public static void Print(WetwareNode node, string? http, bool json)
+    /// <summary>Prints the identity, and later that the node can serve requests. Programs query its status instead.</summary>
+    public static async Task PrintAsync(WetwareNode node, string? http, bool json, CancellationToken cancellationToken)
+    {
+        Print(node, http, json);
+        await node.WhenReadyAsync(cancellationToken).ConfigureAwait(false);
+        if (!json)
+        {
+            Console.WriteLine("ready");
+        }
+    }
+
+    private static void Print(WetwareNode node, string? http, bool json)
     {
         var addresses = node.Addresses.Select(address => address.ToString()).ToArray();
         if (json)
@@ -37,16 +48,6 @@ internal static class Announcement
         if (http is not null)
         {
             Console.WriteLine($"dashboard {http}");
-        }
-    }
-
-    /// <summary>Prints when the node can serve requests. Programs query its status instead.</summary>
-    public static async Task PrintReadyAsync(WetwareNode node, bool json, CancellationToken cancellationToken)
-    {
-        await node.WhenReadyAsync(cancellationToken).ConfigureAwait(false);
-        if (!json)
-        {
-            Console.WriteLine("ready");
         }
     }
 }

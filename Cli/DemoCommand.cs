@@ -51,16 +51,21 @@ internal static class DemoCommand
             json,
         };
         command.SetAction(
-            (parsed, cancellationToken) =>
-                DemoRun.RunAsync(
+            async (parsed, cancellationToken) =>
+            {
+                // The nodes outlive a closed terminal, so the demo must stop them.
+                using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+                using var hangup = Hangup.Handle(stop.Cancel);
+                return await DemoRun.RunAsync(
                     parsed.GetValue(site),
                     parsed.GetValue(data),
                     parsed.GetValue(pages),
                     parsed.GetValue(delay),
                     parsed.GetValue(insecure),
                     parsed.GetValue(json),
-                    cancellationToken
-                )
+                    stop.Token
+                );
+            }
         );
         return command;
     }

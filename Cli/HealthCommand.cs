@@ -20,7 +20,8 @@ internal static class HealthCommand
         };
         var wait = new Option<bool>("--wait") { Description = "Ask again until the node is ready, or --timeout has passed." };
         var json = SharedOptions.Json();
-        const string Help = "Say whether a node is ready. Exit codes: 0 ready, 1 catching up, 3 cannot connect, 5 no leader.";
+        const string Help =
+            "Say whether a node is ready. Exit codes: 0 ready, 1 catching up or refusing writes, 3 cannot connect, 5 no leader.";
         var command = new Command("health", Help) { url, wait, json };
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(
@@ -50,6 +51,9 @@ internal static class HealthCommand
         return command;
     }
 
+    private static (int, string) Ready(string note) =>
+        Readiness.WhyNoWrites(note) is { } why ? (ExitCode.Failure, $"refusing writes: {why}") : (ExitCode.Success, "ready");
+
     private static async Task<(int, string)> AskAsync(Connector connector, CancellationToken stop)
     {
         try
@@ -58,7 +62,7 @@ internal static class HealthCommand
             var groups = await Answers.WithinAsync(connector.Timeout, client.Session.StatusAsync, stop);
             return (Readiness.WhyNot(groups) ?? Readiness.Mismatch(groups)) is { } why
                 ? (Readiness.LacksLeader(groups) ? ExitCode.NoQuorum : ExitCode.Failure, why)
-                : (ExitCode.Success, "ready");
+                : Ready(groups[0].Note);
         }
         catch (ConnectException failure)
         {
@@ -78,10 +82,11 @@ internal static class HealthCommand
         try
         {
             using var response = await http.GetAsync(new Uri(root, "readyz"), stop);
-            var text = (await response.Content.ReadAsStringAsync(stop)).Split('\n')[0];
+            var lines = (await response.Content.ReadAsStringAsync(stop)).Split('\n');
+            var text = lines[0];
             return response.StatusCode switch
             {
-                HttpStatusCode.OK when text == "ready" => (ExitCode.Success, text),
+                HttpStatusCode.OK when text == "ready" => Ready(lines.ElementAtOrDefault(1) ?? ""),
                 HttpStatusCode.ServiceUnavailable when text.StartsWith(Readiness.NoLeader, StringComparison.Ordinal) => (
                     ExitCode.NoQuorum,
                     text

@@ -24,4 +24,10 @@ internal static partial class Log
 
     [LoggerMessage(1801, LogLevel.Warning, "every process on this machine has all rights at {Url}; --http-login applies the policy there")]
     public static partial void HttpWithoutLogin(ILogger logger, string url);
+
+    [LoggerMessage(2843, LogLevel.Information, "SIGHUP: reading the policy file and the certificates again")]
+    public static partial void Reloading(ILogger logger);
+
+    [LoggerMessage(2844, LogLevel.Error, "the HTTP port keeps its certificate: {Reason}")]
+    public static partial void HttpsNotReloaded(ILogger logger, string reason);
 }

@@ -10,6 +10,8 @@ internal static class Readiness
     /// <summary>How the reason starts if the node knows no leader.</summary>
     public const string NoLeader = "no leader";
 
+    private const string NoCommands = " stores no commands: ";
+
     /// <summary>Committed entries that a ready node may not have applied. A busy node is a few batches behind at any moment.</summary>
     private const ulong UnappliedEntriesMax = 50_000;
 
@@ -36,9 +38,21 @@ internal static class Readiness
         };
     }
 
+    /// <summary>
+    /// Returns the part of a node's note from where it says that full or stalled disks refuse writes; null if it does not. Such a node
+    /// stays ready for a load balancer, because it serves reads, and the commands that free space.
+    /// </summary>
+    public static string? WhyNoWrites(string note) =>
+        string.Join("; ", note.Split("; ").SkipWhile(static part => !part.Contains(NoCommands, StringComparison.Ordinal)))
+            is { Length: > 0 } why
+            ? why
+            : null;
+
     public static bool LacksLeader(IEnumerable<GroupStatus> groups) => groups.Any(static group => group.Leader == NodeId.None);
 
-    /// <summary>Describes a digest mismatch in any group, also one in which this node is with the majority; null if there is none.</summary>
+    /// <summary>
+    /// Describes a digest mismatch in any group, also one in which this node is with the majority; null if there is none.
+    /// </summary>
     public static string? Mismatch(IEnumerable<GroupStatus> groups) =>
         groups.FirstOrDefault(static group => group.DigestState != DigestState.Agreed) is { } found
             ? (found.Note.Length > 0 ? found.Note : $"digest mismatch in group {found.Group}; see 'ww status'")

@@ -53,8 +53,12 @@ internal static class StartCommand
     )
     {
         Exposure.Check(options);
-        using var logs = LoggerFactory.Create(builder => Logging.ToStandardError(builder, level, json));
+        options = options with { HasHttpLogin = web?.NeedsLogin };
+        using var logging = new Logging(level, json);
+        var logs = logging.Factory;
+        using var hangup = Hangup.Handle(() => Log.Reloading(logs.CreateLogger("Wetware")));
         await using var http = web is null ? null : await HttpServer.StartAsync(web, logs, cancellationToken).ConfigureAwait(false);
+        using var reload = Hangup.Handle(() => http?.Reload(logs.CreateLogger("Wetware")));
         if (web is { NeedsLogin: false } && (options.Authority is not null || options.Allow.Count > 0))
         {
             Log.HttpWithoutLogin(logs.CreateLogger("Wetware"), http!.Url);
@@ -91,12 +95,13 @@ internal static class StartCommand
     )
     {
         await using var node = await WetwareNode.StartAsync(options, logs, cancellationToken).ConfigureAwait(false);
+        using var reload = Hangup.Handle(node.Reload);
         using var export = TelemetryExport.StartIfAsked(node.Peer, logs.CreateLogger("Wetware"));
         try
         {
             using var served = http?.Tenure.Begin(node);
-            Announcement.Print(node, http?.Url, json);
-            _ = Announcement.PrintReadyAsync(node, json, cancellationToken);
+            // The reader of standard output can be stuck, which must not delay a stop.
+            _ = Task.Run(() => Announcement.PrintAsync(node, http?.Url, json, cancellationToken), CancellationToken.None);
             await node.Completion.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (RestartException back)

@@ -1,6 +1,4 @@
 using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -19,9 +17,11 @@ namespace Wetware.Cli.Http;
 internal sealed class HttpServer : IAsyncDisposable
 {
     private readonly Func<ValueTask> _stop;
+    private readonly HttpsCertificate? _https;
 
     // No field has a type of the web server, so a node without HTTP never loads it.
-    private HttpServer(string url, NodeTenure tenure, Func<ValueTask> stop) => (Url, Tenure, _stop) = (url, tenure, stop);
+    private HttpServer(string url, NodeTenure tenure, HttpsCertificate? https, Func<ValueTask> stop) =>
+        (Url, Tenure, _https, _stop) = (url, tenure, https, stop);
 
     /// <summary>Its address, with the port that was chosen.</summary>
     public string Url { get; }
@@ -33,7 +33,8 @@ internal sealed class HttpServer : IAsyncDisposable
     /// <exception cref="WetwareOptionsException">The certificate cannot be used.</exception>
     public static async Task<HttpServer> StartAsync(HttpSettings settings, ILoggerFactory logs, CancellationToken cancellationToken)
     {
-        var (app, tenure, recent) = (Build(settings, logs), new NodeTenure(), new RecentLog(TimeProvider.System));
+        var https = settings.Certificate is { } file ? new HttpsCertificate(file, settings.Key) : null;
+        var (app, tenure, recent) = (Build(settings, https, logs), new NodeTenure(), new RecentLog(TimeProvider.System));
         logs.AddProvider(recent);
         PublicRoutes.Map(app, tenure);
         var api = new HttpApi(app, new HttpGate(settings, () => tenure.Node), tenure, logs.CreateLogger("Wetware"));
@@ -53,7 +54,7 @@ internal sealed class HttpServer : IAsyncDisposable
             throw new CommandException($"--http: cannot listen on {settings.EndPoint}: {failure.GetBaseException().Message}");
         }
 
-        return new HttpServer(app.Urls.First(), tenure, async () =>
+        return new HttpServer(app.Urls.First(), tenure, https, async () =>
         {
             using var grace = new CancellationTokenSource(TimeSpan.FromSeconds(1));
             await app.StopAsync(grace.Token);
@@ -61,11 +62,23 @@ internal sealed class HttpServer : IAsyncDisposable
         });
     }
 
+    /// <summary>Reads the certificate again, for new connections.</summary>
+    public void Reload(ILogger logger)
+    {
+        try
+        {
+            _https?.Reload();
+        }
+        catch (WetwareOptionsException failure)
+        {
+            Log.HttpsNotReloaded(logger, failure.Message);
+        }
+    }
+
     public ValueTask DisposeAsync() => _stop();
 
-    private static WebApplication Build(HttpSettings settings, ILoggerFactory logs)
+    private static WebApplication Build(HttpSettings settings, HttpsCertificate? https, ILoggerFactory logs)
     {
-        var https = ReadCertificate(settings);
         // The empty builder reads no files and no variables, which could open other ports.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddRoutingCore().AddSingleton<IHostLifetime, NoSignals>().AddSingleton<PrometheusMetrics>();
@@ -88,34 +101,11 @@ internal sealed class HttpServer : IAsyncDisposable
                 listen.Use(next => connection => connections.ServeAsync(connection, next));
                 if (https is not null)
                 {
-                    listen.UseHttps(https);
+                    listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(https.NewOptions()) });
                 }
             });
         });
         return builder.Build();
-    }
-
-    private static HttpsConnectionAdapterOptions? ReadCertificate(HttpSettings settings)
-    {
-        if (settings.Certificate is not { } file)
-        {
-            return null;
-        }
-
-        try
-        {
-            using var pem = X509Certificate2.CreateFromPemFile(file, settings.Key);
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPemFile(file);
-            // TLS on Windows cannot use a key that was read from PEM.
-            var certificate = X509CertificateLoader.LoadPkcs12(pem.Export(X509ContentType.Pkcs12), null);
-            return new HttpsConnectionAdapterOptions { ServerCertificate = certificate, ServerCertificateChain = chain };
-        }
-        catch (Exception failure)
-            when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
-        {
-            throw new WetwareOptionsException($"--http-certificate {file}: {failure.Message}");
-        }
     }
 
     /// <summary>Leaves signals to the command, which stops the node before the port.</summary>

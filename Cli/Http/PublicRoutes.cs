@@ -32,7 +32,7 @@ internal static class PublicRoutes
         Get("/readyz", () =>
             (tenure.Node is { } node ? whyNotReady(node.Groups) : "the node starts or stops") is { } why
                 ? Results.Text(why + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
-                : Results.Text("ready\n")
+                : Results.Text(Readiness.WhyNoWrites(tenure.Node?.Note ?? "") is { } refusal ? $"ready\n{refusal}\n" : "ready\n")
         );
         var assembly = typeof(PublicRoutes).Assembly;
         foreach (

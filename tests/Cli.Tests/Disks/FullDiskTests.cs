@@ -40,6 +40,8 @@ public sealed class FullDiskTests : IDisposable
             (await Ww.RunAsync("status", "--join", node.Address)).Succeeded().Output,
             StringComparison.Ordinal
         );
+        var health = await Ww.RunAsync("health", "--join", node.Address);
+        Assert.Equal((1, "refusing writes: this node stores no commands: no space is left on its disk\n"), (health.Code, health.Output));
         Assert.True(node.IsRunning);
         Assert.Equal(acknowledged, (await commands.QueryAsync(QueueQuery.Stats(queue), Limit)).Stats.Ready);
 
