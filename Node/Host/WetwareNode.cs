@@ -174,6 +174,7 @@ public sealed class WetwareNode : IAsyncDisposable
         // From here on, the node's own work is not part of the caller's trace.
         Activity.Current = null;
         var logger = (logs ?? NullLoggerFactory.Instance).CreateLogger("Wetware");
+        Migration.FolderMigration.Run(options.DataFolder, logger, cancellationToken);
         var folder = DataFolder.Open(options.DataFolder);
         WetwareNode? node = null;
         try

@@ -74,7 +74,7 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
             if (version is < Version or > VersionMax)
             {
                 throw new LogVersionException(
-                    $"the data folder has format {version}; this program reads formats {Version} to {VersionMax}"
+                    $"the data folder has format {version}; this program reads formats {Version} to {VersionMax}. {AdviceFor(version)}"
                 );
             }
 
@@ -96,6 +96,14 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
 
         throw new LogFormatException("the identity file is damaged in both copies");
     }
+
+    private static string AdviceFor(int version) =>
+        version switch
+        {
+            > VersionMax => "Start the node with the newer release that wrote the folder, or restore an earlier backup into an empty one",
+            2 => "A node migrates it when it starts: run 'ww start' with this folder once",
+            _ => "No release wrote it: export its data with the build that did, and start the node with an empty data folder",
+        };
 
     private static IdentityFile Checked(IdentityFile file)
     {

@@ -1,0 +1,69 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Migration;
+
+/// <summary>Appends commands to a log. It applies each one first, so the log contains none that would fail.</summary>
+/// <param name="append">Appends an entry.</param>
+/// <param name="last">The last entry of the log.</param>
+/// <param name="term">The term of the new entries.</param>
+/// <param name="time">The time of all commands.</param>
+/// <param name="payloads">Where the machine stores payloads.</param>
+internal sealed class CommandLog(Action<Entry> append, LogIndex last, Term term, ulong time, PayloadOptions payloads) : IDisposable
+{
+    /// <summary>Bytes of keys and payloads from which on a transaction takes no more operations.</summary>
+    private const int BatchBytes = 512 << 10;
+
+    private readonly QueueMachine _machine = new(payloads);
+    private LogIndex _last = last;
+
+    public QueueReply Execute(QueueCommand command) => Execute(GroupCalls.Encode(command).Span);
+
+    /// <exception cref="LogFormatException">The machine has refused the command.</exception>
+    public QueueReply Execute(ReadOnlySpan<byte> command)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        _machine.Apply(_last = _last.Next, time, command, output);
+        var reply = QueueCodec.DecodeReply(output.WrittenMemory);
+        if (reply.Status != QueueStatus.Ok)
+        {
+            throw new LogFormatException($"a part of its state was refused: {reply.Status}");
+        }
+
+        byte[] data = [.. new byte[EntryHeader.Bytes], .. command];
+        EntryHeader.Stamp(data, time);
+        append(new Entry(term, _last, EntryType.Normal, data));
+        return reply;
+    }
+
+    /// <summary>Performs any number of operations, in transactions of limited size.</summary>
+    public void Perform(IEnumerable<QueueOperation> operations)
+    {
+        var (batch, bytes) = (new List<QueueOperation>(), 0);
+        foreach (var operation in operations)
+        {
+            batch.Add(operation);
+            bytes += operation.Payload.Length + (operation.Key?.Length ?? 0);
+            if (bytes >= BatchBytes || batch.Count == QueueLimits.OperationsMax)
+            {
+                Execute(QueueCommand.Transact(batch));
+                (batch, bytes) = ([], 0);
+            }
+        }
+
+        if (batch.Count > 0)
+        {
+            Execute(QueueCommand.Transact(batch));
+        }
+    }
+
+    public QueueStats StatsOf(QueueId queue) => _machine.Stats(queue)!.Value;
+
+    public void Dispose() => _machine.Dispose();
+}

@@ -1,0 +1,175 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Crawler;
+using Wetware.Host.Migration.Format2;
+using Wetware.Host.Services.Crawling;
+using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Queues;
+using CrawlingLimits = Wetware.Host.Services.Crawling.Limits;
+
+namespace Wetware.Host.Migration;
+
+/// <summary>Writes the commands that create a crawl of format 2 again. It keeps its number and results, and continues if it was running.</summary>
+internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
+{
+    /// <summary>Format 2 knew neither traps nor forbidden networks, and its workers were the only limit for a host.</summary>
+    private readonly CrawlRequest _request = crawl.Request with
+    {
+        AllowTraps = true,
+        HostRequestsMax = crawl.Request.WorkersPerNode,
+        Delay = TimeSpan.FromMilliseconds(Math.Min(crawl.Request.Delay.TotalMilliseconds, QueueLimits.DelayMillisecondsMax)),
+        Fetch = new() { AllowedNetworks = ["loopback", "private"] },
+    };
+
+    private IEnumerable<byte[]> Results => crawl.Results?.Messages.Values.Select(static message => message.Payload) ?? [];
+
+    private IEnumerable<PageItem> Items =>
+        Results.Select(static bytes => PageItemCodec.TryDecode(bytes, out var item) ? item : null).OfType<PageItem>();
+
+    private IEnumerable<CanonicalUrl> Seeds => _request.Seeds.Select(Parse).OfType<CanonicalUrl>();
+
+    /// <summary>Crawls must come in the order of their numbers.</summary>
+    public void Write()
+    {
+        var results = log.Execute(QueueCommand.CreateQueue(CrawlNames.Results(crawl.Id), Frontier.Output)).Queue;
+        log.Perform(Results.Select(bytes => QueueOperation.Enqueue(results, bytes)));
+        var isRunning =
+            !crawl.IsCancelled
+            && (crawl.Urls is not { NextOffset: > 0 } || crawl.Urls.Messages.Values.Any(static url => url.State != MessageState.Dead));
+        var state =
+            isRunning ? CrawlState.Running
+            : crawl.IsCancelled ? CrawlState.Cancelled
+            : CrawlState.Done;
+        var status = new CrawlStatus(crawl.Id, [.. _request.Seeds.Take(CrawlingLimits.SeedsShownMax)], state, 0, 0, 0, 0, 0, 0);
+        if (isRunning)
+        {
+            WriteFrontier();
+            log.Perform(KeysWhileRunning());
+        }
+
+        log.Perform([
+            CrawlStore.Put(CrawlNames.Last, Encoding.UTF8.GetBytes(crawl.Id.ToString(CultureInfo.InvariantCulture))),
+            CrawlStore.Put(CrawlNames.Status(crawl.Id), CrawlStatusCodec.Encode(isRunning ? status : WithFinalCounts(status))),
+            isRunning ? CrawlStore.Put(CrawlNames.Open(crawl.Id), default) : CrawlStore.Delete(CrawlNames.Open(crawl.Id)),
+        ]);
+    }
+
+    private static CanonicalUrl? Parse(string text) => CanonicalUrl.TryParse(text, out var url) ? url : null;
+
+    /// <summary>Reads a task, whose URL may have another canonical form in this release; null if it has none.</summary>
+    private static UrlTask? ReadTask(byte[] bytes)
+    {
+        using var message = new MessageReader();
+        try
+        {
+            message.Open(bytes);
+            var wire = message.Root.GetStruct();
+            return Parse(wire.GetPointer(0).GetText().ToString()) is { } url
+                ? new(url, wire.GetUInt32(0), wire.GetPointer(1).GetText().ToString())
+                : null;
+        }
+        catch (DecodeException)
+        {
+            return null;
+        }
+    }
+
+    private static ulong[] Count(IEnumerable<PageItem> items)
+    {
+        var counts = new ulong[QueueLimits.LaneCounters];
+        foreach (var item in items)
+        {
+            var counter = item.Outcome switch
+            {
+                PageOutcome.Refused => HostCounter.Refused,
+                PageOutcome.Failed => HostCounter.Failed,
+                _ => HostCounter.Pages,
+            };
+            counts[(int)counter]++;
+            counts[(int)HostCounter.Bytes] += item.Length;
+        }
+
+        return counts;
+    }
+
+    private CrawlStatus WithFinalCounts(CrawlStatus status)
+    {
+        var counts = Count(Items);
+        return status with
+        {
+            Found = crawl.Urls?.NextOffset ?? 0,
+            Results = (ulong)Results.Count(),
+            Duplicates = crawl.Urls?.Duplicates ?? 0,
+            Retries = crawl.Urls?.Nacked + crawl.Urls?.Expired ?? 0,
+            OverBudget = crawl.Urls?.Refused ?? 0,
+            Pages = counts[(int)HostCounter.Pages],
+            Refused = counts[(int)HostCounter.Refused],
+            Failed = counts[(int)HostCounter.Failed],
+            Bytes = counts[(int)HostCounter.Bytes],
+        };
+    }
+
+    /// <summary>
+    /// The frontier must know the fetched URLs without holding them, so they are added and purged. A purge that empties it forgets its keys.
+    /// So the last fetched URL leaves after the open ones have entered.
+    /// </summary>
+    private void WriteFrontier()
+    {
+        var urls = log.Execute(QueueCommand.CreateQueue(CrawlNames.Urls(crawl.Id), Frontier.Options(_request))).Queue;
+        var fetched = Items.Select(static item => (Item: item, Url: Parse(item.Url))).Where(static one => one.Url is not null);
+        log.Perform(fetched.Select(one => Add(urls, new(one.Url!, 0, ""))));
+        var count = log.StatsOf(urls).Accepted;
+        Purge(urls, Math.Max(count, 1) - 1);
+        log.Perform(
+            crawl.Urls is { NextOffset: > 0 } old
+                ? old.Messages.Values.Select(one => AddOpen(urls, one.Payload))
+                : Seeds.Select(url => Add(urls, new(url, 0, "")))
+        );
+        Purge(urls, count);
+        Invariant.Check(log.StatsOf(urls).Dropped == count);
+
+        var lanes = fetched.GroupBy(static one => Frontier.LaneOf(one.Url!), static one => one.Item);
+        foreach (var (i, lane) in lanes.Index())
+        {
+            // Format 2 counted these for the whole crawl.
+            var counts = Count(lane);
+            counts[(int)HostCounter.Known] = i == 0 ? crawl.Urls?.Duplicates ?? 0 : 0;
+            counts[(int)HostCounter.Retries] = i == 0 ? crawl.Urls?.Nacked + crawl.Urls?.Expired ?? 0 : 0;
+            log.Perform([QueueOperation.Pace(urls, new(lane.Key, 0, 0, Counts: counts))]);
+        }
+    }
+
+    private QueueOperation Add(QueueId urls, UrlTask task) =>
+        Frontier.Add(urls, Frontier.KeyOf(_request, task.Url), task, Frontier.LaneOf(task.Url), CrawlScope.ScoreDefault);
+
+    /// <summary>A worker gives a message that is not a task a result that says so.</summary>
+    private QueueOperation AddOpen(QueueId urls, byte[] bytes) =>
+        ReadTask(bytes) is { } task ? Add(urls, task) : QueueOperation.Enqueue(urls, bytes) with { Group = Frontier.LaneOf("") };
+
+    private void Purge(QueueId urls, ulong below)
+    {
+        var purged = 1;
+        while (below > 0 && purged > 0)
+        {
+            purged = log.Execute(QueueCommand.Purge(urls, below)).Purged;
+        }
+    }
+
+    private IEnumerable<QueueOperation> KeysWhileRunning()
+    {
+        yield return CrawlStore.Put(CrawlNames.Spec(crawl.Id), CrawlSpecCodec.Encode(_request with { Seeds = [] }));
+        foreach (var names in Seeds.Select(static url => url.Authority).Distinct(StringComparer.Ordinal).Chunk(CrawlSeed.BatchMax))
+        {
+            var hosts = Encoding.UTF8.GetBytes(string.Join(' ', names));
+            yield return CrawlStore.Put(CrawlNames.Hosts(crawl.Id) + Convert.ToHexString(SHA256.HashData(hosts)), hosts);
+        }
+
+        foreach (var (number, piece) in _request.Rom.ToArray().Chunk(CrawlingLimits.CrawlValueBytesMax).Index())
+        {
+            yield return CrawlStore.Put(CrawlNames.Rom(crawl.Id, 0) + number.ToString("0000", CultureInfo.InvariantCulture), piece);
+        }
+    }
+}
