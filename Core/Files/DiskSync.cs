@@ -8,7 +8,7 @@ namespace Wetware.Core.Files;
 /// ignore a failed fsync on Unix, and it has none for folders. After a failure, the system may have dropped the written data, so a second
 /// sync proves nothing: write the data again.
 /// </summary>
-internal static partial class DiskSync
+internal static unsafe partial class DiskSync
 {
     // EINTR, EACCES and EINVAL are the same on Linux and macOS.
     private const int Interrupted = 4;
@@ -108,8 +108,8 @@ internal static partial class DiskSync
         {
             var result =
                 OperatingSystem.IsMacOS() ? FullSync(file)
-                : OperatingSystem.IsLinux() && isDataOnly ? FdataSync(file)
-                : FSync(file);
+                : OperatingSystem.IsLinux() && isDataOnly ? Call(Exports.FdataSync, file)
+                : Call(Exports.FSync, file);
             error = result == -1 ? Marshal.GetLastPInvokeError() : 0;
         } while (error == Interrupted);
 
@@ -119,8 +119,20 @@ internal static partial class DiskSync
     /// <summary>On macOS, fsync leaves the data in the drive's cache. Network file systems have nothing better.</summary>
     private static int FullSync(SafeFileHandle file) =>
         Fcntl(file, FullSyncMac) != -1 ? 0
-        : Marshal.GetLastPInvokeError() is NotSupportedMac or InappropriateMac or Invalid ? FSync(file)
+        : Marshal.GetLastPInvokeError() is NotSupportedMac or InappropriateMac or Invalid ? Call(Exports.FSync, file)
         : -1;
+
+    /// <summary>Calls a function of the C library as an import with SetLastError does.</summary>
+    private static int Call(nint function, SafeFileHandle file)
+    {
+        var isHeld = false;
+        file.DangerousAddRef(ref isHeld);
+        var result = ((delegate* unmanaged<int, int>)function)((int)file.DangerousGetHandle());
+        var error = Marshal.GetLastSystemError();
+        file.DangerousRelease();
+        Marshal.SetLastPInvokeError(error);
+        return result;
+    }
 
     private static void Check(int error, string what)
     {
@@ -135,16 +147,20 @@ internal static partial class DiskSync
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
 
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int FSync(SafeFileHandle file);
-
-    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
-    private static partial int FdataSync(SafeFileHandle file);
-
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Fcntl(SafeFileHandle file, int command);
 
     [LibraryImport("kernel32", SetLastError = true)]
     [return: MarshalAs(UnmanagedType.Bool)]
     private static partial bool FlushFileBuffers(SafeFileHandle file);
+
+    /// <summary>The functions as a C program finds them. An import from "libc" would bypass a preloaded library.</summary>
+    private static class Exports
+    {
+        public static readonly nint FSync = Find("fsync");
+        public static readonly nint FdataSync = OperatingSystem.IsLinux() ? Find("fdatasync") : 0;
+
+        private static nint Find(string name) =>
+            OperatingSystem.IsWindows() ? 0 : NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), name);
+    }
 }
