@@ -7,8 +7,7 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Bench.Membership;
 
 /// <summary>
-/// Measures the routing table on one thread, with the same operations as the comparison with go-memdb. Fails if an operation allocates that
-/// must not, or if a result is wrong.
+/// Measures the routing table on one thread. Fails if an operation allocates that must not, or if a result is wrong.
 /// </summary>
 internal static class RoutingBench
 {

@@ -8,16 +8,16 @@ namespace Wetware.Bench.Reports;
 /// <summary><c>bench publish</c>: measures the figures that the documentation quotes, stores them, and rewrites its tables.</summary>
 internal static class PublishBench
 {
-    /// <summary>Together they take about eight minutes on two cores.</summary>
+    /// <summary>The most important first. Together they take about nine minutes on two cores.</summary>
     private static readonly string[] s_lines =
     [
         "broker --rounds 3 --seconds 1 --load publish --load end --load keys",
         "cluster gaps --rounds 3",
+        "rpc compare 3",
         "crawl --pages 10000 --runs 3",
         "checker",
         "capnp",
         "membership table",
-        "rpc compare 3",
     ];
 
     private static readonly TimeSpan s_areaTimeout = TimeSpan.FromMinutes(10);
