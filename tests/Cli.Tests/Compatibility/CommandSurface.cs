@@ -10,9 +10,9 @@ namespace Wetware.Cli.Tests.Compatibility;
 /// <summary>The commands of ww under all their names, with their flags, JSON fields, configuration keys and variables.</summary>
 internal static class CommandSurface
 {
-    public static RootCommand Root() =>
-        (RootCommand)
-            typeof(Commands).GetMethod("Root", BindingFlags.NonPublic | BindingFlags.Static)!.Invoke(null, [Array.Empty<string>(), null])!;
+    /// <summary>Creates all commands, or only the one that the arguments name.</summary>
+    public static RootCommand Root(params string[] arguments) =>
+        (RootCommand)typeof(Commands).GetMethod("Root", BindingFlags.NonPublic | BindingFlags.Static)!.Invoke(null, [arguments, null])!;
 
     public static IEnumerable<SurfaceItem> Of(RootCommand root) => [.. Of(root, "ww"), .. Settings(root)];
 

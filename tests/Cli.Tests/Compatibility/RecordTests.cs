@@ -42,6 +42,7 @@ public sealed class RecordTests : IDisposable
         var start = new ProcessStartInfo(Tools.Require("bash"), ["-ec", $"{Repository}\n{change}\nbash .ci/compatibility"])
         {
             WorkingDirectory = _folder.FullPath,
+            UseShellExecute = false,
             RedirectStandardError = true,
             Environment = { ["SCRIPT"] = Path.Combine(Conformance.Root, ".ci", "compatibility"), ["GIT_CONFIG_GLOBAL"] = "/dev/null" },
         };

@@ -8,7 +8,6 @@ namespace Wetware.Cli.Tests.Compatibility;
 public class SurfaceTests
 {
     private static readonly string s_record = Path.Combine(Conformance.Root, "tests", "Released", "ww.txt");
-    private static readonly Lazy<SurfaceItem[]> s_commands = new(static () => [.. CommandSurface.Of(CommandSurface.Root())]);
 
     private static SurfaceItem[] Released() => [.. File.ReadLines(s_record).Select(SurfaceItem.Parse)];
 
@@ -76,8 +75,9 @@ public class SurfaceTests
 
     private static string[] LostBy(string words, Action<Command> change)
     {
-        var root = CommandSurface.Root();
+        var root = CommandSurface.Root(words.Split(' ')[0]);
+        var before = CommandSurface.Of(root).ToArray();
         change(words.Split(' ').Aggregate((Command)root, static (above, word) => above.Subcommands.Single(one => one.Name == word)));
-        return [.. SurfaceItem.Missing(s_commands.Value, CommandSurface.Of(root)).Select(static item => item.ToString())];
+        return [.. SurfaceItem.Missing(before, CommandSurface.Of(root)).Select(static item => item.ToString())];
     }
 }
