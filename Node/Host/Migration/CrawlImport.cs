@@ -12,7 +12,7 @@ using CrawlingLimits = Wetware.Host.Services.Crawling.Limits;
 
 namespace Wetware.Host.Migration;
 
-/// <summary>Writes the commands that create a crawl of format 2 again. It keeps its number and results, and continues if it was running.</summary>
+/// <summary>Writes the commands that create a crawl of format 2 again. It keeps its number and results. A running one continues.</summary>
 internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
 {
     /// <summary>Format 2 knew neither traps nor forbidden networks, and its workers were the only limit for a host.</summary>
@@ -60,7 +60,7 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
     private static CanonicalUrl? Parse(string text) => CanonicalUrl.TryParse(text, out var url) ? url : null;
 
     /// <summary>Reads a task, whose URL may have another canonical form in this release; null if it has none.</summary>
-    private static UrlTask? ReadTask(byte[] bytes)
+    private static UrlTask? ReadTask(ReadOnlyMemory<byte> bytes)
     {
         using var message = new MessageReader();
         try
@@ -112,34 +112,44 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
         };
     }
 
-    /// <summary>
-    /// The frontier must know the fetched URLs without holding them, so they are added and purged. A purge that empties it forgets its keys.
-    /// So the last fetched URL leaves after the open ones have entered.
-    /// </summary>
+    /// <summary>The frontier must know the fetched URLs without holding them, so they pass through it before the open ones enter.</summary>
     private void WriteFrontier()
     {
         var urls = log.Execute(QueueCommand.CreateQueue(CrawlNames.Urls(crawl.Id), Frontier.Options(_request))).Queue;
         var fetched = Items.Select(static item => (Item: item, Url: Parse(item.Url))).Where(static one => one.Url is not null);
         log.Perform(fetched.Select(one => Add(urls, new(one.Url!, 0, ""))));
-        var count = log.StatsOf(urls).Accepted;
-        Purge(urls, Math.Max(count, 1) - 1);
+        Drain(urls);
+        var lanes = fetched.GroupBy(static one => Frontier.LaneOf(one.Url!), static one => one.Item);
+        log.Perform(lanes.Select((lane, i) => QueueOperation.Pace(urls, PaceOf(lane, isFirst: i == 0))));
         log.Perform(
             crawl.Urls is { NextOffset: > 0 } old
                 ? old.Messages.Values.Select(one => AddOpen(urls, one.Payload))
                 : Seeds.Select(url => Add(urls, new(url, 0, "")))
         );
-        Purge(urls, count);
-        Invariant.Check(log.StatsOf(urls).Dropped == count);
+    }
 
-        var lanes = fetched.GroupBy(static one => Frontier.LaneOf(one.Url!), static one => one.Item);
-        foreach (var (i, lane) in lanes.Index())
+    /// <summary>Leases and acks all URLs. Each pace removes the delay of a lane, and allows it one more lease at a time.</summary>
+    private void Drain(QueueId urls)
+    {
+        while (log.Execute(QueueCommand.Lease(urls, QueueLimits.LeaseCountMax, visibilityMilliseconds: 1)).Messages is [_, ..] leased)
         {
-            // Format 2 counted these for the whole crawl.
-            var counts = Count(lane);
-            counts[(int)HostCounter.Known] = i == 0 ? crawl.Urls?.Duplicates ?? 0 : 0;
-            counts[(int)HostCounter.Retries] = i == 0 ? crawl.Urls?.Nacked + crawl.Urls?.Expired ?? 0 : 0;
-            log.Perform([QueueOperation.Pace(urls, new(lane.Key, 0, 0, Counts: counts))]);
+            var lanes = leased.Select(static one => Frontier.LaneOf(ReadTask(one.Payload)!.Url));
+            log.Perform([
+                .. lanes.Select(lane => QueueOperation.Pace(urls, new(lane, QueueLimits.LeaseCountMax, DelayMilliseconds: 0))),
+                .. leased.Select(one => QueueOperation.Ack(urls, one.Token)),
+            ]);
         }
+
+        Invariant.Check(log.StatsOf(urls).Open == 0);
+    }
+
+    /// <summary>The initial pace of a host, with the counts of its results. The first host gets those of the whole crawl.</summary>
+    private LanePace PaceOf(IGrouping<ulong, PageItem> lane, bool isFirst)
+    {
+        var counts = Count(lane);
+        counts[(int)HostCounter.Known] = isFirst ? crawl.Urls?.Duplicates ?? 0 : 0;
+        counts[(int)HostCounter.Retries] = isFirst ? crawl.Urls?.Nacked + crawl.Urls?.Expired ?? 0 : 0;
+        return new(lane.Key, LeasesMax: 1, (uint)_request.Delay.TotalMilliseconds, Counts: counts);
     }
 
     private QueueOperation Add(QueueId urls, UrlTask task) =>
@@ -148,15 +158,6 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
     /// <summary>A worker gives a message that is not a task a result that says so.</summary>
     private QueueOperation AddOpen(QueueId urls, byte[] bytes) =>
         ReadTask(bytes) is { } task ? Add(urls, task) : QueueOperation.Enqueue(urls, bytes) with { Group = Frontier.LaneOf("") };
-
-    private void Purge(QueueId urls, ulong below)
-    {
-        var purged = 1;
-        while (below > 0 && purged > 0)
-        {
-            purged = log.Execute(QueueCommand.Purge(urls, below)).Purged;
-        }
-    }
 
     private IEnumerable<QueueOperation> KeysWhileRunning()
     {

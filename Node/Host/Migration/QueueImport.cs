@@ -9,8 +9,8 @@ using Wetware.Queue;
 namespace Wetware.Host.Migration;
 
 /// <summary>
-/// Writes the commands that create a queue of format 2 again, with its number, offsets, states, dedupe keys and counters. They are the steps
-/// of a split, whose source is a machine with only this queue.
+/// Writes the commands that create a queue of format 2 again, with its number, offsets, states, dedupe keys and counters. They are the
+/// steps of a split, whose source is a machine with only this queue.
 /// </summary>
 internal static class QueueImport
 {
