@@ -37,7 +37,7 @@ internal static class BackupCommand
         });
         var command = new Command(
             "backup",
-            "Copy the replicated state (queues, messages, command sessions) of a running cluster. If a file is interrupted, run "
+            "Copy the replicated state (queues, messages, keys) and the pinned blobs of a running cluster. If a file is interrupted, run "
                 + "the same command again to resume it."
         )
         {
@@ -68,6 +68,11 @@ internal static class BackupCommand
                 using var backup = await ResumeAsync(client, target, cancellationToken).ConfigureAwait(false);
                 isBegun = true;
                 await CopyAsync(backup, target, connector.Timeout, cancellationToken).ConfigureAwait(false);
+                foreach (var warning in backup.Warnings)
+                {
+                    Console.Error.WriteLine($"ww: {warning}");
+                }
+
                 if (target.End(backup))
                 {
                     var finishing = backup.FinishAsync(cancellationToken).WaitAsync(s_pause, cancellationToken);

@@ -26,16 +26,23 @@ internal static class RestoreCommand
 
     private static int Run(string file, WetwareOptions options)
     {
-        ulong index;
+        (ulong Index, int MissingBlobs) restored;
         using (var progress = new ProgressLine())
         {
             var started = TimeProvider.System.GetTimestamp();
-            index = Restorer.Restore(file, options, (done, total) =>
+            restored = Restorer.Run(file, options, (done, total) =>
                 progress.Show("written", done, total, TimeProvider.System.GetElapsedTime(started))
             );
         }
 
-        Console.WriteLine($"restored index {index} into {options.DataFolder}; start the node with the same options");
+        Console.WriteLine($"restored index {restored.Index} into {options.DataFolder}; start the node with the same options");
+        if (restored.MissingBlobs > 0)
+        {
+            Console.Error.WriteLine(
+                $"ww: the backup lacks the content of {restored.MissingBlobs} pinned blobs; add them again, or remove their pins"
+            );
+        }
+
         if (options.Authority is not null || options.Allow.Count > 0)
         {
             Console.Error.WriteLine("ww: the revocations and the policy are those of the backup; repeat later ones before clients connect");

@@ -23,6 +23,9 @@ public sealed class RemoteBackup : IDisposable
     /// <summary>How many bytes there are.</summary>
     public long Bytes { get; }
 
+    /// <summary>What the copy lacks, one line each: pinned blobs that no node has provided, or all of them at cluster level 1.</summary>
+    public IReadOnlyList<string> Warnings { get; internal init; } = [];
+
     /// <summary>Fetches some of the bytes.</summary>
     /// <returns>At least one byte, unless <paramref name="offset"/> is the end.</returns>
     /// <exception cref="WetwareException">The node was lost, or its copy is damaged.</exception>

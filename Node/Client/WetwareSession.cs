@@ -236,7 +236,8 @@ public sealed class WetwareSession
             {
                 using var answer = _source.Current.Members.Backup(QueueGroup, id, cancellationToken);
                 var results = await answer.ConfigureAwait(false);
-                return new RemoteBackup(results.Backup.AddRef(), results.Id, results.Index, (long)results.Size);
+                var warnings = Protocol.TextList.Read(results.Warnings);
+                return new RemoteBackup(results.Backup.AddRef(), results.Id, results.Index, (long)results.Size) { Warnings = warnings };
             },
             cancellationToken
         );

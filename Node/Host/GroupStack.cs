@@ -57,7 +57,7 @@ internal sealed class GroupStack : IAsyncDisposable
         Digests = new DigestExchange(loop, peers, options.Release);
         _levels = new LevelSync(loop.Groups, consensus.Folder, Upgrade, logger);
         desk.WhyNeeded = Admin.WhyNeeded;
-        _controller = new GroupController(loop, first, _directory, peers, sites, logger);
+        _controller = new GroupController(loop, first, _directory, peers, Router, sites, logger);
         _former = new FormerMember(first, peers);
         _following = new Chore("the replicas of groups", TimeSpan.FromMilliseconds(500), FollowAsync, logger);
         _placing = new Chore("the placement of groups", TimeSpan.FromSeconds(2), PlaceAsync, logger);

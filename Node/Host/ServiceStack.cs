@@ -166,6 +166,7 @@ internal sealed class ServiceStack : IAsyncDisposable
         var folder = new BlockFolder(Path.GetFullPath(Path.Combine(_options.DataFolder, ServiceNames.Blobs)), _options.BlobBytesMax);
         var pins = new PinBook(keys(ServiceNames.Blobs), keys("pins"), folder.BytesMax);
         var exchange = new BlockExchange(folder, hosts);
+        _groups!.Backups.OpenBlobs = stop => BlobArchive.OpenAsync(pins, exchange, _groups.Router.First.Group.Status.Level, stop);
         (_processes.Server, _bytecode.ReadBlob) = (server, exchange.ReadAllAsync);
         return
         [

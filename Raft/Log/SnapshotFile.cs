@@ -4,15 +4,26 @@ using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
 
-/// <summary>A backup: copies of the snapshot files of all groups, one after another, group 1 last. Checksums cover all of it.</summary>
+/// <summary>
+/// A backup: copies of the snapshot files of all groups, one after another, group 1 last. A <see cref="BackupAttachment"/> can precede
+/// them. Checksums cover all of it.
+/// </summary>
 public sealed class SnapshotFile : IDisposable
 {
     private readonly IFile _file;
 
-    private SnapshotFile(IFile file, List<SnapshotReader> groups) => (_file, Groups) = (file, groups);
+    private SnapshotFile(IFile file, List<SnapshotReader> parts)
+    {
+        _file = file;
+        Attachment = parts[0].Group == BackupAttachment.Group ? parts[0] : null;
+        Groups = Attachment is null ? parts : parts[1..];
+    }
 
     /// <summary>The snapshots. Valid until the file is disposed.</summary>
     public IReadOnlyList<SnapshotReader> Groups { get; }
+
+    /// <summary>The data of the <see cref="BackupAttachment"/>; null if there is none. Valid until the file is disposed.</summary>
+    public SnapshotReader? Attachment { get; }
 
     /// <summary>Opens a complete backup.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
@@ -31,6 +42,7 @@ public sealed class SnapshotFile : IDisposable
 
             var cause = end > file.Length ? "it was cut" : "something was appended to it";
             return end != file.Length ? throw new LogFormatException($"{path} has {file.Length} bytes instead of {end}: {cause}")
+                : groups[^1].Group == BackupAttachment.Group ? throw new LogFormatException($"{path} has no group: it was cut")
                 : groups[^1].Group != new GroupId(1)
                     ? throw new LogFormatException($"{path} ends after group {groups[^1].Group}: it was cut")
                 : new SnapshotFile(file, groups);
@@ -78,6 +90,7 @@ public sealed class SnapshotFile : IDisposable
     /// <exception cref="LogFormatException">One is damaged.</exception>
     public void Verify()
     {
+        Attachment?.Verify();
         foreach (var group in Groups)
         {
             group.Verify();

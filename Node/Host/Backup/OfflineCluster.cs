@@ -56,7 +56,7 @@ internal sealed class OfflineCluster : IDisposable
         }
     }
 
-    /// <summary>Writes all groups to an empty log, with one node as their only voter.</summary>
+    /// <summary>Writes all groups to an empty log, with one node as their only voter, and with gaps in their numbers.</summary>
     public void Continue(WriteAheadLog log, MemberInfo self, MemberDirectory former, Action<long, long>? progress)
     {
         foreach (var id in Missing)
@@ -77,6 +77,13 @@ internal sealed class OfflineCluster : IDisposable
             MendOutboxes(queues, moves);
             MendHomes(queues);
             Place(self.Node);
+        }
+
+        OfflineGaps.LeaveInFirst(First);
+        foreach (var group in _groups.Values)
+        {
+            OfflineGaps.LeaveIn(group, TimeProvider.System.GetUtcNow());
+            FolderLevel.Mark(log, group.Machine.Level);
         }
 
         var (done, total) = (0L, _groups.Values.Sum(static group => group.Machine.Bytes));

@@ -13,13 +13,22 @@ namespace Wetware.Host.Backup;
 public static class Restorer
 {
     /// <summary>Checks the whole backup, and then creates the folder. If it fails, nothing is left behind.</summary>
+    /// <remarks>
+    /// The cluster is a new incarnation, at the level of the backup. New queues, revisions and crawls get numbers far above those of the
+    /// backup, so its digest is another.
+    /// </remarks>
     /// <param name="backup">The file or pipe; "-" for standard input. A pipe is copied to the data folder first.</param>
     /// <param name="options">The options of the node that will use the folder.</param>
     /// <param name="progress">Called with the number of written bytes and their total.</param>
     /// <returns>The log index from which the new cluster continues.</returns>
     /// <exception cref="StorageException">The folder already has a log, or cannot be written.</exception>
     /// <exception cref="LogException">The backup is damaged.</exception>
-    public static ulong Restore(string backup, WetwareOptions options, Action<long, long>? progress = null)
+    /// <exception cref="WetwareException">The blobs exceed <see cref="WetwareOptions.BlobBytesMax"/>.</exception>
+    public static ulong Restore(string backup, WetwareOptions options, Action<long, long>? progress = null) =>
+        Run(backup, options, progress).Index;
+
+    /// <summary>Like <see cref="Restore"/>, and counts the pinned blobs whose content is not in the backup.</summary>
+    internal static (ulong Index, int MissingBlobs) Run(string backup, WetwareOptions options, Action<long, long>? progress)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
@@ -42,22 +51,31 @@ public static class Restorer
 
             using var all = SnapshotFile.Open(source.CanSeek ? backup : copy);
             all.Verify();
-            var reader = all.Groups[^1];
+            var blobs = new RestoredBlobs(folder.FullPath, options.BlobBytesMax);
+            if (all.Attachment is { } archive)
+            {
+                blobs.Take(archive);
+            }
+
             using var key = IdentityFile.LoadOrCreate(options.IdentityFile ?? folder.IdentityFile);
             using var log = ConsensusStore.Open(folder.LogFolder, key.Peer, options.Namespace, NullLogger.Instance);
             var self = new MemberInfo(MemberInfo.NodeOf(key.Peer, log.Identity.Incarnation), key.Peer, [], Votes: true);
-            if (all.Groups.Count == 1)
+            var payloads = PayloadFiles.Beside(log, options.PayloadCacheBytes, NullLogger.Instance) with
             {
-                ConsensusStore.Restore(log, log.Group(ConsensusStack.QueueGroup), self, reader, progress);
-            }
-            else
+                Sharers = () => all.Groups.Count,
+            };
+            using var groups = new OfflineCluster();
+            foreach (var reader in all.Groups)
             {
-                RestoreGroups(all, log, self, options.PayloadCacheBytes, progress);
+                groups.Add(reader.Group, OfflineGroup.Load(reader, payloads));
             }
 
+            var missing = blobs.CountMissing(groups.First);
+            // Not a successor: the cluster of the backup may still be running, and then this one is another.
+            groups.Continue(log, self, new MemberDirectory(), progress);
             SecurityGuard.MarkRestored(folder, options);
             folder.SaveAlone(DateTimeOffset.UtcNow);
-            return reader.Metadata.Index.Value;
+            return (all.Groups[^1].Metadata.Index.Value, missing);
         }
         catch
         {
@@ -68,18 +86,5 @@ public static class Restorer
         {
             File.Delete(copy);
         }
-    }
-
-    private static void RestoreGroups(SnapshotFile all, WriteAheadLog log, MemberInfo self, long cacheBytes, Action<long, long>? progress)
-    {
-        var payloads = PayloadFiles.Beside(log, cacheBytes, NullLogger.Instance) with { Sharers = () => all.Groups.Count };
-        using var groups = new OfflineCluster();
-        foreach (var reader in all.Groups)
-        {
-            groups.Add(reader.Group, OfflineGroup.Load(reader, payloads));
-        }
-
-        // Not a successor: the cluster of the backup may still be running, and then this one is another.
-        groups.Continue(log, self, new MemberDirectory(), progress);
     }
 }

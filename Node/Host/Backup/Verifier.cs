@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
@@ -52,6 +53,13 @@ public sealed class Verifier
                 foreach (var group in backup.Groups.Reverse())
                 {
                     verifier.VerifyState(backup.Groups.Count == 1 ? "backup" : $"group {group.Group}", group);
+                }
+
+                if (backup.Attachment is { } blobs)
+                {
+                    blobs.Verify(done => progress?.Invoke("blobs", done, blobs.Reference.Bytes));
+                    var count = BlobArchiveFormat.Read(blobs).Count(static record => record.Block is null);
+                    verifier.Say($"blobs     {count} pinned, {blobs.Reference.Bytes} bytes");
                 }
             }
         }

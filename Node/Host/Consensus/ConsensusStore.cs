@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
@@ -153,38 +152,6 @@ internal static class ConsensusStore
             SkipsTerms = true,
             LostUpTo = stored.HasUnknown ? stored.StoredLast : LogIndex.Zero,
         };
-
-    /// <summary>
-    /// Makes this node the only voter of a new cluster that continues from the state of another one. Its log starts with that state, at the
-    /// same index.
-    /// </summary>
-    /// <exception cref="LogException">The backup is damaged, or there is no disk space.</exception>
-    public static void Restore(WriteAheadLog log, GroupLog group, MemberInfo self, SnapshotReader backup, Action<long, long>? progress)
-    {
-        // Not a successor: the cluster of the backup may still be running, and then this one is another.
-        var directory = MemberDirectory.Found(self);
-        var members = new ArrayBufferWriter<byte>();
-        directory.Save(members);
-        var (index, term, _) = backup.Metadata;
-        using (var writer = log.Snapshots.Begin(group.Id, new SnapshotMetadata(index, term, ConfState.OfVoters(self.Node))))
-        {
-            Invariant.Check(writer.Bytes == 0);
-            writer.Write(members.WrittenSpan);
-            // Its own list of members belongs to the old cluster.
-            for (var at = MemberDirectory.SavedBytes(backup.ReadChunk(0)); at < backup.Reference.Bytes; )
-            {
-                var chunk = backup.ReadChunk(at);
-                writer.Write(chunk);
-                at += chunk.Length;
-                progress?.Invoke(at, backup.Reference.Bytes);
-            }
-
-            group.Install(writer.Complete());
-        }
-
-        group.SetHardState(new HardState(term, NodeId.None, index));
-        log.Commit();
-    }
 
     /// <summary>Makes this node the only voter of a cluster that continues another one. The log starts with a snapshot.</summary>
     /// <param name="log">An empty log.</param>

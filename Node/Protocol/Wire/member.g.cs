@@ -56,12 +56,14 @@ public static class MemberAdmin
         /// <summary>
         /// Opens a copy of all groups (`group` is 1) with everything committed before the call. The id is a hash of its content. With the id of an
         /// earlier copy, it reopens that one. A node keeps its latest copy until it is finished, or until ten minutes after the last read.
+        /// From level 2 on, the copy has the pinned blobs. `warnings` name those that it lacks.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.MemberAdmin.BackupParams.Builder, global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Reader, global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Pipeline> BackupRequest() => new(Capability.NewRequest(TypeId, 3));
 
         /// <summary>
         /// Opens a copy of all groups (`group` is 1) with everything committed before the call. The id is a hash of its content. With the id of an
         /// earlier copy, it reopens that one. A node keeps its latest copy until it is finished, or until ten minutes after the last read.
+        /// From level 2 on, the copy has the pinned blobs. `warnings` name those that it lacks.
         /// </summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Reader, global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Pipeline> Backup(ulong group, ulong id, global::System.Threading.CancellationToken cancellationToken = default)
         {
@@ -175,6 +177,7 @@ public static class MemberAdmin
         /// <summary>
         /// Opens a copy of all groups (`group` is 1) with everything committed before the call. The id is a hash of its content. With the id of an
         /// earlier copy, it reopens that one. A node keeps its latest copy until it is finished, or until ten minutes after the last read.
+        /// From level 2 on, the copy has the pinned blobs. `warnings` name those that it lacks.
         /// </summary>
         global::System.Threading.Tasks.ValueTask BackupAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.MemberAdmin.BackupParams.Reader, global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Builder> call) => call.UnimplementedAsync();
 
@@ -700,6 +703,12 @@ public static class MemberAdmin
             /// <summary>The field id.</summary>
             public ulong Id => _raw.GetUInt64(2);
 
+            /// <summary>Whether warnings is set.</summary>
+            public bool HasWarnings => _raw.HasPointer(1);
+
+            /// <summary>The field warnings.</summary>
+            public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Warnings => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -746,14 +755,32 @@ public static class MemberAdmin
                 set => _raw.SetUInt64(2, value);
             }
 
+            /// <summary>Whether warnings is set.</summary>
+            public bool HasWarnings => _raw.HasPointer(1);
+
+            /// <summary>The field warnings.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Warnings => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetWarnings(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(1).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitWarnings(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptWarnings(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownWarnings() => _raw.GetPointer(1).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 2)));
         }
 
         /// <summary>The capabilities in a BackupResults that has not arrived yet.</summary>

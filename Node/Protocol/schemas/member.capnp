@@ -13,9 +13,10 @@ interface MemberAdmin {
   status @2 () -> (groups :List(GroupStatus));
   # The state of the node's groups.
 
-  backup @3 (group :UInt64, id :UInt64) -> (backup :Backup, index :UInt64, size :UInt64, id :UInt64);
+  backup @3 (group :UInt64, id :UInt64) -> (backup :Backup, index :UInt64, size :UInt64, id :UInt64, warnings :List(Text));
   # Opens a copy of all groups (`group` is 1) with everything committed before the call. The id is a hash of its content. With the id of an
   # earlier copy, it reopens that one. A node keeps its latest copy until it is finished, or until ten minutes after the last read.
+  # From level 2 on, the copy has the pinned blobs. `warnings` name those that it lacks.
 
   revoke @4 (revocation :Data) -> ();
   # Excludes a peer from the cluster. The cluster's authority must have signed the revocation. Returns when it is replicated.

@@ -28,14 +28,14 @@ public sealed class BackupTests : IDisposable
         var told = (await Ww.RunAsync("backup", backup, "--join", old.Address)).Succeeded();
         Assert.Contains($"bytes in {backup}", told.Output, StringComparison.Ordinal);
         Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(backup) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
-        var before = await DigestAsync(old);
+        var before = await ContentAsync(old);
         old.Kill();
 
         Assert.EndsWith("sound\n", (await Ww.RunAsync("verify", backup)).Succeeded().Output, StringComparison.Ordinal);
         using var fresh = new WwNode("fresh", _folder.FullPath);
         (await Ww.RunUnderAsync(["sh", "-c", "cat \"$0\" | \"$@\"", backup], "restore", "-", "--data", fresh.Data)).Succeeded();
         await fresh.StartAsync();
-        Assert.Equal(before, await DigestAsync(fresh));
+        Assert.Equal(before, await ContentAsync(fresh));
         Assert.NotEqual(old.Peer, fresh.Peer);
         var again = await Ww.RunAsync("restore", backup, "--data", fresh.Data);
         Assert.Equal(ExitCode.Failure, again.Code);
@@ -149,6 +149,6 @@ public sealed class BackupTests : IDisposable
         }
     }
 
-    private static async Task<ulong> DigestAsync(WwNode node) =>
-        (await Patience.Until(node.StatusAsync, status => status is { IsReady: true }, "a node that is ready"))!.Digest;
+    private static async Task<string> ContentAsync(WwNode node) =>
+        (await Ww.RunAsync("queue", "peek", "t", "--json", "--count", $"{Messages}", "--join", node.Address)).Succeeded().Output;
 }

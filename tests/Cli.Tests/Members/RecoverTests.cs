@@ -15,7 +15,7 @@ public class RecoverTests
         var (survivor, lost, old) = (trio.Nodes[0], trio.Nodes[1], trio.Nodes[2]);
         await WriteAsync(survivor);
         await trio.ConvergedAsync();
-        var digest = (await survivor.StatusAsync())!.Digest;
+        var content = await ContentAsync(survivor);
         old.Kill();
         lost.Kill();
         Directory.Delete(lost.Data, recursive: true);
@@ -32,7 +32,8 @@ public class RecoverTests
         var done = (await Ww.RunAsync([.. recover, "--yes"])).Succeeded();
         Assert.Contains("Continue only if at least 2 of the 3 voters are lost permanently", done.Output, StringComparison.Ordinal);
         await survivor.StartAsync();
-        Assert.Equal(digest, (await LedAsync(survivor, voters: 1))!.Digest);
+        await LedAsync(survivor, voters: 1);
+        Assert.Equal(content, await ContentAsync(survivor));
 
         await lost.StartAsync(survivor.Address);
         await LedAsync(survivor, voters: 2);
@@ -66,6 +67,9 @@ public class RecoverTests
             status => status is { } known && known.Leader != default && known.Voters.Length == voters,
             $"{voters} voters and a leader"
         );
+
+    private static async Task<string> ContentAsync(WwNode node) =>
+        (await Ww.RunAsync("queue", "peek", "kept", "--json", "--count", "10", "--join", node.Address)).Succeeded().Output;
 
     private static async Task WriteAsync(WwNode node)
     {

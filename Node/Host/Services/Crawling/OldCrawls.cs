@@ -10,7 +10,7 @@ namespace Wetware.Host.Services.Crawling;
 /// </summary>
 internal static class OldCrawls
 {
-    private const string Queue = "ww/crawls";
+    public const string Queue = "ww/crawls";
 
     public static async Task AdoptAsync(CrawlStore store, bool isLinear, CancellationToken cancellationToken)
     {

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Placement;
+using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 
@@ -15,6 +16,7 @@ namespace Wetware.Host.Services.Groups;
 /// <param name="first">The first group.</param>
 /// <param name="directory">The places of the other groups.</param>
 /// <param name="peers">The other members.</param>
+/// <param name="groups">Carries out commands in any group.</param>
 /// <param name="sites">Describes the members as places.</param>
 /// <param name="logger">Learns of moves.</param>
 internal sealed class GroupController(
@@ -22,6 +24,7 @@ internal sealed class GroupController(
     RaftGroup first,
     GroupDirectory directory,
     GroupPeers peers,
+    GroupRouter groups,
     GroupSites sites,
     ILogger logger
 )
@@ -94,6 +97,25 @@ internal sealed class GroupController(
         || place.Wanted.Any(node => up.Contains(node) && !replicas.Any(replica => replica.Node == node && replica.IsReady))
         || (leader.Node != place.Wanted[0] && replicas.Any(replica => replica.Node == place.Wanted[0]));
 
+    /// <summary>Leaves the <see cref="NumberGaps"/> in a group through a member. Clients cannot reach it until it is founded.</summary>
+    private async Task LeaveGapsAsync(GroupId group, NodeId member, CancellationToken stop)
+    {
+        foreach (var command in await NumberGaps.CommandsForAsync(groups, group, first.Status.Level, stop).ConfigureAwait(false))
+        {
+            var sending =
+                member == peers.Self
+                    ? groups.ServeAsync(new(group, RequestKind.Command, command), stop)
+                    : peers.CallAsync(member, GroupPeers.Patience, RelayAsync, stop);
+            _ = GroupCalls.ReplyOf(group, await sending.ConfigureAwait(false));
+
+            async Task<Outcome> RelayAsync(Protocol.Wire.Consensus.Client remote, CancellationToken limit)
+            {
+                using var answer = remote.Relay(group.Value, (byte)RequestKind.Command, command.Span, 0, 0, 0, limit);
+                return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
+            }
+        }
+    }
+
     private async Task<(LogIndex Index, string Note)> StepAsync(GroupPlace place, IEnumerable<GroupStatus> replicas, CancellationToken stop)
     {
         var leader = GroupPeers.LeaderAmong(replicas);
@@ -110,9 +132,15 @@ internal sealed class GroupController(
         ];
         try
         {
-            return await (
+            var step = await (
                 node == peers.Self ? SteerAsync(loop, place.Id, wanted) : peers.CallAsync(node, GroupPeers.Patience, AskAsync, stop)
             ).ConfigureAwait(false);
+            if (!place.IsFounded && step.Index > LogIndex.Zero)
+            {
+                await LeaveGapsAsync(place.Id, node, stop).ConfigureAwait(false);
+            }
+
+            return step;
         }
         catch (WetwareException failure)
         {

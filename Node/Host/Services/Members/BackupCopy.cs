@@ -10,6 +10,9 @@ namespace Wetware.Host.Services.Members;
 /// <param name="Id">A hash of the content of a whole backup; zero for a part.</param>
 internal sealed record BackupCopy(Wire.Backup.Client Client, ulong Size, LogIndex Index = default, ulong Id = 0) : IDisposable
 {
+    /// <summary>What a whole backup lacks.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     public BackupCopy AddRef() => this with { Client = Client.AddRef() };
 
     public void Dispose() => Client.Dispose();

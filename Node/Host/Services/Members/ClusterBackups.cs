@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Members;
@@ -11,7 +12,7 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Members;
 
-/// <summary>Opens backups of all groups, with copies from other members where necessary. Safe for concurrent use.</summary>
+/// <summary>Opens backups of all groups and pinned blobs, with copies from other members where necessary. Safe for concurrent use.</summary>
 internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, GroupPeers peers, IGroupQueues queues) : IDisposable
 {
     /// <summary>Groups that store their state at the same time, so that clients keep most of the disks.</summary>
@@ -21,6 +22,9 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     private const uint HeadBytes = 4096;
 
     private readonly KeptBackup _kept = new();
+
+    /// <summary>Reads the pinned blobs. Set before the node accepts connections.</summary>
+    public Func<CancellationToken, Task<BlobArchive>> OpenBlobs { get; set; } = null!;
 
     /// <summary>Opens a new backup, or with an id, that one again.</summary>
     /// <exception cref="WetwareException">A group has no leader or cannot store its state, or the backup is gone.</exception>
@@ -32,11 +36,19 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         }
 
         var opened = new ConcurrentDictionary<GroupId, BackupCopy>();
+        IReadOnlyList<string> warnings = [];
         try
         {
             if (id == 0)
             {
                 await OpenNewAsync(opened, stop).ConfigureAwait(false);
+                var blobs = await OpenBlobs(stop).ConfigureAwait(false);
+                warnings = blobs.Warnings;
+                if (blobs.Data.Bytes > 0)
+                {
+                    var server = new BlobBackupServer(backups, blobs);
+                    opened[BackupAttachment.Group] = new(Wire.Backup.Client.Serve(server), server.Size);
+                }
             }
             else
             {
@@ -53,7 +65,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             }
 
             var joined = new JoinedBackup(parts, hash, _kept);
-            var backup = new BackupCopy(Wire.Backup.Client.Serve(joined), joined.Size, parts[^1].Index, hash);
+            var backup = new BackupCopy(Wire.Backup.Client.Serve(joined), joined.Size, parts[^1].Index, hash) { Warnings = warnings };
             _kept.Keep(backup);
             return backup;
         }

@@ -60,6 +60,7 @@ internal sealed class MemberAdminServer(
             using var copy = await backups.OpenAsync(call.Params.Id, call.Cancellation).ConfigureAwait(false);
             call.Results.SetBackup(copy.Client);
             (call.Results.Index, call.Results.Size, call.Results.Id) = (copy.Index.Value, copy.Size, copy.Id);
+            TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
         }
         catch (Exception failure) when (failure is LogException or IOException)
         {

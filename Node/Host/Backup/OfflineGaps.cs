@@ -1,0 +1,40 @@
+using System.Globalization;
+using System.Text;
+using Wetware.Client;
+using Wetware.Host.Services.Crawling;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Backup;
+
+/// <summary>
+/// Leaves the <see cref="NumberGaps"/> in the states from which a cluster continues. The results are ordinary states of their level.
+/// </summary>
+internal static class OfflineGaps
+{
+    /// <summary>Skips numbers of queues and revisions. Existing queues and keys keep theirs.</summary>
+    public static void LeaveIn(OfflineGroup group, DateTimeOffset now)
+    {
+        var machine = group.Machine.Current;
+        var skip = new Transfer(TransferStep.Discard, NumberGaps.AfterQueue(machine.LastQueue.Value));
+        QueueFailures.ThrowUnlessOk(QueueCodec.DecodeReply(group.Apply(skip.Encode(RequestKind.Command))).Status, "the numbers of queues");
+        machine.SkipRevisions(NumberGaps.AfterRevision(machine.Revision, now));
+    }
+
+    /// <summary>Skips numbers of crawls, and marks the cluster.</summary>
+    public static void LeaveInFirst(OfflineGroup first)
+    {
+        List<QueueOperation> changes = [QueueOperation.Put(NumberGaps.Mark.ToArray(), default)];
+        // Crawls of the older layout are adopted only as long as there is no last number.
+        if (first.Machine.Current.Find(OldCrawls.Queue) == QueueId.None)
+        {
+            var key = Encoding.UTF8.GetBytes(CrawlNames.Last);
+            var last = first.List(key) is [var known, ..] ? ulong.Parse(known.Value.Span, CultureInfo.InvariantCulture) : 0;
+            changes.Add(
+                QueueOperation.Put(key, Encoding.UTF8.GetBytes(NumberGaps.AfterCrawl(last).ToString(CultureInfo.InvariantCulture)))
+            );
+        }
+
+        QueueFailures.ThrowUnlessOk(first.Execute(QueueCommand.Transact(changes)), "the numbers of crawls");
+    }
+}

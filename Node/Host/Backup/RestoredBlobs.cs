@@ -1,0 +1,40 @@
+using System.Text;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Services.Blobs;
+using Wetware.Host.Sessions;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Backup;
+
+/// <summary>The blobs of a data folder that is being restored.</summary>
+internal sealed class RestoredBlobs(string dataFolder, long bytesMax)
+{
+    private const string PinKeys = $"{GrantText.Reserved}{ServiceNames.Blobs}/";
+
+    private readonly BlockFolder _folder = new(Path.Combine(dataFolder, ServiceNames.Blobs), bytesMax);
+
+    /// <summary>Stores and holds the blobs of a backup. They spread when other nodes join.</summary>
+    /// <exception cref="WetwareException">They do not fit, cannot be written, or are damaged.</exception>
+    public void Take(SnapshotReader archive)
+    {
+        foreach (var (cid, block) in BlobArchiveFormat.Read(archive))
+        {
+            if (block is null)
+            {
+                _folder.Hold(cid);
+            }
+            else if (!_folder.Write(cid, block))
+            {
+                throw _folder.Full();
+            }
+        }
+    }
+
+    /// <summary>The number of blobs that a state pins, and that the folder does not hold.</summary>
+    public int CountMissing(OfflineGroup first) =>
+        first
+            .List(Encoding.UTF8.GetBytes(PinKeys))
+            .Count(pin => Cid.TryParse(Encoding.UTF8.GetString(pin.Key.Span[PinKeys.Length..]), out var root) && !_folder.Holds(root));
+}
