@@ -7,7 +7,7 @@ Area[] areas =
     new(Wetware.Bench.Raft.RaftBench.Command(), "--smoke"),
     new(Wetware.Bench.Membership.MembershipBench.Command(), "--smoke"),
     new(Wetware.Bench.Start.StartBench.Command(), "--smoke"),
-    new(Wetware.Bench.Machines.ClusterBench.Command(), "--smoke"),
+    new(Wetware.Bench.Machines.ClusterBench.Command(), "--smoke") { HasOwnNetwork = true },
     new(Wetware.Bench.Machines.DeadlineBench.Command(), "--smoke"),
     new(Wetware.Bench.Brokers.BrokerBench.Command(), "--smoke"),
     new(Wetware.Bench.Groups.GroupBench.Command(), "placement --smoke"),

@@ -58,9 +58,9 @@ internal static class CheckerBench
 
     private static bool Registers()
     {
-        if (Find("conformance/linearizability/jepsen") is not { } folder)
+        if (Path.Combine(Tooling.ConformanceFolder.FullPath, "linearizability/jepsen") is var folder && !Directory.Exists(folder))
         {
-            Console.WriteLine("| 52 compare-and-swap register histories | skipped: ../shared is absent |");
+            Console.WriteLine($"| 52 compare-and-swap register histories | skipped: {folder} is absent |");
             return true;
         }
 
@@ -202,20 +202,6 @@ internal static class CheckerBench
     {
         using var text = File.OpenText(file);
         return (int.Parse(Path.GetFileNameWithoutExtension(file)["etcd_".Length..], CultureInfo.InvariantCulture), JepsenLog.Read(text));
-    }
-
-    private static string? Find(string relative)
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            if (File.Exists(Path.Combine(folder.FullName, "Native.sln")))
-            {
-                var path = Path.GetFullPath(Path.Combine(folder.FullName, "..", "shared", relative));
-                return Directory.Exists(path) ? path : null;
-            }
-        }
-
-        return null;
     }
 
     private static void Row(string what, FormattableString measured) =>

@@ -9,4 +9,7 @@ internal sealed record Area(Command Command, params string[] Smoke)
 {
     /// <summary>The arguments of a full run.</summary>
     public string Full { get; init; } = "";
+
+    /// <summary>Whether it runs in <see cref="OwnNetwork"/> where that is possible, so that it can cut machines off.</summary>
+    public bool HasOwnNetwork { get; init; }
 }

@@ -29,15 +29,21 @@ internal static class Areas
         root.Add(smoke);
         if (args.Length > 0)
         {
-            return Run(root, root.Parse(args));
+            return Run(root, areas, root.Parse(args));
         }
 
         root.Parse("--help").Invoke();
         return UsageExitCode;
     }
 
-    private static int Run(RootCommand root, ParseResult parsed)
+    private static int Run(RootCommand root, Area[] areas, ParseResult parsed)
     {
+        var words = parsed.Tokens.Select(static token => token.Value).ToArray();
+        if (Array.Exists(areas, area => area.HasOwnNetwork && area.Command.Name == words[0]) && OwnNetwork.CanEnter)
+        {
+            return OwnNetwork.Enter(words);
+        }
+
         if (parsed.Errors.Count == 0)
         {
             var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
@@ -91,7 +97,7 @@ internal static class Areas
         {
             Console.WriteLine($"-- {root.Name} {area.Command.Name} {line}");
             var clock = Stopwatch.StartNew();
-            var code = Run(root, root.Parse($"{area.Command.Name} {line}"));
+            var code = Run(root, areas, root.Parse($"{area.Command.Name} {line}"));
             Console.WriteLine($"-- {area.Command.Name}: {(code == 0 ? "ok" : $"exit code {code}")} in {clock.Elapsed.TotalSeconds:0.0} s");
             if (code == InterruptedExitCode)
             {

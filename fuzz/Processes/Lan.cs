@@ -4,7 +4,7 @@ namespace Wetware.Fuzz.Processes;
 
 /// <summary>
 /// The network of the machines. Each has its own namespace and a cable to one switch, so that any two can be disconnected while clients at
-/// the switch reach all. Needs root.
+/// the switch reach all. The switch is in the namespace of this process, which must not be that of the host.
 /// </summary>
 internal sealed class Lan : IDisposable
 {
@@ -32,7 +32,7 @@ internal sealed class Lan : IDisposable
         Shell.Run("ip", "link", "set", _switch, "up");
     }
 
-    public static bool IsPossible => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && File.Exists("/usr/sbin/ip");
+    public static bool IsPossible => Tooling.OwnNetwork.IsEntered;
 
     /// <summary>Connects another machine.</summary>
     /// <returns>Its IP address, and the command that starts a program on it.</returns>

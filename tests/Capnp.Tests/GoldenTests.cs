@@ -23,9 +23,9 @@ public class GoldenTests
     {
         using var message = Open(file);
         var root = Root(message);
-        AssertJson(File.ReadAllText(Conformance.Shared("conformance/capnp/short.json")), JsonCodec.Encode(root));
-        AssertJson(File.ReadAllText(Conformance.Shared("conformance/capnp/pretty.json")), JsonCodec.Encode(root, indented: true));
-        Assert.Equal(File.ReadAllText(Conformance.Shared("conformance/capnp/short.txt")).TrimEnd(), TextCodec.Encode(root));
+        AssertJson(File.ReadAllText(Conformance.Require("capnp/short.json")), JsonCodec.Encode(root));
+        AssertJson(File.ReadAllText(Conformance.Require("capnp/pretty.json")), JsonCodec.Encode(root, indented: true));
+        Assert.Equal(File.ReadAllText(Conformance.Require("capnp/short.txt")).TrimEnd(), TextCodec.Encode(root));
     }
 
     [Theory]
@@ -44,7 +44,7 @@ public class GoldenTests
         }
         else
         {
-            TextCodec.Decode(File.ReadAllText(Conformance.Shared("conformance/capnp/" + file)), target);
+            TextCodec.Decode(File.ReadAllText(Conformance.Require("capnp/" + file)), target);
         }
 
         Assert.Equal(Canonical.Encode(golden.Root.GetStruct()), Canonical.Encode(target.Raw.AsReader()));
@@ -122,7 +122,7 @@ public class GoldenTests
         Assert.Equal(Canonical.Encode(message.Root.GetStruct()), Canonical.Encode(copy.AsReader().GetStruct()));
     }
 
-    internal static byte[] Golden(string file) => File.ReadAllBytes(Conformance.Shared("conformance/capnp/" + file));
+    internal static byte[] Golden(string file) => File.ReadAllBytes(Conformance.Require("capnp/" + file));
 
     [Fact]
     public void A_few_bytes_do_not_become_endless_text()

@@ -130,7 +130,7 @@ public class CrawlTests
                     "/b/" => TestSite.Html(context, "c"),
                     "/loop" => TestSite.Redirect(context, "/loop2"),
                     "/loop2" => TestSite.Redirect(context, "/loop"),
-                    "/away" => TestSite.Redirect(context, "http://elsewhere.invalid/"),
+                    "/away" => TestSite.Redirect(context, "http://127.0.0.2:1/"),
                     "/nowhere" => TestSite.Redirect(context, "http://[broken"),
                     { } path when path.StartsWith("/chain/", StringComparison.Ordinal) => TestSite.Redirect(
                         context,

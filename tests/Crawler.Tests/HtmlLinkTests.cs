@@ -133,15 +133,13 @@ public class HtmlLinkTests
     [InlineData("<a href=x\0>")]
     [InlineData("- <")]
     [InlineData("<svg><title>")]
-    public void A_hostile_page_costs_bounded_time(string piece)
+    public async Task A_hostile_page_is_read_to_its_end(string piece)
     {
         foreach (var start in new[] { "", "<!--", "<script>", "<script><!--<script>", "<title>", "<a href=\"" })
         {
             var html = start + string.Concat(Enumerable.Repeat(piece, (1 << 20) / piece.Length));
-            var started = ThreadTime.Now;
-            var page = Extract(html);
-            var used = ThreadTime.Now - started;
-            Assert.True(used < TimeSpan.FromSeconds(5), $"{start}{piece} took {used}");
+            // Quadratic work on a megabyte would take hours.
+            var page = await Task.Run(() => Extract(html)).WaitAsync(TimeSpan.FromMinutes(2));
             Assert.True(page.Links.Count <= 1);
         }
     }

@@ -48,7 +48,7 @@ public class PublishedCaseTests
     [Fact]
     public void Every_label_names_its_encoding()
     {
-        foreach (var words in File.ReadLines(Conformance.Shared("conformance/crawler/encoding-labels.txt")).Select(line => line.Split(' ')))
+        foreach (var words in File.ReadLines(Conformance.Require("crawler/encoding-labels.txt")).Select(line => line.Split(' ')))
         {
             Assert.All(words[1..], label => Assert.Equal(words[0][..^1], WebEncoding.Find($" {label.ToUpperInvariant()}\n")?.Name));
             Assert.Equal("<a>", WebEncoding.Find(words[1])!.Decode("<a>"u8));
@@ -56,7 +56,7 @@ public class PublishedCaseTests
     }
 
     private static void Each(string suite, Action<JsonNode> check) =>
-        Assert.All(File.ReadLines(Conformance.Shared($"conformance/crawler/{suite}.jsonl")), line => check(JsonNode.Parse(line)!));
+        Assert.All(File.ReadLines(Conformance.Require($"crawler/{suite}.jsonl")), line => check(JsonNode.Parse(line)!));
 
     /// <summary>Some cases contain half a surrogate pair, which the JSON reader refuses.</summary>
     private static string? Text(JsonNode? node) =>

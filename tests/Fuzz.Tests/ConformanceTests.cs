@@ -13,7 +13,7 @@ public sealed class ConformanceTests
     [Fact]
     public void EveryRegisterHistoryGetsItsVerdict()
     {
-        var folder = Conformance.Shared("conformance/linearizability/jepsen");
+        var folder = Conformance.Require("linearizability/jepsen");
         var checker = new Checker<long, RegisterCall>(new RegisterModel());
         var files = Directory.GetFiles(folder, "etcd_*.log");
         Assert.Equal(52, files.Length);
@@ -32,7 +32,7 @@ public sealed class ConformanceTests
     [InlineData("c10-bad", false)]
     public void EveryKeyValueHistoryGetsItsVerdict(string name, bool linearizable)
     {
-        using var text = File.OpenText(Conformance.Shared($"conformance/linearizability/kv/{name}.txt"));
+        using var text = File.OpenText(Conformance.Require($"linearizability/kv/{name}.txt"));
         var history = KeyValueLog.Read(text);
         var result = new Checker<string, KeyValueCall>(new KeyValueModel()).Check(history.Operations, Limit);
         Assert.Equal(linearizable ? Verdict.Linearizable : Verdict.NotLinearizable, result.Verdict);

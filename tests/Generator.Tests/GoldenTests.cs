@@ -9,13 +9,13 @@ namespace Wetware.Generator.Tests;
 public sealed class GoldenTests
 {
     private static readonly Lazy<Assembly> Generated = new(() =>
-        CompiledSchema.Load(File.ReadAllBytes(Conformance.Shared("conformance/capnp/test.cgr")), "Golden")
+        CompiledSchema.Load(File.ReadAllBytes(Conformance.Require("capnp/test.cgr")), "Golden")
     );
 
     [Fact]
     public void TheRequestGivesTheSameCodeEachTime()
     {
-        var request = File.ReadAllBytes(Conformance.Shared("conformance/capnp/test.cgr"));
+        var request = File.ReadAllBytes(Conformance.Require("capnp/test.cgr"));
 
         Assert.Equal(CompiledSchema.Generate(request, "Golden")[0].Text, CompiledSchema.Generate(request, "Golden")[0].Text);
     }
@@ -23,7 +23,7 @@ public sealed class GoldenTests
     [Fact]
     public void ARequestOfALaterCompilerGivesTheSameCode()
     {
-        var request = File.ReadAllBytes(Conformance.Shared("conformance/capnp/test.cgr"));
+        var request = File.ReadAllBytes(Conformance.Require("capnp/test.cgr"));
 
         Assert.Equal(CompiledSchema.Generate(request, "Golden")[0].Text, CompiledSchema.Generate(Grown(request), "Golden")[0].Text);
     }
@@ -34,9 +34,9 @@ public sealed class GoldenTests
     public void EveryEncodingReadsAsItsJson(string name)
     {
         using var message = new MessageReader();
-        message.Open(File.ReadAllBytes(Conformance.Shared("conformance/capnp/" + name)));
+        message.Open(File.ReadAllBytes(Conformance.Require("capnp/" + name)));
 
-        AssertReads("TestAllTypes", message, File.ReadAllText(Conformance.Shared("conformance/capnp/short.json")));
+        AssertReads("TestAllTypes", message, File.ReadAllText(Conformance.Require("capnp/short.json")));
     }
 
     [Theory]
@@ -46,19 +46,19 @@ public sealed class GoldenTests
     {
         var stream = new PackedStreamReader();
         using var message = new MessageReader();
-        var bytes = new System.Buffers.ReadOnlySequence<byte>(File.ReadAllBytes(Conformance.Shared("conformance/capnp/" + name)));
+        var bytes = new System.Buffers.ReadOnlySequence<byte>(File.ReadAllBytes(Conformance.Require("capnp/" + name)));
         Assert.True(stream.TryRead(ref bytes, message));
 
-        AssertReads("TestAllTypes", message, File.ReadAllText(Conformance.Shared("conformance/capnp/short.json")));
+        AssertReads("TestAllTypes", message, File.ReadAllText(Conformance.Require("capnp/short.json")));
     }
 
     [Fact]
     public void AMessageWithoutSegmentTableReadsToo()
     {
         using var message = new MessageReader();
-        message.OpenSegment(File.ReadAllBytes(Conformance.Shared("conformance/capnp/flat")));
+        message.OpenSegment(File.ReadAllBytes(Conformance.Require("capnp/flat")));
 
-        AssertReads("TestAllTypes", message, File.ReadAllText(Conformance.Shared("conformance/capnp/short.json")));
+        AssertReads("TestAllTypes", message, File.ReadAllText(Conformance.Require("capnp/short.json")));
     }
 
     // Newer compilers add fields: 0.7 and 1.0 to the request, to files and to nodes.

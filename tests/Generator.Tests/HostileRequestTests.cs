@@ -18,7 +18,7 @@ public sealed class HostileRequestTests
     [Fact]
     public void ADamagedRequestEitherGeneratesOrIsRefused()
     {
-        var request = File.ReadAllBytes(Conformance.Shared("conformance/capnp/test.cgr"));
+        var request = File.ReadAllBytes(Conformance.Require("capnp/test.cgr"));
         var damages = Gen.Choose(0, request.Length - 1).Zip(Gen.Choose(0, 255)).ListOf(20);
         Property.Check(
             damages,

@@ -104,7 +104,7 @@ public sealed class SchemaToolTests : IDisposable
         new MessageConverter(null, format, oneLine: false, output).Convert("binary", Golden(input));
         Assert.Equal(Golden(expected), output.ToArray());
 
-        static byte[] Golden(string name) => File.ReadAllBytes(Conformance.Shared("conformance/capnp/" + name));
+        static byte[] Golden(string name) => File.ReadAllBytes(Conformance.Require("capnp/" + name));
     }
 
     [Fact]

@@ -1,31 +1,23 @@
+using Wetware.Tooling;
+
 namespace Wetware.Testing;
 
-/// <summary>
-/// Finds test data of other projects, which is next to this repository. Tests that need it are skipped where it is missing.
-/// </summary>
+/// <summary>Finds the test data that other projects publish.</summary>
 internal static class Conformance
 {
-    /// <summary>The root folder of the repository, which contains Native.sln.</summary>
-    public static string Root { get; } = FindRoot();
+    /// <inheritdoc cref="ConformanceFolder.Root"/>
+    public static string Root => ConformanceFolder.Root;
 
-    /// <summary>The full path of a file or folder below <c>../shared</c>. Skips the running test if it is missing.</summary>
-    public static string Shared(string relative)
+    /// <summary>The full path of a file or folder of the data, which need not exist.</summary>
+    public static string PathOf(string relative) => Path.Combine(ConformanceFolder.FullPath, relative);
+
+    /// <summary>Like <see cref="PathOf"/>, but skips the running test if it is missing. In CI, a folder that exists must have it.</summary>
+    public static string Require(string relative)
     {
-        var path = Path.GetFullPath(Path.Combine(Root, "..", "shared", relative));
-        Assert.SkipUnless(Path.Exists(path), $"../shared/{relative} is absent");
+        var path = PathOf(relative);
+        var isRequired = Environment.GetEnvironmentVariable("CI") == "true" && Directory.Exists(ConformanceFolder.FullPath);
+        Assert.True(Path.Exists(path) || !isRequired, $"the conformance data lacks {path}");
+        Assert.SkipUnless(Path.Exists(path), $"{path} is absent; see {ConformanceFolder.Variable} in CONTRIBUTING.md");
         return path;
-    }
-
-    private static string FindRoot()
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            if (File.Exists(Path.Combine(folder.FullName, "Native.sln")))
-            {
-                return folder.FullName;
-            }
-        }
-
-        throw new InvalidOperationException("Native.sln was not found above " + AppContext.BaseDirectory);
     }
 }

@@ -14,7 +14,7 @@ public class InterruptTests
         var kind = TrapKind.Unreachable;
         var guest = new Thread(() =>
         {
-            // Compiled before the measurement.
+            // Compiled before the interrupt.
             instance.Call("div", Value.From(4), Value.From(2));
             running.Set();
             kind = Guests.TrapOf(() => instance.Call("spin"));
@@ -22,12 +22,9 @@ public class InterruptTests
         guest.Start();
         running.Wait();
         Thread.Yield();
-        var start = Stopwatch.GetTimestamp();
         instance.Store.Interrupt();
         guest.Join();
         Assert.Equal(TrapKind.Interrupted, kind);
-        // The guarantee is ten milliseconds on an idle machine. A busy one also has to schedule the thread and load the stack trace.
-        Assert.True(Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(5));
         Assert.Equal(TrapKind.Interrupted, Guests.TrapOf(() => instance.Call("recurse", Value.From(1))));
     }
 

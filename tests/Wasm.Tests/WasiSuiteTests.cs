@@ -5,11 +5,10 @@ using Wetware.Wasm.Wasi;
 
 namespace Wetware.Wasm.Tests;
 
-/// <summary>WebAssembly/wasi-testsuite, branch prod/testsuite-base, from WASI_TESTSUITE or ../shared/conformance/wasi.</summary>
+/// <summary>WebAssembly/wasi-testsuite, branch prod/testsuite-base, in wasi/ of the conformance data. It is the one optional suite.</summary>
 public class WasiSuiteTests
 {
-    private static readonly string? s_suite = Environment.GetEnvironmentVariable("WASI_TESTSUITE")
-        ?? Array.Find([Path.Combine(Conformance.Root, "../shared/conformance/wasi")], Directory.Exists);
+    private static readonly string? s_suite = Array.Find([Conformance.PathOf("wasi")], Directory.Exists);
 
     public static MatrixTheoryData<string, string> Programs() =>
         new(
@@ -25,7 +24,7 @@ public class WasiSuiteTests
     [MemberData(nameof(Programs))]
     public void A_program_of_the_suite_passes(string engine, string path)
     {
-        Assert.SkipWhen(s_suite is null, "WASI_TESTSUITE is not set, and ../shared/conformance/wasi is absent");
+        Assert.SkipWhen(s_suite is null, $"{Conformance.PathOf("wasi")} is absent");
         var file = Path.ChangeExtension(path, "json");
         var spec = JsonNode.Parse(File.Exists(file) ? File.ReadAllText(file) : "{}")!;
         var root = Directory.CreateTempSubdirectory();

@@ -37,11 +37,7 @@ internal sealed class TestSite : IAsyncDisposable
         for (var i = 0; i < paths.Length; i++)
         {
             var target = paths[prng.Between(0, pages - 1)];
-            links[i]
-                .Append(Link(target))
-                .Append(Link(target + "#part"))
-                .Append(Link("https://elsewhere.invalid/"))
-                .Append(Link("mailto:info"));
+            links[i].Append(Link(target)).Append(Link(target + "#part")).Append(Link("https://127.0.0.2:1/")).Append(Link("mailto:info"));
             _html.Add(paths[i], $"<!doctype html><title>Page {i}</title>{links[i]}");
         }
 

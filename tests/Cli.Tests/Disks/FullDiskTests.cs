@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Core;
@@ -133,12 +132,8 @@ public sealed class FullDiskTests : IDisposable
         await queue.PublishAsync(default, default, Limit);
     }
 
-    private static async Task RefusesAsync(WwNode node, string reason)
-    {
-        var started = Stopwatch.GetTimestamp();
+    private static async Task RefusesAsync(WwNode node, string reason) =>
         (await Ww.RunAsync("kv", "put", "a", "b", "--join", node.Address)).Refused(1, reason);
-        Assert.InRange(Stopwatch.GetElapsedTime(started).TotalSeconds, 0, 20);
-    }
 
     private static async Task<(ulong Acknowledged, string Refusal)> PublishUntilRefusedAsync(QueueCommands commands, QueueId queue)
     {

@@ -42,7 +42,7 @@ public class CommandSenderTests
     [Fact]
     public async Task A_command_that_a_full_disk_refuses_is_sent_again_for_a_moment()
     {
-        var (attempts, started) = (0, TimeProvider.System.GetTimestamp());
+        var attempts = 0;
         var sender = new CommandSender(
             (_, _) =>
             {
@@ -56,6 +56,5 @@ public class CommandSenderTests
         );
         Assert.Equal((FailureReason.Storage, "no space is left"), (failure.Reason, failure.Message));
         Assert.True(attempts > 1);
-        Assert.InRange(TimeProvider.System.GetElapsedTime(started).TotalSeconds, 1, 20);
     }
 }

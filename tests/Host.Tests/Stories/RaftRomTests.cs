@@ -30,7 +30,7 @@ public class RaftRomTests
     [Fact]
     public async Task Its_consensus_passes_the_scenario_files_of_the_nodes_own()
     {
-        var folder = Conformance.Shared("conformance/raft");
+        var folder = Conformance.Require("raft");
         var files = Directory
             .GetFiles(folder, "*.txt", SearchOption.AllDirectories)
             .Select(path => $"\f{path}\n{File.ReadAllText(path)}")

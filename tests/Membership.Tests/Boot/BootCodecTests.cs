@@ -17,7 +17,7 @@ public class BootCodecTests
     [Fact]
     public void The_published_request_reads_and_writes_to_the_same_bytes()
     {
-        var golden = File.ReadAllBytes(Conformance.Shared("conformance/boot/request.golden.capnp"));
+        var golden = File.ReadAllBytes(Conformance.Require("boot/request.golden.capnp"));
         using var codec = new BootCodec();
         Assert.True(codec.TryOpen(golden, out var packet, out var fault));
         Assert.Equal(BootFault.None, fault);

@@ -13,7 +13,7 @@ public class EnvelopeTests
     [Fact]
     public void A_published_packet_verifies_and_names_its_peer()
     {
-        var golden = File.ReadAllBytes(Conformance.Shared("conformance/boot/request.golden.capnp"));
+        var golden = File.ReadAllBytes(Conformance.Require("boot/request.golden.capnp"));
         Assert.True(Envelope.TryOpen(golden, Domain, s_type, out var envelope, out _));
         Assert.Equal(KeyKind.Ecdsa, envelope.Signer.Kind);
         Assert.Equal(

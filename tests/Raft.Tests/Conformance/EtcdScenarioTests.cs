@@ -2,7 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
 using System.Text.RegularExpressions;
-using Shared = Wetware.Testing.Conformance;
+using Published = Wetware.Testing.Conformance;
 
 namespace Wetware.Raft.Tests.Conformance;
 
@@ -12,7 +12,7 @@ namespace Wetware.Raft.Tests.Conformance;
 /// </summary>
 public sealed partial class EtcdScenarioTests
 {
-    private const string Root = "conformance/raft/";
+    private const string Root = "raft/";
 
     [Fact]
     public void InteractionFiles() => Replay(Files("interaction"), () => new Interaction().Run);
@@ -20,7 +20,7 @@ public sealed partial class EtcdScenarioTests
     [Fact]
     public void GeneratedFiles()
     {
-        var path = Shared.Shared(Root + "generated.tar.gz");
+        var path = Published.Require(Root + "generated.tar.gz");
         using var unzipped = new GZipStream(File.OpenRead(path), CompressionMode.Decompress);
         using var archive = new TarReader(unzipped);
         var files = new List<(string, string[])>();
@@ -45,7 +45,7 @@ public sealed partial class EtcdScenarioTests
 
     private static IEnumerable<(string Name, string[] Lines)> Files(string folder)
     {
-        var files = Directory.GetFiles(Shared.Shared(Root + folder), "*.txt");
+        var files = Directory.GetFiles(Published.Require(Root + folder), "*.txt");
         Assert.NotEmpty(files);
         return files.Order(StringComparer.Ordinal).Select(path => (Path.GetFileName(path), File.ReadAllLines(path)));
     }

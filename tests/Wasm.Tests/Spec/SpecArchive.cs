@@ -7,7 +7,7 @@ namespace Wetware.Wasm.Tests.Spec;
 /// <summary>The core test suite, read once from its archive: the content of each file by its path.</summary>
 internal static class SpecArchive
 {
-    private const string Relative = "conformance/wasm/core-2.0.tar.gz";
+    public const string Relative = "wasm/core-2.0.tar.gz";
 
     private static readonly Lazy<Dictionary<string, byte[]>> Content = new(Read);
 
@@ -22,7 +22,7 @@ internal static class SpecArchive
     /// <summary>WASM_TESTSUITE names another archive of the same form, with files of WebAssembly 3.0.</summary>
     public static string? Newer => Environment.GetEnvironmentVariable("WASM_TESTSUITE");
 
-    private static string FullPath => Newer ?? Path.GetFullPath(Path.Combine(Conformance.Root, "..", "shared", Relative));
+    private static string FullPath => Newer ?? Conformance.PathOf(Relative);
 
     public static byte[] Bytes(string folder, string name) => Content.Value[folder + "/" + name];
 

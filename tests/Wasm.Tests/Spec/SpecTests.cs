@@ -12,7 +12,7 @@ public class SpecTests
     [MemberData(nameof(Files))]
     public void Assertions_of_a_file_hold(string engine, string name)
     {
-        Assert.SkipUnless(SpecArchive.IsPresent, "../shared/conformance/wasm/core-2.0.tar.gz is absent");
+        _ = SpecArchive.Newer ?? Testing.Conformance.Require(SpecArchive.Relative);
         using var script = new SpecScript(name, Guests.Engine(engine), new CompileOptions { Version3 = SpecArchive.Newer is not null });
         OnGuestThread(script.Run);
         TestContext.Current.TestOutputHelper!.WriteLine($"{engine} {name}: {script.Passed} passed, {script.Skipped} skipped");

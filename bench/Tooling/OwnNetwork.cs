@@ -1,0 +1,44 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace Wetware.Tooling;
+
+/// <summary>
+/// Runs this program again in a network namespace of its own, where it can add switches and addresses without touching the host's network.
+/// That needs root on Linux.
+/// </summary>
+internal static class OwnNetwork
+{
+    /// <summary>The namespace of the process that started this one in another.</summary>
+    private const string OuterVariable = "WETWARE_OUTER_NETWORK";
+
+    public static bool IsEntered => Environment.GetEnvironmentVariable(OuterVariable) is { } outer && outer != Current;
+
+    public static bool CanEnter => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && !IsEntered && Run(["true"]) == 0;
+
+    private static string? Current => new FileInfo("/proc/self/ns/net").LinkTarget;
+
+    /// <summary>Runs this program with arguments, and returns its exit code.</summary>
+    public static int Enter(IEnumerable<string> arguments)
+    {
+        var host = Environment.ProcessPath!;
+        string[] self = Path.GetFileName(host) == "dotnet" ? [host, Environment.GetCommandLineArgs()[0]] : [host];
+        return Run([.. self, .. arguments]);
+    }
+
+    private static int Run(string[] command)
+    {
+        const string Script = "command -v ip > /dev/null && exec unshare --net sh -c 'ip link set lo up && exec \"$@\"' sh \"$@\"";
+        var start = new ProcessStartInfo("sh", ["-c", Script, "sh", .. command]) { Environment = { [OuterVariable] = Current } };
+        using var child = Process.Start(start)!;
+        // A terminal interrupts the child too. This process waits until it has cleaned up.
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, static signal => signal.Cancel = true);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
+        {
+            signal.Cancel = true;
+            Process.Start("kill", [$"{child.Id}"]).Dispose();
+        });
+        child.WaitForExit();
+        return child.ExitCode;
+    }
+}
