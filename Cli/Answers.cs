@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Core;
 
 namespace Wetware.Cli;

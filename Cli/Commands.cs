@@ -1,8 +1,22 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
+using Wetware.Cli.Access;
+using Wetware.Cli.Administration;
+using Wetware.Cli.Anchors;
+using Wetware.Cli.Backups;
+using Wetware.Cli.Blobs;
 using Wetware.Cli.Configuration;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Crawling;
+using Wetware.Cli.Demo;
+using Wetware.Cli.Discovery;
+using Wetware.Cli.Health;
 using Wetware.Cli.Help;
+using Wetware.Cli.Keys;
+using Wetware.Cli.Programs;
+using Wetware.Cli.Start;
+using Wetware.Cli.Topics;
 using Wetware.Core;
 
 namespace Wetware.Cli;
@@ -179,7 +193,7 @@ internal static class Commands
 
     public static int Complain(string line, int code)
     {
-        Console.Error.WriteLine(Paint.Error("ww: ") + line.ReplaceLineEndings(" "));
+        Console.Error.WriteLine(AnsiColors.Error("ww: ") + line.ReplaceLineEndings(" "));
         return code;
     }
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
 using Wetware.Cli.Configuration;
+using Wetware.Cli.Connections;
 using Wetware.Client;
 
 namespace Wetware.Cli;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 
 namespace Wetware.Cli;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net.Sockets;
+using Wetware.Cli.Connections;
 using Wetware.Core;
 using Wetware.Raft.Log;
 

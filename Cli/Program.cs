@@ -1,4 +1,5 @@
 using Wetware.Cli;
+using Wetware.Cli.Programs;
 
 if (args is ["run", ..])
 {

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Text;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Queues;
 using Wetware.Client;
 
 namespace Wetware.Cli;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli;

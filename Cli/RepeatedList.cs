@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Core;
 
 namespace Wetware.Cli;
@@ -42,7 +43,7 @@ internal static class RepeatedList
                 if (next != shown)
                 {
                     // Without a screen to clear, an empty line ends each result. Otherwise an empty list would not show.
-                    var isAppended = Console.IsOutputRedirected || !Paint.HasEscapes;
+                    var isAppended = Console.IsOutputRedirected || !AnsiColors.HasEscapes;
                     Console.Write(isAppended ? next.Output + Environment.NewLine : "\e[H\e[J" + next.Output);
                     Console.Error.Write(next.Error);
                     shown = next;

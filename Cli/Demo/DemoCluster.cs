@@ -1,3 +1,4 @@
+using Wetware.Cli.Connections;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol;

@@ -1,3 +1,5 @@
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Crawling;
 using Wetware.Core;
 using Wetware.Protocol.Crawls;
 
@@ -88,6 +90,7 @@ internal static class DemoRun
         var started = TimeProvider.System.GetTimestamp();
         var id = await StartCrawlAsync(cluster, root, pages, delay, cancellationToken).ConfigureAwait(false);
         using var progress = new ProgressLine();
+        var crawlProgress = new CrawlProgressLine(progress);
         var saboteur = new Saboteur(cluster, (ulong)expected.Count, text =>
         {
             progress.Clear();
@@ -100,7 +103,7 @@ internal static class DemoRun
                 hosts: 0,
                 (current, elapsed) =>
                 {
-                    progress.Show(current, elapsed);
+                    crawlProgress.Show(current, elapsed);
                     saboteur.Look(current, cancellationToken);
                 },
                 cancellationToken

@@ -1,3 +1,4 @@
+using Wetware.Cli.Administration;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Sessions;

@@ -1,3 +1,4 @@
+using Wetware.Cli.Crawling;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Http;
@@ -14,7 +15,7 @@ internal static class CrawlRoutes
         );
         api.View("/api/crawls/{id}", async (call, stop) =>
         {
-            var crawl = await call.Session.Crawls.ShowAsync(call.Number<ulong>("id"), CrawlWatch.HostsShown, stop);
+            var crawl = await call.Session.Crawls.ShowAsync(call.Number<ulong>("id"), CrawlProgressView.HostsShown, stop);
             var from = crawl.Results - Math.Min(crawl.Results, LatestResults);
             var latest = await call.Session.Crawls.ResultsAsync(crawl.Id, from, stop).Take(LatestResults + 1).ToListAsync(stop);
             return new

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Wetware.Cli.Programs;
 using Wetware.Client;
 using Wetware.Core;
 

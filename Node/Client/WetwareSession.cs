@@ -51,7 +51,7 @@ public sealed class WetwareSession
     public ServerId Server => _source.Current.Server;
 
     /// <summary>The version and commit of the node, and the cluster levels that it supports.</summary>
-    public Protocol.Release Release => Questions.ReleaseOf(_source.Current);
+    public Protocol.Release Release => IdempotentCalls.ReleaseOf(_source.Current);
 
     /// <summary>The account of the session, and its rights.</summary>
     public AccountInfo Account => AccountInfo.Read(_source.Current.Session.Wire);

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Tests.Programs;
 
 namespace Wetware.Cli.Tests.Habits;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Wetware.Cli.Programs;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Core;

@@ -1,3 +1,4 @@
+using Wetware.Cli.Access;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client.Identity;
 using Wetware.Core;

@@ -1,0 +1,294 @@
+using System.CommandLine;
+using System.Globalization;
+using Wetware.Client.Identity;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Cli.Access;
+
+/// <summary><c>ww auth</c>: manages the key that controls the access to a cluster, and the certificates that it signs.</summary>
+internal static class AuthCommand
+{
+    public static Command Create() =>
+        new(
+            "auth",
+            "Control the access to a cluster: create its authority, sign certificates for its nodes and clients, and revoke them. Start "
+                + "the nodes with --authority and the id of the authority. Only 'revoke' and 'rotate' connect to the cluster."
+        )
+        {
+            Init(),
+            Id(),
+            Issue(),
+            Revoke(),
+            Rotate(),
+            List(),
+            TokenCommand.Create(),
+        };
+
+    private static Option<string> Key() =>
+        new("--key", "-k")
+        {
+            Description = "File of the authority's private key. Do not store it on the nodes.",
+            HelpName = "file",
+            DefaultValueFactory = _ => "authority.pem",
+        };
+
+    private static Option<KeyKind> KeyType()
+    {
+        var type = new Option<KeyKind>("--key-type")
+        {
+            Description = "Kind of a new key: ecdsa or ed25519.",
+            HelpName = "kind",
+            DefaultValueFactory = _ => KeyKind.Ecdsa,
+        };
+        type.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<KeyKind>() is not (KeyKind.Ecdsa or KeyKind.Ed25519))
+            {
+                result.AddError("--key-type is ecdsa or ed25519.");
+            }
+        });
+        return type;
+    }
+
+    private static Command Init()
+    {
+        var (key, type) = (Key(), KeyType());
+        var command = new Command("init", "Create the key of an authority if it does not exist, and print its id.") { key, type };
+        command.SetAction(parsed => PrintId(IdentityFile.LoadOrCreate(parsed.GetValue(key)!, parsed.GetValue(type))));
+        return command;
+    }
+
+    private static Command Id()
+    {
+        var file = new Argument<string>("file")
+        {
+            Description = "File of a private key, such as identity.pem in the data folder of a node.",
+        };
+        var command = new Command("id", "Print the peer id of a key, for --allow.") { file };
+        command.SetAction(parsed => PrintId(IdentityFile.Load(parsed.GetValue(file)!)));
+        return command;
+    }
+
+    private static int PrintId(PeerKey key)
+    {
+        using (key)
+        {
+            Console.WriteLine(key.Peer);
+        }
+
+        return ExitCode.Success;
+    }
+
+    private static Command Issue()
+    {
+        var (key, ns, type) = (Key(), SharedOptions.Namespace(), KeyType());
+        var who = new Argument<string>("identity")
+        {
+            Description =
+                "File of the private key of a node or client. Created if it does not exist. The certificate is written next to it. Or a "
+                + "peer id: then the certificate is printed. Save it next to the key (identity.cert for identity.pem).",
+        };
+        var roles = new Option<string[]>("--role", "-r")
+        {
+            Description =
+                "Role of the peer: 'node', 'admin' (an operator), or a name for policies. Repeat for several. [default: those of its last "
+                + "certificate; node for a new peer]",
+            HelpName = "name",
+        };
+        var days = new Option<int>("--days")
+        {
+            Description = "How long the certificate is valid.",
+            HelpName = "days",
+            DefaultValueFactory = _ => 365,
+        };
+        days.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<int>() is < 1 or > 36_500)
+            {
+                result.AddError("--days takes 1 to 36500.");
+            }
+        });
+        var command = new Command("issue", "Sign a certificate for a node or client.") { who, key, ns, roles, days, type };
+        command.SetAction(parsed =>
+        {
+            using var authority = IdentityFile.Load(parsed.GetValue(key)!);
+            var end = TimeProvider.System.GetUtcNow().AddDays(parsed.GetValue(days));
+            var ledger = new AuthorityLedger(parsed.GetValue(key)!);
+            var (file, peer, shown) = ReadPeer(parsed.GetValue(who)!, parsed.GetValue(type), parsed.GetValue(ns)!);
+            // A renewal must not turn a client into a node, which has all rights.
+            var granted = parsed.GetValue(roles) is { Length: > 0 } named
+                ? named
+                : ledger.Roles().GetValueOrDefault(peer.ToString()) ?? shown ?? [MembershipCertificate.NodeRole];
+            var certificate = Sign(authority, parsed.GetValue(ns)!, peer, end, granted);
+            CheckEarlier(ledger, peer, granted, end);
+            if (file is not null)
+            {
+                PrivateFile.Write(IdentityFile.CertificateOf(file), certificate);
+            }
+
+            Console.WriteLine(file is null ? certificate : peer.ToString());
+            ledger.Add(peer, end, granted);
+            return ExitCode.Success;
+        });
+        return command;
+    }
+
+    /// <summary>The peer of an id or a file, and the roles of the certificate next to that file.</summary>
+    private static (string? File, PeerId Peer, string[]? Roles) ReadPeer(string who, KeyKind kind, string ns)
+    {
+        if (PeerId.TryParse(who, out var peer))
+        {
+            return (null, peer, null);
+        }
+
+        using var own = IdentityFile.LoadOrCreate(who, kind);
+        var hasOne = MembershipCertificate.TryRead(own.Certificate.Span, ns, out var last) && last.Peer == own.Peer;
+        return (who, own.Peer, hasOne ? [.. last!.Roles] : null);
+    }
+
+    private static string Sign(PeerKey authority, string ns, PeerId peer, DateTimeOffset end, string[] roles)
+    {
+        if (Array.Exists(roles, static role => role.Length == 0 || role.Any(static one => one == ',' || char.IsControl(one))))
+        {
+            throw new WetwareOptionsException("a role is a name without commas and control characters; repeat --role for several");
+        }
+
+        try
+        {
+            return Convert.ToBase64String(MembershipCertificate.Issue(authority, ns, peer, end, roles));
+        }
+        catch (ArgumentException)
+        {
+            throw new WetwareOptionsException(
+                $"a certificate has at most {MembershipCertificate.RolesMax} roles and {MembershipCertificate.BytesMax} bytes"
+            );
+        }
+    }
+
+    /// <summary>A new certificate ends no earlier one, lifts no revocation, and does not lead into the account of another peer.</summary>
+    private static void CheckEarlier(AuthorityLedger ledger, PeerId peer, string[] roles, DateTimeOffset end)
+    {
+        if (ledger.IsRevoked(peer))
+        {
+            throw new CommandException($"peer {peer} is revoked, so no certificate lets it in; issue one for a new key");
+        }
+
+        var (known, number) = (ledger.Roles().Keys, SessionRights.NumberOf(peer));
+        if (
+            !known.Contains(peer.ToString())
+            && known.FirstOrDefault(other => PeerId.TryParse(other, out var id) && SessionRights.NumberOf(id) == number) is { } twin
+        )
+        {
+            throw new CommandException($"peer {peer} would share the account of {twin}; issue a certificate for another key");
+        }
+
+        var all = ledger.Read(TimeProvider.System.GetUtcNow());
+        foreach (var earlier in all.Where(one => one.Peer == peer.ToString() && one.State == AuthorityLedger.Valid))
+        {
+            if (earlier.Roles.Split(',').Except(roles).Any())
+            {
+                Console.Error.WriteLine(
+                    $"ww: the earlier certificate with '{earlier.Roles}' stays valid until {earlier.End:u}; to take a role away, "
+                        + $"run 'ww auth revoke {peer}' and issue a certificate for a new key"
+                );
+            }
+            else if (earlier.End > end && roles.Except(earlier.Roles.Split(',')).Any())
+            {
+                Console.Error.WriteLine(
+                    $"ww: nodes that know the certificate with '{earlier.Roles}' ignore this one, because that one ends later "
+                        + $"({earlier.End:u}); use more --days, or a new key"
+                );
+            }
+        }
+    }
+
+    private static Command Revoke()
+    {
+        var key = Key();
+        var peer = new Argument<string>("peer") { Description = "Peer id of the node or client; 'ww auth list' shows them." };
+        var command = new Command(
+            "revoke",
+            "Exclude a peer from the cluster permanently, in spite of its certificates. Its connections end within seconds. Its key cannot "
+                + "be admitted again."
+        )
+        {
+            peer,
+            key,
+        };
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                if (!PeerId.TryParse(parsed.GetValue(peer), out var id))
+                {
+                    throw new CommandException($"'{parsed.GetValue(peer)}' is not a peer id; see 'ww auth list'");
+                }
+
+                using var authority = IdentityFile.Load(parsed.GetValue(key)!);
+                var connector = connect.Read(parsed);
+                await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+                await client
+                    .Session.Members.RevokeAsync(MembershipCertificate.Revoke(authority, connector.Namespace, id), cancellationToken)
+                    .ConfigureAwait(false);
+                new AuthorityLedger(parsed.GetValue(key)!).Revoke(id);
+                return ExitCode.Success;
+            }
+        );
+        return command;
+    }
+
+    private static Command Rotate()
+    {
+        var (key, type) = (Key(), KeyType());
+        var next = new Argument<string>("new") { Description = "File for the new key. Created if it does not exist." };
+        var command = new Command(
+            "rotate",
+            "Replace the key of the authority. From then on, nodes accept certificates of both keys. Issue all certificates again with the "
+                + "new one, then end the old one: 'ww auth revoke OLD-ID --key NEW'."
+        )
+        {
+            next,
+            key,
+            type,
+        };
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                using var authority = IdentityFile.Load(parsed.GetValue(key)!);
+                using var successor = IdentityFile.LoadOrCreate(parsed.GetValue(next)!, parsed.GetValue(type));
+                var connector = connect.Read(parsed);
+                await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+                await client
+                    .Session.Members.RevokeAsync(
+                        MembershipCertificate.Succeed(authority, connector.Namespace, successor),
+                        cancellationToken
+                    )
+                    .ConfigureAwait(false);
+                new AuthorityLedger(parsed.GetValue(next)!).Inherit(new AuthorityLedger(parsed.GetValue(key)!));
+                Console.WriteLine(successor.Peer);
+                return ExitCode.Success;
+            }
+        );
+        return command;
+    }
+
+    private static Command List()
+    {
+        var key = Key();
+        var command = new Command("list", "List the certificates that a key has signed: peer id, state, last day, roles.") { key };
+        command.SetAction(parsed =>
+        {
+            foreach (var entry in new AuthorityLedger(parsed.GetValue(key)!).Read(TimeProvider.System.GetUtcNow()))
+            {
+                var end = entry.End.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+                Console.WriteLine($"{entry.Peer}  {entry.State, -7}  {end}  {entry.Roles}");
+            }
+
+            return ExitCode.Success;
+        });
+        return command;
+    }
+}

@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Text;
+using Wetware.Core;
+using Wetware.Core.Files;
+
+namespace Wetware.Cli.Access;
+
+/// <summary>
+/// The statements that an authority has signed, in a file next to its key (authority.issued for authority.pem): one line for each
+/// certificate, one for each revocation, and one for each peer of the key before it.
+/// </summary>
+/// <param name="key">The file of the key.</param>
+internal sealed class AuthorityLedger(string key)
+{
+    public const string Valid = "valid";
+    private const string Revoked = "revoked";
+    private const string Inherited = "inherited";
+    private readonly string _path = Path.ChangeExtension(key, ".issued");
+
+    public void Add(PeerId peer, DateTimeOffset end, IEnumerable<string> roles) =>
+        Append([string.Create(CultureInfo.InvariantCulture, $"{peer} {end:O} {string.Join(',', roles)}")]);
+
+    public void Revoke(PeerId peer) => Append([$"{peer} {Revoked}"]);
+
+    public bool IsRevoked(PeerId peer) => RevokedPeers().Contains(peer.ToString());
+
+    /// <summary>The peers that this key or one before it has let in, with the roles that each got last.</summary>
+    public Dictionary<string, string[]> Roles() =>
+        Lines()
+            .Where(static line => line.Length == 3)
+            .GroupBy(static line => line[0])
+            .ToDictionary(static same => same.Key, static same => same.Last()[2].Split(','));
+
+    /// <summary>Copies the revocations and the roles of the key that this one replaces.</summary>
+    public void Inherit(AuthorityLedger last) =>
+        Append([
+            .. last.RevokedPeers().Except(RevokedPeers()).Select(static peer => $"{peer} {Revoked}"),
+            .. last.Roles()
+                .ExceptBy(Roles().Keys, static one => one.Key)
+                .Select(static one => $"{one.Key} {Inherited} {string.Join(',', one.Value)}"),
+        ]);
+
+    /// <summary>For each peer and its roles, the certificate that ends last. They are in the order of their first ones.</summary>
+    public IEnumerable<(string Peer, string State, DateTimeOffset End, string Roles)> Read(DateTimeOffset now)
+    {
+        var revoked = RevokedPeers();
+        var issued = Lines().Where(static line => line is [_, not Inherited, _]);
+        foreach (var same in issued.GroupBy(static line => (Peer: line[0], Roles: line[2])))
+        {
+            var end = same.Max(static line => DateTimeOffset.Parse(line[1], CultureInfo.InvariantCulture));
+            yield return (
+                same.Key.Peer,
+                revoked.Contains(same.Key.Peer) ? Revoked
+                : end < now ? "ended"
+                : Valid,
+                end,
+                same.Key.Roles
+            );
+        }
+    }
+
+    private void Append(IEnumerable<string> lines)
+    {
+        using var file = new FileStream(_path, FileMode.Append, FileAccess.Write, FileShare.Read);
+        file.Write(Encoding.UTF8.GetBytes(string.Concat(lines.Select(static line => line + Environment.NewLine))));
+        DiskSync.Sync(file);
+        DiskSync.SyncParent(_path);
+    }
+
+    private HashSet<string> RevokedPeers() => [.. Lines().Where(static line => line is [_, Revoked]).Select(static line => line[0])];
+
+    private string[][] Lines() => File.Exists(_path) ? [.. File.ReadAllLines(_path).Select(static line => line.Split(' ', 3))] : [];
+}

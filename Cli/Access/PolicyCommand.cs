@@ -1,0 +1,122 @@
+using System.CommandLine;
+using Wetware.Client;
+using Wetware.Client.Identity;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Admission;
+
+namespace Wetware.Cli.Access;
+
+/// <summary><c>ww policy</c>: checks, shows and replaces what clients may do.</summary>
+internal static class PolicyCommand
+{
+    public static Command Create() =>
+        new("policy", "Decide what clients may do: check a policy file, show the policy of a node, or replace that of the cluster.")
+        {
+            Check(),
+            Show(),
+            Set(),
+            Clear(),
+        };
+
+    private static Argument<string> File() => new("file") { Description = "The policy, in TOML; see docs/security.md." };
+
+    private static Command Check()
+    {
+        var file = File();
+        var who = new Option<string?>("--as")
+        {
+            Description = "Print what this client may do: a peer id, or the file of a key with its certificate next to it.",
+            HelpName = "key",
+        };
+        var roles = new Option<string[]>("--role", "-r")
+        {
+            Description = "Role of the client of --as, in addition to those in its certificate. Repeat for several.",
+            HelpName = "name",
+        };
+        var ns = SharedOptions.Namespace();
+        var command = new Command("check", "Check a policy file without connecting to a node.") { file, who, roles, ns };
+        command.SetAction(parsed =>
+        {
+            var policy = PolicyReader.ReadFile(parsed.GetValue(file)!, ServiceNames.All);
+            if (parsed.GetValue(who) is not { } key)
+            {
+                Console.WriteLine($"ok: {policy.Count} sections");
+                return ExitCode.Success;
+            }
+
+            var (peer, shown) = Find(key, parsed.GetValue(ns)!);
+            string[] all = [.. shown, .. parsed.GetValue(roles) ?? []];
+            Console.WriteLine($"peer   {peer}");
+            Console.WriteLine($"roles  {(all.Length > 0 ? string.Join(", ", all) : "-")}");
+            if (GrantRules.HasAll(all))
+            {
+                Console.WriteLine("may    everything, by its role");
+                return ExitCode.Success;
+            }
+
+            Console.WriteLine($"by     {policy.Explain(peer, all)}");
+            WhoAmICommand.PrintGrants(policy.Decide(peer, all).Describe(ServiceNames.All));
+            return ExitCode.Success;
+        });
+        return command;
+    }
+
+    private static Command Show()
+    {
+        var command = new Command("show", "Print the policy that applies on a node.");
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                await using var client = await connect.Read(parsed).ConnectAsync(cancellationToken).ConfigureAwait(false);
+                var (text, source) = await client.Session.Members.GetPolicyAsync(cancellationToken).ConfigureAwait(false);
+                await Console
+                    .Error.WriteLineAsync(source.Length > 0 ? $"ww: {source}" : "ww: there is no policy; clients have the default rights")
+                    .ConfigureAwait(false);
+                Console.Write(text);
+                return ExitCode.Success;
+            }
+        );
+        return command;
+    }
+
+    private static Command Set()
+    {
+        var file = File();
+        var command = new Command("set", "Replace the policy of the cluster. All nodes without --policy apply it within seconds.") { file };
+        return Replacing(command, parsed => PolicyReader.ReadFile(parsed.GetValue(file)!, ServiceNames.All).Text);
+    }
+
+    private static Command Clear() =>
+        Replacing(new Command("clear", "Remove the policy of the cluster. Then clients have the default rights."), static _ => "");
+
+    private static Command Replacing(Command command, Func<ParseResult, string> text)
+    {
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                var policy = text(parsed);
+                await using var client = await connect.Read(parsed).ConnectAsync(cancellationToken).ConfigureAwait(false);
+                await client.Session.Members.SetPolicyAsync(policy, cancellationToken).ConfigureAwait(false);
+                return ExitCode.Success;
+            }
+        );
+        return command;
+    }
+
+    /// <summary>Returns a peer, and the roles in its certificate if a file was named.</summary>
+    private static (PeerId Peer, IReadOnlyList<string> Roles) Find(string key, string ns)
+    {
+        if (PeerId.TryParse(key, out var peer))
+        {
+            return (peer, []);
+        }
+
+        using var own = IdentityFile.Load(key);
+        return own.Certificate.IsEmpty ? (own.Peer, [])
+            : MembershipCertificate.TryRead(own.Certificate.Span, ns, out var certificate) ? (own.Peer, certificate.Roles)
+            : throw new CommandException($"the certificate of {key} is not for namespace '{ns}'; name its own with --namespace");
+    }
+}

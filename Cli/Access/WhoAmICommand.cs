@@ -1,0 +1,75 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json;
+using Wetware.Cli.Connections;
+using Wetware.Client.Net;
+using Wetware.Core;
+
+namespace Wetware.Cli.Access;
+
+/// <summary><c>ww whoami</c>: shows the account of this client, and what it may do on a node.</summary>
+internal static class WhoAmICommand
+{
+    public static Command Create()
+    {
+        var json = SharedOptions.Json();
+        var command = new Command("whoami", "Show your peer id, the roles and the end of your certificate, and what you may do on a node.")
+        {
+            json,
+        };
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction((parsed, cancellationToken) => RunAsync(connect.Read(parsed), parsed.GetValue(json), cancellationToken));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(Connector connector, bool json, CancellationToken cancellationToken)
+    {
+        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        var account = client.Session.Account;
+        // With this address, commands accept no other node.
+        var address = Endpoints.ToPeer(client.Address, client.Session.Peer);
+        var end = account.End?.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+        if (json)
+        {
+            var (peer, node) = (account.Peer.ToString(), client.Session.Peer.ToString());
+            Console.WriteLine(
+                JsonSerializer.Serialize(
+                    new
+                    {
+                        peer,
+                        roles = account.Roles,
+                        end,
+                        node,
+                        address = address.ToString(),
+                        rule = account.Rule,
+                        grants = account.Grants,
+                    }
+                )
+            );
+            return ExitCode.Success;
+        }
+
+        Console.WriteLine($"peer   {account.Peer}");
+        Console.WriteLine($"roles  {(account.Roles.Count > 0 ? string.Join(", ", account.Roles) : "-")}");
+        Console.WriteLine($"ends   {end ?? "-"}");
+        Console.WriteLine($"node   {NodeName.Of(client.Session.Peer)}");
+        Console.WriteLine($"at     {address}");
+        Console.WriteLine($"by     {account.Rule}");
+        PrintGrants(account.Grants);
+        return ExitCode.Success;
+    }
+
+    /// <summary>Prints rights, one per line.</summary>
+    public static void PrintGrants(IReadOnlyList<string> grants)
+    {
+        for (var i = 0; i < grants.Count; i++)
+        {
+            Console.WriteLine($"{(i == 0 ? "may" : ""), -7}{grants[i]}");
+        }
+
+        if (grants.Count == 0)
+        {
+            Console.WriteLine("may    nothing: the login is refused");
+        }
+    }
+}

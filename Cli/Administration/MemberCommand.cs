@@ -1,0 +1,154 @@
+using System.CommandLine;
+using Wetware.Cli.Connections;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Cli.Administration;
+
+/// <summary><c>ww member</c>: shows and changes the members of the consensus.</summary>
+internal static class MemberCommand
+{
+    private const string Named = "A member's name or peer id, or the start of one. 'ww member ls' lists both.";
+
+    public static Command Create() =>
+        new(
+            "member",
+            "Show and change the members of the consensus. The cluster manages its members automatically. These commands are for "
+                + "exceptions. A change that would leave less than a majority of the voters running is refused."
+        )
+        {
+            List(),
+            Add(),
+            OfOne(
+                "remove",
+                "Remove a member, whether it is running or not. It returns only after 'ww member add', or with an empty data folder.",
+                RemoveAsync
+            ),
+            Replace(),
+            OfOne("promote", "Make a learner a voter once it has caught up.", PromoteAsync),
+            OfOne("transfer", "Make a voter the leader.", TransferAsync),
+        };
+
+    private static Command List()
+    {
+        var json = SharedOptions.Json();
+        var command = new Command("ls", "List the members: name, peer id, role, state, zone.") { json };
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
+        {
+            var members = await client.Session.Members.ListAsync(stop).ConfigureAwait(false);
+            var running = parsed.GetValue(json) ? await NodeNames.ReadAsync(client.Session, timeout, stop).ConfigureAwait(false) : null;
+            foreach (var member in members)
+            {
+                Console.WriteLine(running is null ? MemberText.Line(member) : MemberText.Json(member, running));
+            }
+
+            if (!members.Any(static member => member.IsLeader))
+            {
+                throw new WetwareException(
+                    FailureReason.Unavailable,
+                    "this node knows no leader, and shows the members that it knew last; 'ww status' says why"
+                );
+            }
+        });
+    }
+
+    private static Command Add()
+    {
+        var peer = new Argument<string>("node") { Description = "Name or peer id of a running node. 'ww ls' lists them." };
+        var command = new Command("add", "Add a node that was removed. New nodes join automatically.") { peer };
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
+        {
+            var text = parsed.GetValue(peer)!;
+            if (!PeerId.TryParse(text, out var id))
+            {
+                id = (await NodeNames.ReadAsync(client.Session, timeout, stop)).Find(text)?.Peer
+                    ?? throw new WetwareException(FailureReason.NotFound, $"there is no node '{text}'; 'ww ls' lists them");
+            }
+
+            await client.Session.Members.AddAsync(id, timeout, stop);
+        });
+    }
+
+    private static Command Replace()
+    {
+        var member = new Argument<string?>("member") { Description = Named, Arity = ArgumentArity.ZeroOrOne };
+        var with = new Option<string?>("--with")
+        {
+            Description = "The learner that becomes a voter. [default: one in the zone with the fewest voters]",
+            HelpName = "member",
+        };
+        var dead = new Option<bool>("--dead") { Description = "Replace every dead voter for which there is a running learner." };
+        var command = new Command("replace", "Replace a voter by a learner in one step.") { member, with, dead };
+        command.Validators.Add(result =>
+        {
+            if (
+                result.GetValue(dead) == (result.GetValue(member) is not null)
+                || (result.GetValue(dead) && result.GetValue(with) is not null)
+            )
+            {
+                result.AddError("specify a member, with or without --with, or only --dead.");
+            }
+        });
+        return WithClient(command, async (parsed, client, timeout, stop) =>
+        {
+            var members = await client.ListAsync(stop).ConfigureAwait(false);
+            if (parsed.GetValue(dead))
+            {
+                await ReplaceDeadAsync(client, members, timeout, stop).ConfigureAwait(false);
+                return;
+            }
+
+            var replaced = MemberText.Find(members, parsed.GetValue(member)!);
+            if (replaced.Role == MemberRole.Learner)
+            {
+                throw new CommandException($"member {replaced.Node} does not vote, so it cannot be replaced");
+            }
+
+            var substitute = parsed.GetValue(with) is { } named ? MemberText.Find(members, named).Node : NodeId.None;
+            await client.ReplaceAsync(replaced.Node, substitute, timeout, stop).ConfigureAwait(false);
+        });
+    }
+
+    private static async Task ReplaceDeadAsync(
+        MemberClient client,
+        IReadOnlyList<MemberStatus> members,
+        TimeSpan timeout,
+        CancellationToken stop
+    )
+    {
+        var dead = members.Where(static member => member is { Role: MemberRole.Voter, IsLive: false }).ToArray();
+        if (dead.Length == 0)
+        {
+            Console.WriteLine("no voter is down");
+        }
+
+        foreach (var voter in dead)
+        {
+            await client.ReplaceAsync(voter.Node, NodeId.None, timeout, stop).ConfigureAwait(false);
+            Console.WriteLine($"replaced {voter.Node}");
+        }
+    }
+
+    private static Command OfOne(string name, string description, Func<MemberClient, NodeId, TimeSpan, CancellationToken, Task> order)
+    {
+        var member = new Argument<string>("member") { Description = Named };
+        return WithClient(new Command(name, description) { member }, async (parsed, client, timeout, stop) =>
+        {
+            var members = await client.ListAsync(stop).ConfigureAwait(false);
+            await order(client, MemberText.Find(members, parsed.GetValue(member)!).Node, timeout, stop).ConfigureAwait(false);
+        });
+    }
+
+    private static Task RemoveAsync(MemberClient client, NodeId member, TimeSpan timeout, CancellationToken stop) =>
+        client.RemoveAsync(member, timeout, stop);
+
+    private static Task PromoteAsync(MemberClient client, NodeId member, TimeSpan timeout, CancellationToken stop) =>
+        client.PromoteAsync(member, timeout, stop);
+
+    private static Task TransferAsync(MemberClient client, NodeId member, TimeSpan timeout, CancellationToken stop) =>
+        client.TransferAsync(member, timeout, stop);
+
+    private static Command WithClient(Command command, Func<ParseResult, MemberClient, TimeSpan, CancellationToken, Task> run) =>
+        ConnectOptions.Connected(command, (parsed, client, timeout, stop) => run(parsed, client.Session.Members, timeout, stop));
+}

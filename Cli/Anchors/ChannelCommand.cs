@@ -1,0 +1,308 @@
+using System.CommandLine;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
+
+namespace Wetware.Cli.Anchors;
+
+/// <summary><c>ww channel</c>: creates channels at anchors, sends to them and receives from them.</summary>
+internal static class ChannelCommand
+{
+    public static Command Create()
+    {
+        var command = new Command(
+            "channel",
+            "Pass values from senders to receivers, in order and each to exactly one, through a channel at an "
+                + "anchor such as /<node>/some/name."
+        )
+        {
+            Make(),
+            Send(),
+            Receive(),
+            Close(),
+        };
+        command.Aliases.Add("chan");
+        return command;
+    }
+
+    private static Command Make()
+    {
+        var path = Path();
+        var items = new Option<int>("--buffer")
+        {
+            Description = "Values that can wait in the channel, at most 65536. With 0, every send waits for a receiver.",
+            HelpName = "values",
+        };
+        var bytes = new Option<long>("--bytes")
+        {
+            Description = "Bytes that can wait in the channel, including 256 for each value. [default: 16777216]",
+            HelpName = "bytes",
+        };
+        var command = new Command(
+            "make",
+            "Create a channel on the node at the start of the path, and store it at the path. 'ww anchor rm' removes it."
+        )
+        {
+            path,
+            items,
+            bytes,
+        };
+        var connect = ConnectOptions.AddTo(command);
+        command.Validators.Add(result => NotNegative(result, items.Name, result.GetValue(items)));
+        command.Validators.Add(result => NotNegative(result, bytes.Name, result.GetValue(bytes)));
+        command.SetAction(
+            (parsed, cancellationToken) =>
+                WithAsync(
+                    connect.Read(parsed),
+                    async node =>
+                    {
+                        using var made = await node.AskAsync(
+                                (channels, stop) =>
+                                    channels.MakeAtAsync(parsed.GetValue(path)!, parsed.GetValue(items), parsed.GetValue(bytes), stop)
+                            )
+                            .ConfigureAwait(false);
+                        return ExitCode.Success;
+                    },
+                    cancellationToken
+                )
+        );
+        return command;
+    }
+
+    private static Command Send()
+    {
+        var path = Path();
+        var value = new Argument<string?>("value")
+        {
+            Description = "The value. [default: standard input]",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var lines = new Option<bool>("--lines") { Description = "Send each line of standard input as a separate value." };
+        var wait = Wait("Stop after this time without room or a receiver. [default: when interrupted]");
+        var command = new Command("send", "Send a value. Returns when a receiver has it, or when it is in the channel's buffer.")
+        {
+            path,
+            value,
+            lines,
+            wait,
+        };
+        var connect = ConnectOptions.AddTo(command);
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(lines) && result.GetValue(value) is not null)
+            {
+                result.AddError("--lines reads standard input, so it excludes a value.");
+            }
+        });
+        command.SetAction(
+            (parsed, cancellationToken) =>
+                WithAsync(
+                    connect.Read(parsed),
+                    async node =>
+                    {
+                        using var channel = await node.AskAsync((channels, stop) => channels.OpenAsync(parsed.GetValue(path)!, stop))
+                            .ConfigureAwait(false);
+                        await foreach (var data in ValuesAsync(parsed.GetValue(value), parsed.GetValue(lines), cancellationToken))
+                        {
+                            await SendAsync(channel, data, parsed.GetValue(wait), cancellationToken).ConfigureAwait(false);
+                        }
+
+                        return ExitCode.Success;
+                    },
+                    cancellationToken
+                )
+        );
+        return command;
+    }
+
+    /// <summary>The values from the command line or from standard input, as a whole or line by line.</summary>
+    private static async IAsyncEnumerable<byte[]> ValuesAsync(
+        string? value,
+        bool lines,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        if (!lines)
+        {
+            yield return value is not null
+                ? Encoding.UTF8.GetBytes(value)
+                : await StandardInput.ReadAllAsync(cancellationToken).ConfigureAwait(false);
+            yield break;
+        }
+
+        await foreach (var line in InputLines.ReadAsync(cancellationToken).SelectMany(static arrived => arrived).ConfigureAwait(false))
+        {
+            yield return line;
+        }
+    }
+
+    private static Task<bool> SendAsync(RemoteChannel channel, byte[] data, double? seconds, CancellationToken cancellationToken) =>
+        WaitAsync(
+            seconds,
+            "there was no receiver and no room",
+            async stop =>
+            {
+                await channel.SendAsync(data, stop).ConfigureAwait(false);
+                return true;
+            },
+            cancellationToken
+        );
+
+    private static Command Receive()
+    {
+        var path = Path();
+        var count = new Option<ulong>("--count", "-n")
+        {
+            Description = "Stop after this many values; 0 reads until the channel is closed and empty.",
+            HelpName = "values",
+            DefaultValueFactory = _ => 1,
+        };
+        var hex = new Option<bool>("--hex") { Description = "Print values in hexadecimal." };
+        var json = SharedOptions.Json();
+        var wait = Wait("Stop after this time without a value. [default: when interrupted]");
+        var command = new Command("recv", "Receive the oldest value, and print it in a line. Waits until there is one.")
+        {
+            path,
+            count,
+            hex,
+            json,
+            wait,
+        };
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction(
+            (parsed, cancellationToken) =>
+                WithAsync(
+                    connect.Read(parsed),
+                    async node =>
+                    {
+                        using var channel = await node.AskAsync((channels, stop) => channels.OpenAsync(parsed.GetValue(path)!, stop))
+                            .ConfigureAwait(false);
+                        var wanted = parsed.GetValue(count);
+                        for (var seen = 0ul; wanted == 0 || seen < wanted; seen++)
+                        {
+                            try
+                            {
+                                using var item = await WaitAsync(
+                                        parsed.GetValue(wait),
+                                        "nothing was sent",
+                                        channel.ReceiveAsync,
+                                        cancellationToken
+                                    )
+                                    .ConfigureAwait(false);
+                                Print(item, parsed.GetValue(hex), parsed.GetValue(json));
+                            }
+                            catch (RemoteChannelClosedException) when (wanted == 0)
+                            {
+                                return ExitCode.Success;
+                            }
+                        }
+
+                        return ExitCode.Success;
+                    },
+                    cancellationToken
+                )
+        );
+        return command;
+    }
+
+    private static Command Close()
+    {
+        var path = Path();
+        var command = new Command("close", "Close a channel for new values. Values in its buffer can still be received.") { path };
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction(
+            (parsed, cancellationToken) =>
+                WithAsync(
+                    connect.Read(parsed),
+                    async node =>
+                    {
+                        using var channel = await node.AskAsync((channels, stop) => channels.OpenAsync(parsed.GetValue(path)!, stop))
+                            .ConfigureAwait(false);
+                        return await node.AskAsync(
+                                async (_, stop) =>
+                                {
+                                    await channel.CloseAsync(stop).ConfigureAwait(false);
+                                    return ExitCode.Success;
+                                }
+                            )
+                            .ConfigureAwait(false);
+                    },
+                    cancellationToken
+                )
+        );
+        return command;
+    }
+
+    private static void Print(ChannelItem item, bool hex, bool json)
+    {
+        var kind = item.Capability is null ? AnchorKind.Data : AnchorKind.Capability;
+        var text =
+            kind == AnchorKind.Capability ? null
+            : hex ? Convert.ToHexStringLower(item.Data.Span)
+            : Encoding.UTF8.GetString(item.Data.Span);
+        ProgramOutput.WriteLine(json ? JsonSerializer.Serialize(new { kind = kind.ToString(), value = text }) : text ?? $"<{kind}>");
+    }
+
+    private static void NotNegative(System.CommandLine.Parsing.CommandResult result, string name, long value)
+    {
+        if (value < 0)
+        {
+            result.AddError($"{name} must not be negative, such as {value}.");
+        }
+    }
+
+    private static Argument<string> Path() =>
+        new("path") { Description = "The anchor of the channel, such as /<node>/some/name, with a node's name or peer id from 'ww ls'." };
+
+    private static Option<double?> Wait(string description)
+    {
+        var option = Durations.Seconds("--wait", description);
+        option.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<double?>() is { } seconds and not (> 0 and < 86_400))
+            {
+                result.AddError($"--wait must be between 0 and 86400 seconds, not '{seconds}'.");
+            }
+        });
+        return option;
+    }
+
+    private static async Task<T> WaitAsync<T>(
+        double? seconds,
+        string late,
+        Func<CancellationToken, Task<T>> call,
+        CancellationToken cancellationToken
+    )
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        if (seconds is { } some)
+        {
+            limit.CancelAfter(TimeSpan.FromSeconds(some));
+        }
+
+        try
+        {
+            return await call(limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new CommandException($"{late} within {seconds:0.###} s");
+        }
+    }
+
+    private static async Task<int> WithAsync(Connector connector, Func<Node, Task<int>> run, CancellationToken cancellationToken)
+    {
+        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        return await run(new Node(client.Session.Channels, connector.Timeout, cancellationToken)).ConfigureAwait(false);
+    }
+
+    /// <summary>The connected node, and the timeout for requests that do not wait for other clients.</summary>
+    private sealed record Node(ChannelClient Channels, TimeSpan Timeout, CancellationToken Cancellation)
+    {
+        public Task<T> AskAsync<T>(Func<ChannelClient, CancellationToken, Task<T>> ask) =>
+            Answers.WithinAsync(Timeout, stop => ask(Channels, stop), Cancellation);
+    }
+}

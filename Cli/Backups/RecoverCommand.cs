@@ -1,0 +1,136 @@
+using System.CommandLine;
+using Wetware.Host;
+
+namespace Wetware.Cli.Backups;
+
+/// <summary><c>ww recover</c>: creates a new cluster from the data of one remaining node. Works offline.</summary>
+internal static class RecoverCommand
+{
+    public static Command Create()
+    {
+        var data = new Option<string>("--data-folder", "-d", "--data")
+        {
+            Description =
+                "Data folder of a remaining node, which must be stopped. If there are several, use the one with the most entries.",
+            HelpName = "folder",
+            Required = true,
+        };
+        var with = new Option<string[]>("--with")
+        {
+            Description = "Data folder of another remaining node, for the placement groups that it has. Can be repeated.",
+            HelpName = "folder",
+        };
+        var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
+        var (ns, identity) = (SharedOptions.Namespace(), SharedOptions.Identity());
+        var command = new Command(
+            "recover",
+            "Create a new cluster from the data of one node, when a majority of the voters is lost permanently: 2 of 3, or 3 of 5. "
+                + "Prints what it finds and what may be lost, and asks for confirmation. The old log is kept."
+        )
+        {
+            data,
+            with,
+            identity,
+            ns,
+            yes,
+        };
+        command.SetAction(parsed =>
+            Run(parsed.GetValue(data)!, parsed.GetValue(with) ?? [], parsed.GetValue(identity), parsed.GetValue(ns)!, parsed.GetValue(yes))
+        );
+        return command;
+    }
+
+    private static int Run(string data, string[] others, string? identity, string ns, bool isAgreed)
+    {
+        if (others.Prepend(data).FirstOrDefault(static folder => !Path.Exists(folder)) is { } missing)
+        {
+            throw new FileNotFoundException(null, missing);
+        }
+
+        using var recovery = ClusterRecovery.Open(data, identity, ns);
+        Array.ForEach(others, recovery.Include);
+        var voters = recovery.Voters.Count;
+        var lost = voters - (voters / 2);
+        Console.WriteLine(
+            $"""
+            peer {recovery.Peer}, {(voters == 1 ? "the only voter" : $"one of {voters} voters")}
+            It has everything up to entry {recovery.Last}; up to {recovery.Committed} is known to be committed.
+            """
+        );
+        TellLosses(recovery);
+
+        if (voters > 1)
+        {
+            Console.WriteLine(
+                $"""
+
+                A new cluster will start with this node as its only member, and with all its data.
+                - Data that other nodes acknowledged, but this node never received, is lost.
+                - Operations in progress during the failure may take effect, although no client got a confirmation.
+                - The old data folders of the other nodes must never be used again, because with them the old cluster could continue.
+                Continue only if at least {lost} of the {voters} voters are lost permanently.
+                If they can come back, start them instead. Then nothing is lost.
+                """
+            );
+        }
+        else
+        {
+            Console.WriteLine(
+                "\nThe node will start with a new log that contains all this data. That is only necessary if it cannot start."
+            );
+        }
+
+        if (!isAgreed)
+        {
+            Console.Write("\nType yes to continue: ");
+            if (Console.ReadLine()?.Trim() != "yes")
+            {
+                throw new CommandException("nothing was changed");
+            }
+        }
+
+        recovery.Run();
+        Console.WriteLine(
+            $"""
+
+            Done. The old log is in {recovery.KeptFolder}. Delete it when nothing is missing.
+            Start this node as before; other nodes join it with --join and empty data folders.
+            """
+        );
+        return ExitCode.Success;
+    }
+
+    private static void TellLosses(ClusterRecovery recovery)
+    {
+        foreach (var (queue, count) in recovery.LostMessages)
+        {
+            Console.WriteLine($"{count} messages of queue '{queue}' are damaged, and will be lost.");
+        }
+
+        foreach (var (group, key) in recovery.LostKeys)
+        {
+            Console.WriteLine($"The value of key '{Printable.Of(key)}' in group {group} is damaged, and the key will be lost.");
+        }
+
+        if (recovery.Damaged > 0)
+        {
+            Console.WriteLine($"{recovery.Damaged} entries behind that are damaged, and will be lost.");
+        }
+
+        if (recovery.Groups > 1)
+        {
+            Console.WriteLine(
+                $"The cluster has {recovery.Groups} groups. Each continues from its longest log in the given folders, so name all "
+                    + "that remain with --with. What follows applies to each group and its own voters."
+            );
+        }
+
+        if (recovery.Missing is [_, ..] missing)
+        {
+            Console.WriteLine(
+                $"It has no sound replica of the groups {string.Join(", ", missing)}. ALL THEIR QUEUES AND KEYS WILL BE LOST, "
+                    + "unless --with names the folder of a node that has them."
+            );
+        }
+    }
+}

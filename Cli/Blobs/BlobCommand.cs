@@ -1,0 +1,167 @@
+using System.CommandLine;
+using System.Text.Json;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
+using Wetware.Core.Multiformats;
+
+namespace Wetware.Cli.Blobs;
+
+/// <summary><c>ww blob</c>: content by its id.</summary>
+internal static class BlobCommand
+{
+    private const int DefaultReplicas = 3;
+
+    public static Command Create() =>
+        new("blob", "Store files by their content. Every node finds them, and 'ww exec' runs them by id.")
+        {
+            Put(),
+            Get(),
+            List(),
+            Pin(),
+            Remove(),
+        };
+
+    private static Command Put()
+    {
+        var file = new Argument<string?>("file")
+        {
+            Description = "The content. [default: standard input]",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var hash = new Option<string>("--hash") { Description = "The hash function. [default: sha256]" }.AcceptOnlyFromAmong(
+            "sha256",
+            "blake3"
+        );
+        var replicas = Replicas("Number of nodes that keep it; 0 only caches it on one.");
+        return ConnectOptions.Connected(
+            new Command("put", "Store and pin a file, and print its id.") { file, hash, replicas },
+            async (parsed, client, _, stop) =>
+            {
+                await using var content = parsed.GetValue(file) is { Length: > 0 } path and not "-"
+                    ? File.OpenRead(path)
+                    : StandardInput.Open();
+                using var progress = new ProgressLine();
+                var cid = await Reporting(client, progress, "sent")
+                    .PutAsync(content, parsed.GetValue(hash) == "blake3" ? ContentHash.Blake3 : ContentHash.Sha256, stop);
+                progress.Clear();
+                if (parsed.GetValue(replicas) != 0)
+                {
+                    await PinAsync(client, cid, parsed.GetValue(replicas), stop);
+                }
+
+                Console.WriteLine(cid);
+            }
+        );
+    }
+
+    private static Command Get()
+    {
+        var id = Id();
+        var output = new Option<string>("--output", "-o")
+        {
+            Description = "Write this file. After an interruption, only the missing parts are fetched. [default: standard output]",
+            HelpName = "file",
+        };
+        return ConnectOptions.Connected(new Command("get", "Fetch and verify a blob.") { id, output }, async (parsed, client, _, stop) =>
+        {
+            using var progress = new ProgressLine();
+            var blobs = Reporting(client, progress, "received");
+            if (parsed.GetValue(output) is { Length: > 0 } path)
+            {
+                await blobs.DownloadAsync(parsed.GetValue(id), path, stop);
+                return;
+            }
+
+            // On a terminal, the progress would erase lines of the content.
+            await (Console.IsOutputRedirected ? blobs : client.Session.Blobs).GetAsync(
+                parsed.GetValue(id),
+                Console.OpenStandardOutput(),
+                stop
+            );
+        });
+    }
+
+    private static Command List()
+    {
+        var json = SharedOptions.Json();
+        return ConnectOptions.Connected(new Command("ls", "List the pinned blobs.") { json }, async (parsed, client, timeout, stop) =>
+        {
+            foreach (var (cid, size, replicas) in await Answers.WithinAsync(timeout, client.Session.Blobs.ListAsync, stop))
+            {
+                Console.WriteLine(
+                    parsed.GetValue(json)
+                        ? JsonSerializer.Serialize(
+                            new
+                            {
+                                cid = cid.ToString(),
+                                size,
+                                replicas,
+                            }
+                        )
+                        : $"{cid}  {size, 12} bytes  {replicas} replicas"
+                );
+            }
+        });
+    }
+
+    private static Command Pin()
+    {
+        var (id, replicas) = (Id(), Replicas("Number of nodes that keep it."));
+        return ConnectOptions.Connected(
+            new Command("pin", "Keep a blob on some nodes, and replace lost copies.") { id, replicas },
+            (parsed, client, _, stop) => PinAsync(client, parsed.GetValue(id), parsed.GetValue(replicas), stop)
+        );
+    }
+
+    private static Command Remove()
+    {
+        var id = Id();
+        return ConnectOptions.Connected(new Command("rm", "Delete a blob from all nodes.") { id }, async (parsed, client, _, stop) =>
+        {
+            if (!await client.Session.Blobs.RemoveAsync(parsed.GetValue(id), stop))
+            {
+                await Console.Error.WriteLineAsync($"ww: {parsed.GetValue(id)} was not pinned; any cached copies are deleted");
+            }
+        });
+    }
+
+    private static BlobClient Reporting(WetwareClient client, ProgressLine progress, string what)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        return client.Session.Blobs.WithProgress(
+            (done, total) => progress.Show(what, done, total, TimeProvider.System.GetElapsedTime(started))
+        );
+    }
+
+    private static async Task PinAsync(WetwareClient client, Cid cid, int replicas, CancellationToken stop)
+    {
+        var holders = await client.Session.Blobs.PinAsync(cid, replicas, stop);
+        if (holders < replicas)
+        {
+            await Console.Error.WriteLineAsync($"ww: {holders} of {replicas} copies exist; the others follow when more nodes have room");
+        }
+    }
+
+    private static Option<int> Replicas(string help) =>
+        new("--replicas")
+        {
+            Description = help,
+            HelpName = "number",
+            DefaultValueFactory = static _ => DefaultReplicas,
+        };
+
+    private static Argument<Cid> Id() =>
+        new("cid")
+        {
+            Description = "The id that 'ww blob put' printed.",
+            CustomParser = static result =>
+            {
+                if (!Cid.TryParse(result.Tokens[0].Value, out var cid))
+                {
+                    result.AddError($"'{result.Tokens[0].Value}' is not the id of a blob; 'ww blob ls' lists them.");
+                }
+
+                return cid;
+            },
+        };
+}

@@ -1,6 +1,0 @@
-using Wetware.Core;
-
-namespace Wetware.Cli;
-
-/// <summary>No node let a command connect and log in.</summary>
-internal sealed class ConnectException(WetwareException cause) : WetwareException(cause.Reason, cause.Message, cause);

@@ -1,0 +1,6 @@
+using Wetware.Core;
+
+namespace Wetware.Cli.Connections;
+
+/// <summary>No node let a command connect and log in.</summary>
+internal sealed class ConnectException(WetwareException cause) : WetwareException(cause.Reason, cause.Message, cause);

@@ -1,0 +1,67 @@
+using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Membership.Boot;
+using Wetware.Protocol.Routing;
+
+namespace Wetware.Cli.Connections;
+
+/// <summary>Connects a command to a cluster, as often as necessary.</summary>
+internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<string> discover, WetwareClientOptions options)
+{
+    private IReadOnlyList<string>? _found;
+    private string? _relay;
+    private WetwareClient? _last;
+
+    /// <summary>How long to wait for a node to answer.</summary>
+    public TimeSpan Timeout => options.Timeout;
+
+    /// <summary>Name of the cluster.</summary>
+    public string Namespace => options.Namespace;
+
+    /// <summary>Connects to the first node that answers: one of those given, or one that the last connection has learned of.</summary>
+    public async Task<WetwareClient> ConnectAsync(CancellationToken cancellationToken)
+    {
+        using var notice = WaitNotice.Begin("a connection", Timeout);
+        try
+        {
+            return await DialAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (failure is not (WetwareOptionsException or StorageException))
+        {
+            throw new ConnectException(failure);
+        }
+    }
+
+    private async Task<WetwareClient> DialAsync(CancellationToken cancellationToken)
+    {
+        RootCertificates.Skip();
+        if (discover.Count > 0)
+        {
+            _found ??= await BootFinder.FindAsync(discover, options, cancellationToken).ConfigureAwait(false);
+        }
+
+        var client = await WetwareClient
+            .ConnectAsync([.. _found ?? addresses, .. _last?.Addresses ?? []], options, cancellationToken)
+            .ConfigureAwait(false);
+        _last = client;
+        // A Unix path extends to the end of an address, so nothing can follow it.
+        var isUnix = client.Address.TryFind(MultiaddrProtocol.Unix, out _);
+        _relay = isUnix ? null : $"{client.Address}{(client.IsPinned ? "" : "/p2p/" + client.Session.Peer)}";
+        return client;
+    }
+
+    /// <summary>
+    /// Connects to a peer that a query returned: directly, or through the queried node if the peer cannot be reached directly.
+    /// </summary>
+    public Task<WetwareClient> ConnectAsync(ClusterRecord peer, CancellationToken cancellationToken)
+    {
+        var direct = peer.Addresses.Select(static address => address.ToString());
+        return WetwareClient.ConnectAsync(
+            [.. _relay is null ? direct : direct.Append($"{_relay}/p2p-circuit/p2p/{peer.Peer}")],
+            options,
+            cancellationToken
+        );
+    }
+}

@@ -1,0 +1,35 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Routing;
+
+namespace Wetware.Cli.Connections;
+
+/// <summary>The running nodes. Translates between their names, which people use, and the ids that calls need.</summary>
+internal sealed class NodeNames(ClusterRecord[] records)
+{
+    /// <summary>Asks the node. A client that may not list the nodes knows none, and so uses ids.</summary>
+    public static async Task<NodeNames> ReadAsync(WetwareSession session, TimeSpan timeout, CancellationToken stop)
+    {
+        try
+        {
+            return new(await Answers.WithinAsync(timeout, limit => session.QueryAsync(Query.All, limit), stop).ToArrayAsync(stop));
+        }
+        catch (WetwareException denial) when (denial.Reason == FailureReason.Denied)
+        {
+            return new([]);
+        }
+    }
+
+    /// <summary>The only node with this name, start of a name, or peer id; null if there is none.</summary>
+    public ClusterRecord? Find(string text) =>
+        Array.FindAll(records, one => NodeName.Matches(one.Peer, text.TrimStart('/')) || one.Peer.ToString() == text) is [var found]
+            ? found
+            : null;
+
+    /// <summary>The server id of a peer; null if it does not run.</summary>
+    public string? ServerOf(PeerId peer) => Array.Find(records, one => one.Peer == peer)?.Server.ToString();
+
+    /// <summary>The name of a node; its server id if it is not known.</summary>
+    public string NameOf(ServerId server) =>
+        Array.Find(records, one => one.Server == server) is { } found ? NodeName.Of(found.Peer) : server.ToString();
+}

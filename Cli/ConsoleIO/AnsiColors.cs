@@ -1,0 +1,22 @@
+namespace Wetware.Cli.ConsoleIO;
+
+/// <summary>Colours for terminals, unless NO_COLOR is set (no-color.org). A colour only repeats what its text says.</summary>
+internal static class AnsiColors
+{
+    /// <summary>Whether standard error gets colours.</summary>
+    public static bool IsOnForErrors => IsWanted && !Console.IsErrorRedirected;
+
+    /// <summary>Whether the terminal understands escape sequences.</summary>
+    public static bool HasEscapes =>
+        Environment.GetEnvironmentVariable("TERM") is { Length: > 0 } and not "dumb"
+        || Environment.GetEnvironmentVariable("WT_SESSION") is not null;
+
+    private static bool IsWanted => HasEscapes && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"));
+
+    /// <summary>Green or red text for standard output.</summary>
+    public static string Verdict(bool isGood, string text) =>
+        IsWanted && !Console.IsOutputRedirected ? $"\e[{(isGood ? 32 : 31)}m{text}\e[0m" : text;
+
+    /// <summary>Red text for standard error.</summary>
+    public static string Error(string text) => IsOnForErrors ? $"\e[31m{text}\e[0m" : text;
+}

@@ -1,0 +1,52 @@
+using System.Runtime.CompilerServices;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Cli.ConsoleIO;
+
+/// <summary>Reads the lines of standard input as bytes. A line ends with LF or CR LF.</summary>
+internal static class InputLines
+{
+    private const int ReadBytes = 256 << 10;
+
+    /// <summary>Returns the lines that have arrived together. So a file comes in batches, and a typed line at once.</summary>
+    /// <exception cref="CommandException">A line is longer than any message.</exception>
+    public static async IAsyncEnumerable<List<byte[]>> ReadAsync([EnumeratorCancellation] CancellationToken stop)
+    {
+        using var input = StandardInput.Open();
+        using var begun = new MemoryStream();
+        var (buffer, count) = (new byte[ReadBytes], 0L);
+        while (await input.ReadAsync(buffer, stop).AsTask().WaitAsync(stop).ConfigureAwait(false) is > 0 and var read)
+        {
+            var lines = Split(buffer.AsSpan(0, read), begun);
+            count += lines.Count;
+            yield return lines;
+            if (begun.Length > QueueLimits.PayloadBytesMax + 1)
+            {
+                throw new CommandException(
+                    $"line {count + 1} has more than {QueueLimits.PayloadBytesMax >> 20} MiB. The {count} lines before it were sent"
+                );
+            }
+        }
+
+        if (begun.Length > 0)
+        {
+            yield return [begun.ToArray()];
+        }
+    }
+
+    private static List<byte[]> Split(ReadOnlySpan<byte> bytes, MemoryStream begun)
+    {
+        var lines = new List<byte[]>();
+        while (bytes.IndexOf((byte)'\n') is >= 0 and var end)
+        {
+            begun.Write(bytes[..end]);
+            var line = begun.ToArray();
+            lines.Add(line is [.., (byte)'\r'] ? line[..^1] : line);
+            begun.SetLength(0);
+            bytes = bytes[(end + 1)..];
+        }
+
+        begun.Write(bytes);
+        return lines;
+    }
+}

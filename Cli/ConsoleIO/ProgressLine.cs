@@ -1,0 +1,55 @@
+using System.Globalization;
+
+namespace Wetware.Cli.ConsoleIO;
+
+/// <summary>Progress on standard error. On a terminal, it is updated in place. Otherwise, it is printed every few seconds.</summary>
+internal sealed class ProgressLine : IDisposable
+{
+    private static readonly TimeSpan s_quietInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_short = TimeSpan.FromSeconds(1);
+    private readonly bool _isTerminal = !Console.IsErrorRedirected;
+    private TimeSpan _printed = -s_quietInterval;
+    private int _lines;
+
+    /// <summary>Shows the progress of work on bytes, once it has taken some time. A total of 0 is unknown.</summary>
+    public void Show(string what, long done, long total, TimeSpan elapsed)
+    {
+        if (elapsed > s_short)
+        {
+            var whole = total > 0 ? $"of {total >> 20} MiB  {100.0 * done / total:0} %" : "MiB";
+            Show(string.Create(CultureInfo.InvariantCulture, $"{elapsed.TotalSeconds, 6:0.0} s  {what}  {done >> 20} {whole}"), elapsed);
+        }
+    }
+
+    public void Show(string line, TimeSpan elapsed)
+    {
+        if (_isTerminal)
+        {
+            // The notice would be written into the line.
+            WaitNotice.EndForCommand();
+
+            // Lines do not wrap, so that their number is known when they are erased.
+            Console.Error.Write($"{Erase()}\e[?7l{line}\e[?7h");
+            _lines = 1 + line.AsSpan().Count('\n');
+        }
+        else if (elapsed - _printed >= s_quietInterval)
+        {
+            Console.Error.WriteLine(line);
+            _printed = elapsed;
+        }
+    }
+
+    /// <summary>Removes the line from a terminal.</summary>
+    public void Clear()
+    {
+        if (_isTerminal && _lines > 0)
+        {
+            Console.Error.Write(Erase());
+            _lines = 0;
+        }
+    }
+
+    public void Dispose() => Clear();
+
+    private string Erase() => _lines > 1 ? $"\r\e[{_lines - 1}A\e[J" : "\r\e[J";
+}

@@ -1,0 +1,41 @@
+using System.Runtime.InteropServices;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Cli.ConsoleIO;
+
+/// <summary>Reads the command's standard input.</summary>
+internal static partial class StandardInput
+{
+    private const int GetFlags = 1;
+    private const int ReadBytes = 64 << 10;
+
+    /// <summary>A closed input is empty. Its number then belongs to a file of the runtime, which has the flag FD_CLOEXEC.</summary>
+    public static Stream Open() => OperatingSystem.IsWindows() || Control(0, GetFlags) == 0 ? Console.OpenStandardInput() : Stream.Null;
+
+    /// <summary>Reads one message or value, up to the end of the input.</summary>
+    /// <exception cref="CommandException">It is larger than any message. An input need not have an end.</exception>
+    public static Task<byte[]> ReadAllAsync(CancellationToken cancellationToken) => ReadAllAsync(Open(), cancellationToken);
+
+    /// <summary>The same for a file that takes the place of the input.</summary>
+    public static async Task<byte[]> ReadAllAsync(Stream input, CancellationToken stop)
+    {
+        using var all = new MemoryStream();
+        var buffer = new byte[ReadBytes];
+        while (await input.ReadAsync(buffer, stop).AsTask().WaitAsync(stop).ConfigureAwait(false) is > 0 and var read)
+        {
+            await all.WriteAsync(buffer.AsMemory(0, read), stop).ConfigureAwait(false);
+            if (all.Length > QueueLimits.PayloadBytesMax)
+            {
+                throw new CommandException(
+                    $"the input has more than {QueueLimits.PayloadBytesMax >> 20} MiB, which no message or value can have; see 'ww blob'"
+                );
+            }
+        }
+
+        return all.ToArray();
+    }
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Control(int file, int command);
+}

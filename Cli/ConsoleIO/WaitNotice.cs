@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using System.CommandLine.Parsing;
+
+namespace Wetware.Cli.ConsoleIO;
+
+/// <summary>Tells a person at a terminal, why a command has been silent for a second. Each reason is told once.</summary>
+internal static class WaitNotice
+{
+    /// <summary>The commands that print nothing before their end. The others stream, or name each of their waits.</summary>
+    private const string SilentVerbs =
+        "add cancel cas clear create drop get health kill move pause pin promote purge put remove replace resume retry revoke rm rotate "
+        + "set split transfer";
+
+    private static readonly ConcurrentDictionary<string, bool> s_told = new(StringComparer.Ordinal);
+    private static TextWriter? s_terminal;
+    private static int s_exactWaits;
+    private static bool s_showsProgress;
+
+    /// <summary>Turns the notice on. Only commands that use a cluster do, so a node never prints it.</summary>
+    public static void Enable(TextWriter? terminal) => s_terminal = terminal;
+
+    /// <summary>Begins a wait. Disposing the result ends it.</summary>
+    public static IDisposable? Begin(string what, TimeSpan timeout) =>
+        s_terminal is not null ? new ExactWait($"{what}, up to {timeout.TotalSeconds:0.#} s") : null;
+
+    /// <summary>Begins the wait for a whole command. Its notice comes only while no more exact wait is in progress.</summary>
+    public static IDisposable? Begin(CommandResult command) =>
+        s_terminal is not null && SilentVerbs.Split(' ').Contains(command.Command.Name)
+            ? new Timer(_ => PrintUnlessExact($"'{UsageError.PathOf(command)}' to finish"), null, 1500, 1500)
+            : null;
+
+    /// <summary>Ends the notice for the whole command, because this shows its own progress.</summary>
+    public static void EndForCommand() => Volatile.Write(ref s_showsProgress, true);
+
+    private static void PrintUnlessExact(string what)
+    {
+        if (Volatile.Read(ref s_exactWaits) == 0 && !Volatile.Read(ref s_showsProgress))
+        {
+            Print(what);
+        }
+    }
+
+    private static void Print(string what)
+    {
+        if (s_told.TryAdd(what, true))
+        {
+            s_terminal?.WriteLine($"waiting for {what}");
+        }
+    }
+
+    private sealed class ExactWait : IDisposable
+    {
+        private readonly Timer _timer;
+
+        public ExactWait(string what)
+        {
+            Interlocked.Increment(ref s_exactWaits);
+            _timer = new Timer(_ => Print(what), null, 1000, Timeout.Infinite);
+        }
+
+        public void Dispose()
+        {
+            _timer.Dispose();
+            Interlocked.Decrement(ref s_exactWaits);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using System.CommandLine;
+using Wetware.Client;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>The commands below <c>ww crawl</c>, for crawls that exist.</summary>
+internal static class CrawlControls
+{
+    public static void AddTo(Command crawl)
+    {
+        crawl.Add(List());
+        crawl.Add(Show());
+        crawl.Add(Change("pause", "Stop fetching until the crawl is resumed.", "paused", static crawls => crawls.PauseAsync));
+        crawl.Add(Change("resume", "Continue a paused crawl.", "resumed", static crawls => crawls.ResumeAsync));
+        crawl.Add(Cancel());
+        crawl.Add(Change("rm", "End a crawl, and remove it with its results.", "removed", static crawls => crawls.DeleteAsync));
+    }
+
+    /// <summary><c>ww cancel</c>, a deprecated name of <c>ww crawl cancel</c>.</summary>
+    public static Command HiddenCancel()
+    {
+        var command = Cancel();
+        command.Hidden = true;
+        return command;
+    }
+
+    private static Command Cancel() =>
+        Change("cancel", "End a crawl, and free its frontier. Its results remain.", "ended", static crawls => crawls.CancelAsync);
+
+    private static Argument<ulong> Number() => new("crawl") { Description = "The number of a crawl; 'ww crawl ls' lists them." };
+
+    private static Command List()
+    {
+        var json = SharedOptions.Json();
+        return ConnectOptions.Connected(
+            new Command("ls", "List the crawls.") { json },
+            async (parsed, client, timeout, cancellationToken) =>
+            {
+                foreach (
+                    var status in await Answers
+                        .WithinAsync(timeout, client.Session.Crawls.ListAsync, cancellationToken)
+                        .ConfigureAwait(false)
+                )
+                {
+                    Console.WriteLine(parsed.GetValue(json) ? CrawlText.Json(status) : CrawlText.Line(status));
+                }
+            }
+        );
+    }
+
+    private static Command Show()
+    {
+        var (number, json) = (Number(), SharedOptions.Json());
+        var watch = new Option<bool>("--watch") { Description = "Follow the crawl to its end." };
+        var hosts = new Option<uint>("--hosts")
+        {
+            Description = "Hosts to show, those with the most waiting URLs first; at most 1000.",
+            HelpName = "count",
+            DefaultValueFactory = _ => CrawlProgressView.HostsShown,
+        };
+        var command = new Command("show", "Show the progress of a crawl, with a line for each host.") { number, watch, hosts, json };
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                var (connector, id, count) = (connect.Read(parsed), parsed.GetValue(number), parsed.GetValue(hosts));
+                if (parsed.GetValue(watch))
+                {
+                    return await CrawlProgressView
+                        .RunAsync(connector, id, count, parsed.GetValue(json), cancellationToken)
+                        .ConfigureAwait(false);
+                }
+
+                await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+                var status = await Answers
+                    .WithinAsync(connector.Timeout, stop => client.Session.Crawls.ShowAsync(id, count, stop), cancellationToken)
+                    .ConfigureAwait(false);
+                Console.WriteLine(parsed.GetValue(json) ? CrawlText.Json(status) : string.Join('\n', CrawlText.Describe(status)));
+                return ExitCode.Success;
+            }
+        );
+        return command;
+    }
+
+    private static Command Change(
+        string name,
+        string description,
+        string done,
+        Func<CrawlClient, Func<ulong, CancellationToken, Task>> verb
+    )
+    {
+        var number = Number();
+        return ConnectOptions.Connected(new Command(name, description) { number }, (parsed, client, timeout, cancellationToken) =>
+            Answers.WithinAsync(
+                timeout,
+                async stop =>
+                {
+                    await verb(client.Session.Crawls)(parsed.GetValue(number), stop).ConfigureAwait(false);
+                    Console.WriteLine($"crawl {parsed.GetValue(number)} {done}");
+                    return true;
+                },
+                cancellationToken
+            )
+        );
+    }
+}

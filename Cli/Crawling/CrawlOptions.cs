@@ -1,0 +1,216 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Wetware.Cli.Programs;
+using Wetware.Core;
+using Wetware.Crawler;
+using Wetware.Host.Services.Crawling;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>The options of a crawl on the command line: its start, its limits and its speed.</summary>
+internal sealed class CrawlOptions
+{
+    private readonly Argument<string[]> _urls = new("url")
+    {
+        Description = "Start pages. Only pages of the same hosts are fetched.",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    private readonly Option<string[]> _hosts = new("--host")
+    {
+        Description = "Further host in scope, such as example.org:8080, or * for all. Repeat for several.",
+        HelpName = "host",
+    };
+
+    private readonly Option<bool> _subdomains = new("--subdomains") { Description = "Follow links to subdomains of the hosts." };
+
+    private readonly Option<ushort[]> _ports = new("--port")
+    {
+        Description = "Further port at which the hosts are in scope.",
+        HelpName = "number",
+    };
+
+    private readonly Option<string[]> _schemes = new("--scheme")
+    {
+        Description = "Follow only links with this scheme.",
+        HelpName = "http|https",
+    };
+
+    private readonly Option<string[]> _include = new("--include")
+    {
+        Description = "Follow only links that match one of these: '/docs/', '*.html' or 're:EXPRESSION'.",
+        HelpName = "pattern",
+    };
+
+    private readonly Option<string[]> _exclude = new("--exclude")
+    {
+        Description = "Do not follow links that match one of these.",
+        HelpName = "pattern",
+    };
+
+    private readonly Option<string[]> _scores = new("--score")
+    {
+        Description = "Fetch URLs with higher scores first; others have 3. [default: breadth-first]",
+        HelpName = "pattern=0..7",
+    };
+
+    private readonly Option<string[]> _languages = new("--language")
+    {
+        Description = "Refuse pages that declare another language than these, such as en.",
+        HelpName = "tag",
+    };
+
+    private readonly Option<uint?> _depth = new("--depth")
+    {
+        Description = "Largest number of links between a start page and a page. [default: no limit]",
+        HelpName = "links",
+    };
+
+    private readonly Option<ulong> _pages = new("--pages")
+    {
+        Description = "Largest number of distinct URLs; 0 for as many as fit.",
+        HelpName = "count",
+        DefaultValueFactory = _ => 1_000_000,
+    };
+
+    private readonly Option<ulong> _hostPages = new("--host-pages")
+    {
+        Description = "Largest number of distinct URLs of one host. [default: no limit]",
+        HelpName = "count",
+    };
+
+    private readonly Option<bool> _allowTraps = new("--allow-traps")
+    {
+        Description = "Fetch URLs that look like traps: repeating paths, endless calendars, session ids.",
+    };
+
+    private readonly Option<bool> _skipSimilar = new("--skip-similar")
+    {
+        Description = "Refuse pages with nearly the text of an earlier one, and ignore their links.",
+    };
+
+    private readonly Option<uint?> _workers = new("--workers")
+    {
+        Description = "Pages that each node works on at a time. More can wait for their hosts. [default: 32]",
+        HelpName = "count",
+    };
+
+    private readonly Option<uint?> _hostRequests = new("--host-requests")
+    {
+        Description = "Requests of the whole cluster to one host at a time. [default: 16, or a higher --workers]",
+        HelpName = "count",
+    };
+
+    private readonly Option<uint> _delay = new("--delay")
+    {
+        Description = "Milliseconds between a host's response and the next request of any node, unless robots.txt asks for more.",
+        HelpName = "ms",
+        DefaultValueFactory = _ => 0,
+    };
+
+    private readonly Option<double> _delayFactor = new("--delay-factor")
+    {
+        Description = "Wait at least this many times as long as the host's last response took.",
+        HelpName = "factor",
+    };
+
+    private readonly Option<bool> _byDomain = new("--by-domain")
+    {
+        Description = "Give all hosts of a registrable domain one pace and one budget, and one request at a time.",
+    };
+
+    private readonly Option<uint?> _partitions = new("--partitions")
+    {
+        Description = "Divide the domains over so many placement groups; see 'ww group grow'. [default: 1]",
+        HelpName = "count",
+    };
+
+    private readonly Option<FileInfo[]> _roms = new("--rom")
+    {
+        Description = "A WebAssembly program that makes an item of each page. Further ones get the item of the one before.",
+        HelpName = "extract.wasm",
+    };
+
+    private readonly Option<string?> _schema = new("--item-schema")
+    {
+        Description = "A JSON Schema that items must satisfy.",
+        HelpName = "file",
+    };
+
+    private readonly FetchFlags _fetch = new();
+
+    public void AddTo(Command command)
+    {
+        _urls.Validators.Add(RejectUrls);
+        command.Add(_urls);
+        Option[] rules = [_hosts, _subdomains, _ports, _schemes, _include, _exclude, _scores, _languages, _depth, _pages, _hostPages];
+        Option[] others =
+        [
+            _allowTraps,
+            _skipSimilar,
+            _workers,
+            _hostRequests,
+            _delay,
+            _delayFactor,
+            _byDomain,
+            _partitions,
+            _roms,
+            _schema,
+        ];
+        Array.ForEach([.. rules, .. others], command.Options.Add);
+        _fetch.AddTo(command);
+    }
+
+    /// <summary>Reads the options, and the files that they name.</summary>
+    /// <exception cref="WetwareOptionsException">An option is invalid.</exception>
+    public async Task<CrawlRequest> ReadAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var roms = new List<ReadOnlyMemory<byte>>();
+        foreach (var file in parsed.GetValue(_roms) ?? [])
+        {
+            roms.Add(RomOptions.Load(file));
+        }
+
+        using var schema = parsed.GetValue(_schema) is { } path ? UrlList.Open(_schema, path) : TextReader.Null;
+        var usual = new CrawlRequest(parsed.GetValue(_urls) ?? []);
+        var request = usual with
+        {
+            Hosts = parsed.GetValue(_hosts) ?? [],
+            Subdomains = parsed.GetValue(_subdomains),
+            Ports = parsed.GetValue(_ports) ?? [],
+            Schemes = parsed.GetValue(_schemes) ?? [],
+            Include = parsed.GetValue(_include) ?? [],
+            Exclude = parsed.GetValue(_exclude) ?? [],
+            Scores = parsed.GetValue(_scores) ?? [],
+            Languages = parsed.GetValue(_languages) ?? [],
+            PagesMax = parsed.GetValue(_pages),
+            HostPagesMax = parsed.GetValue(_hostPages),
+            AllowTraps = parsed.GetValue(_allowTraps),
+            Partitions = parsed.GetValue(_partitions) ?? 1,
+            ByDomain = parsed.GetValue(_byDomain),
+            SkipSimilar = parsed.GetValue(_skipSimilar),
+            DelayFactor = parsed.GetValue(_delayFactor),
+            Fetch = _fetch.Read(parsed, usual.Seeds, parsed.GetValue(_hosts) ?? []),
+            DepthMax = parsed.GetValue(_depth) ?? uint.MaxValue,
+            WorkersPerNode = parsed.GetValue(_workers) ?? usual.WorkersPerNode,
+            HostRequestsMax = parsed.GetValue(_hostRequests) ?? Math.Max(usual.HostRequestsMax, parsed.GetValue(_workers) ?? 0),
+            Delay = TimeSpan.FromMilliseconds(parsed.GetValue(_delay)),
+            Rom = roms.FirstOrDefault(),
+            ItemFilters = [.. roms.Skip(1)],
+            ItemSchema = await schema.ReadToEndAsync(cancellationToken).ConfigureAwait(false),
+        };
+        return CrawlRequests.Reject(request) is { } reason ? throw new WetwareOptionsException(reason) : request;
+    }
+
+    private static void RejectUrls(ArgumentResult result)
+    {
+        foreach (var token in result.Tokens)
+        {
+            if (!CanonicalUrl.TryParse(token.Value, out _))
+            {
+                result.AddError($"'{token.Value}' is not an http or https URL{UrlList.Hint(token.Value)}.");
+            }
+        }
+    }
+}

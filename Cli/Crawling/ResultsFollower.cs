@@ -1,0 +1,154 @@
+using Wetware.Cli.Connections;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>
+/// Reads the results of a crawl to their end. If the node is lost or cannot answer, it continues after the last result with the next node
+/// that it can reach. If nothing has arrived for the length of the timeout, it stops and prints where to continue.
+/// </summary>
+internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong from)
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
+    private readonly ulong _first = from;
+    private readonly IncarnationGuard _guard = new($"if crawl {crawl} is still there, read its results again from the start");
+    private ulong _next = from;
+    private long _movedAt = TimeProvider.System.GetTimestamp();
+    private bool _hasReported;
+
+    public delegate IAsyncEnumerable<(ulong, T)> Source<T>(ulong crawl, ulong from, CancellationToken cancellationToken);
+
+    /// <summary>If it is set, the follower waits for the end of the crawl, and calls it whenever it has read all results so far.</summary>
+    public Action? Idle { get; init; }
+
+    /// <summary>Whether the results go to a place that remembers where to continue.</summary>
+    public bool IsResumable { get; init; }
+
+    /// <param name="client">A connected client. The caller still owns it.</param>
+    /// <param name="source">Chooses the results or the archive.</param>
+    /// <param name="take">Takes each result with its offset.</param>
+    /// <param name="cancellationToken">Cancels the reading.</param>
+    /// <exception cref="CommandException">Some results were read, and no node answers.</exception>
+    /// <exception cref="WetwareException">No result was read, or the node refused the call.</exception>
+    public async Task RunAsync<T>(
+        WetwareClient client,
+        Func<CrawlClient, Source<T>> source,
+        Action<ulong, T> take,
+        CancellationToken cancellationToken
+    )
+    {
+        var current = client;
+        try
+        {
+            while (!await TryReadAsync(current, source, take, cancellationToken).ConfigureAwait(false))
+            {
+                if (!ReferenceEquals(current, client))
+                {
+                    await current.DisposeAsync().ConfigureAwait(false);
+                    current = client;
+                }
+
+                current = await ReconnectAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            if (!ReferenceEquals(current, client))
+            {
+                await current.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Reads the results through one node.</summary>
+    /// <returns>Whether all results were read. If not, another attempt can succeed.</returns>
+    private async Task<bool> TryReadAsync<T>(
+        WetwareClient client,
+        Func<CrawlClient, Source<T>> source,
+        Action<ulong, T> take,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            while (true)
+            {
+                _guard.Check(client);
+                // The state comes first: a crawl that has ended gets no more results.
+                var crawls = client.Session.Crawls;
+                var isLast =
+                    Idle is null
+                    || (await Answers.WithinAsync(connector.Timeout, stop => crawls.StatusAsync(crawl, stop), cancellationToken)).HasEnded;
+                var results = Answers.WithinAsync(connector.Timeout, stop => source(crawls)(crawl, _next, stop), cancellationToken);
+                await foreach (var (offset, item) in results)
+                {
+                    _guard.Check(client);
+                    take(offset, item);
+                    (_next, _movedAt, _hasReported) = (offset + 1, TimeProvider.System.GetTimestamp(), false);
+                }
+
+                if (isLast)
+                {
+                    return true;
+                }
+
+                Idle!();
+                _movedAt = TimeProvider.System.GetTimestamp();
+                await Task.Delay(s_pause, cancellationToken);
+            }
+        }
+        catch (IncarnationException)
+        {
+            _guard.Check(client);
+            throw;
+        }
+        catch (WetwareException failure) when (failure.IsTransient)
+        {
+            await BearAsync(failure, $"lost {client.Address}", cancellationToken).ConfigureAwait(false);
+            return false;
+        }
+        catch (WetwareException failure) when (_next > _first)
+        {
+            throw Ended(failure);
+        }
+    }
+
+    private async Task<WetwareClient> ReconnectAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+            }
+            catch (WetwareException failure)
+            {
+                await BearAsync(failure, "no node", cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Pauses after a failure. Throws it if nothing has arrived for too long.</summary>
+    private async Task BearAsync(WetwareException failure, string what, CancellationToken cancellationToken)
+    {
+        if (TimeProvider.System.GetElapsedTime(_movedAt) >= connector.Timeout)
+        {
+            throw _next > _first ? Ended(failure) : failure;
+        }
+
+        if (!_hasReported)
+        {
+            _hasReported = true;
+            await Console.Error.WriteLineAsync($"ww: {what}: {failure.Message}; continuing at result {_next}").ConfigureAwait(false);
+        }
+
+        await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+    }
+
+    private CommandException Ended(WetwareException failure) =>
+        new(
+            $"{failure.Message}; the results before {_next} were written; "
+                + (IsResumable ? "the same command continues there" : $"continue with: ww results {crawl} --from {_next}")
+        );
+}

@@ -1,0 +1,71 @@
+using System.CommandLine;
+
+namespace Wetware.Cli.Demo;
+
+/// <summary><c>ww demo</c>: three nodes crawl a site while their leader is killed and restarted.</summary>
+internal static class DemoCommand
+{
+    public static Command Create()
+    {
+        var site = new Option<string?>("--site")
+        {
+            Description = "A folder to serve and crawl, or the URL of a running site. [default: the site that ships with ww]",
+            HelpName = "folder|url",
+        };
+        var data = new Option<string?>("--data")
+        {
+            Description = "Folder for the nodes' data, which remains afterwards. [default: a temporary folder, removed on success]",
+            HelpName = "folder",
+        };
+        var pages = new Option<ulong>("--pages")
+        {
+            Description = "Largest number of distinct URLs.",
+            HelpName = "count",
+            DefaultValueFactory = _ => 100_000,
+        };
+        var delay = new Option<uint>("--delay")
+        {
+            Description = "Milliseconds between two requests to the site. Without a delay, requests run in parallel.",
+            HelpName = "ms",
+        };
+        pages.Validators.Add(static result =>
+        {
+            if (result.Tokens is [{ Value: "0" }])
+            {
+                result.AddError("--pages must be at least 1, not '0'.");
+            }
+        });
+        var insecure = SharedOptions.Insecure();
+        var json = SharedOptions.Json();
+        var command = new Command(
+            "demo",
+            "Start three nodes, crawl a site with them, kill the leader halfway, and check that nothing is lost."
+        )
+        {
+            site,
+            data,
+            pages,
+            delay,
+            insecure,
+            json,
+        };
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                // The nodes outlive a closed terminal, so the demo must stop them.
+                using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+                using var hangup = Hangup.Handle(stop.Cancel);
+                return await DemoRun.RunAsync(
+                    parsed.GetValue(site),
+                    parsed.GetValue(data),
+                    parsed.GetValue(pages),
+                    parsed.GetValue(delay),
+                    parsed.GetValue(insecure),
+                    parsed.GetValue(json),
+                    stop.Token
+                );
+            }
+        );
+        return command;
+    }
+}

@@ -1,0 +1,29 @@
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.Cli.Discovery;
+
+/// <summary>The member numbers that one node knows. Reading them needs no leader, so <c>ww ls</c> still works without one.</summary>
+internal sealed class MemberIds(IEnumerable<NodeId> members)
+{
+    private readonly ILookup<string, NodeId> _byName = members.Distinct().ToLookup(static member => member.ToString());
+
+    public static MemberIds None { get; } = new([]);
+
+    /// <summary>Asks the node. A client that may not see the members knows none.</summary>
+    public static async Task<MemberIds> ReadAsync(WetwareSession session, TimeSpan timeout, CancellationToken stop)
+    {
+        try
+        {
+            var groups = await Answers.WithinAsync(timeout, session.StatusAsync, stop);
+            return new(groups.SelectMany(static group => group.Voters.Concat(group.Learners).Append(group.Node)));
+        }
+        catch (WetwareException denial) when (denial.Reason == FailureReason.Denied)
+        {
+            return None;
+        }
+    }
+
+    /// <summary>The member number of a peer. Null if it has none, or two while a new data folder replaces its old one.</summary>
+    public string? Of(in PeerId peer) => _byName[NodeName.Of(peer)].ToArray() is [var only] ? only.ToFullString() : null;
+}

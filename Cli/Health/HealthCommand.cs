@@ -1,0 +1,108 @@
+using System.CommandLine;
+using System.Net;
+using System.Text.Json.Nodes;
+using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Http;
+using Wetware.Core;
+
+namespace Wetware.Cli.Health;
+
+/// <summary><c>ww health</c>: one line and an exit code, for probes and scripts.</summary>
+internal static class HealthCommand
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
+
+    public static Command Create()
+    {
+        var url = new Argument<string?>("url")
+        {
+            Description = "Ask this HTTP port, such as http://127.0.0.1:8823, instead of --join. That needs no key.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var wait = new Option<bool>("--wait") { Description = "Ask again until the node is ready, or --timeout has passed." };
+        var json = SharedOptions.Json();
+        const string Help =
+            "Say whether a node is ready. Exit codes: 0 ready, 1 catching up or refusing writes, 3 cannot connect, 5 no leader.";
+        var command = new Command("health", Help) { url, wait, json };
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var (connector, started) = (connect.Read(parsed), TimeProvider.System.GetTimestamp());
+                while (true)
+                {
+                    var (code, text) = await (
+                        parsed.GetValue(url) is { } port ? AskAsync(port, connector.Timeout, stop) : AskAsync(connector, stop)
+                    );
+                    var isReady = code == ExitCode.Success;
+                    if (isReady || !parsed.GetValue(wait) || TimeProvider.System.GetElapsedTime(started) > connector.Timeout)
+                    {
+                        Console.WriteLine(
+                            parsed.GetValue(json)
+                                ? new JsonObject { ["ready"] = isReady, ["state"] = text }.ToJsonString()
+                                : AnsiColors.Verdict(isReady, text)
+                        );
+                        return code;
+                    }
+
+                    await Task.Delay(s_pause, stop);
+                }
+            }
+        );
+        return command;
+    }
+
+    private static (int, string) Ready(string note) =>
+        Readiness.WhyNoWrites(note) is { } why ? (ExitCode.Failure, $"refusing writes: {why}") : (ExitCode.Success, "ready");
+
+    private static async Task<(int, string)> AskAsync(Connector connector, CancellationToken stop)
+    {
+        try
+        {
+            await using var client = await connector.ConnectAsync(stop);
+            var groups = await Answers.WithinAsync(connector.Timeout, client.Session.StatusAsync, stop);
+            return (Readiness.WhyNot(groups) ?? Readiness.Mismatch(groups)) is { } why
+                ? (Readiness.LacksLeader(groups) ? ExitCode.NoQuorum : ExitCode.Failure, why)
+                : Ready(groups[0].Note);
+        }
+        catch (ConnectException failure)
+        {
+            return (ExitCode.CannotConnect, failure.Message);
+        }
+    }
+
+    private static async Task<(int, string)> AskAsync(string url, TimeSpan timeout, CancellationToken stop)
+    {
+        if (!Uri.TryCreate(url, UriKind.Absolute, out var root) || root.Scheme is not ("http" or "https"))
+        {
+            throw new WetwareOptionsException($"'{url}' is not a URL such as http://127.0.0.1:8823; a multiaddr follows --join");
+        }
+
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false });
+        (http.Timeout, http.MaxResponseContentBufferSize) = (timeout, HttpLimits.RequestBytesMax);
+        try
+        {
+            using var response = await http.GetAsync(new Uri(root, "readyz"), stop);
+            var lines = (await response.Content.ReadAsStringAsync(stop)).Split('\n');
+            var text = lines[0];
+            return response.StatusCode switch
+            {
+                HttpStatusCode.OK when text == "ready" => Ready(lines.ElementAtOrDefault(1) ?? ""),
+                HttpStatusCode.ServiceUnavailable when text.StartsWith(Readiness.NoLeader, StringComparison.Ordinal) => (
+                    ExitCode.NoQuorum,
+                    text
+                ),
+                HttpStatusCode.ServiceUnavailable => (ExitCode.Failure, text),
+                var status => (ExitCode.Failure, $"{url} is not the HTTP port of a node (status {(int)status})"),
+            };
+        }
+        catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException { InnerException: TimeoutException })
+        {
+            return (
+                ExitCode.CannotConnect,
+                $"cannot connect to {url}: {(failure is HttpRequestException ? failure.Message : "no answer")}"
+            );
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json;
+using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Cli.Health;
+
+/// <summary><c>ww status</c>: the state of a node's Raft groups.</summary>
+internal static class StatusCommand
+{
+    public static Command Create()
+    {
+        var json = SharedOptions.Json();
+        var command = new Command("status", "Show a node's view of consensus: leader, term, indexes, digest, members.") { json };
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction((parsed, cancellationToken) => RunAsync(connect.Read(parsed), parsed.GetValue(json), cancellationToken));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(Connector connector, bool json, CancellationToken cancellationToken)
+    {
+        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        var groups = await Answers.WithinAsync(connector.Timeout, client.Session.StatusAsync, cancellationToken).ConfigureAwait(false);
+        foreach (var group in groups)
+        {
+            if (json)
+            {
+                Console.WriteLine(
+                    JsonSerializer.Serialize(
+                        new
+                        {
+                            group = group.Group.Value,
+                            name = group.Node.ToString(),
+                            peer = client.Session.Peer.ToString(),
+                            server = client.Session.Server.ToString(),
+                            node = group.Node.ToFullString(),
+                            leader = group.Leader == NodeId.None ? "0" : group.Leader.ToFullString(),
+                            term = group.Term.Value,
+                            commit = group.Commit.Value,
+                            applied = group.Applied.Value,
+                            ready = group.IsReady,
+                            digest = group.Digest.ToString("x16", CultureInfo.InvariantCulture),
+                            repairing = group.RepairsUpTo > LogIndex.Zero,
+                            voters = group.Voters.Select(voter => voter.ToFullString()),
+                            learners = group.Learners.Select(learner => learner.ToFullString()),
+                            note = group.Note,
+                            level = group.Level,
+                            digestState = JsonNamingPolicy.CamelCase.ConvertName($"{group.DigestState}"),
+                            version = client.Session.Release.Version,
+                            buildCommit = client.Session.Release.Commit,
+                        }
+                    )
+                );
+                continue;
+            }
+
+            Console.WriteLine(
+                $"group {group.Group}: node {group.Node}, {AnsiColors.Verdict(group.IsReady, Role(group))}, term {group.Term}"
+            );
+            Console.WriteLine(
+                $"  commit {group.Commit}, applied {group.Applied}, digest {group.Digest:x16}{(group.IsReady ? "" : "; not ready")}"
+            );
+            if (group.RepairsUpTo > LogIndex.Zero)
+            {
+                Console.WriteLine(
+                    $"  REPAIRING: it had acknowledged entries up to {group.RepairsUpTo} that it has lost. It does not "
+                        + "vote or count until its peers have sent them again"
+                );
+            }
+
+            if (group.Note.Length > 0)
+            {
+                Console.WriteLine("  " + group.Note);
+            }
+
+            Console.WriteLine(
+                $"  voters {string.Join(' ', group.Voters)}"
+                    + $"{(group.Learners.Length > 0 ? "; learners " + string.Join(' ', group.Learners) : "")}"
+            );
+        }
+
+        if (!json && groups.Count > 0)
+        {
+            Console.WriteLine($"Wetware {client.Session.Release}, cluster level {groups[0].Level}");
+        }
+
+        return Readiness.LacksLeader(groups) ? ExitCode.NoQuorum : ExitCode.Success;
+    }
+
+    private static string Role(GroupStatus group) =>
+        group.IsLeader ? "leader"
+        : group.Leader == NodeId.None && group.Note.Length > 0 ? "no leader"
+        : group.Leader == NodeId.None ? QuorumAdvice.NoLeader(group.Voters.Length)
+        : $"follows {group.Leader}";
+}

@@ -1,0 +1,216 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.Cli.Keys;
+
+/// <summary><c>ww kv</c>: the replicated keys and their values.</summary>
+internal static class KeyCommand
+{
+    public static Command Create() =>
+        new("kv", "Use the replicated keys and values. They survive the loss of a minority of the nodes, and reads return the latest.")
+        {
+            Get(),
+            Put(),
+            Swap(),
+            Remove(),
+            List(),
+            Watch(),
+        };
+
+    private static Command Get()
+    {
+        var (key, json) = (Key(), SharedOptions.Json());
+        var command = new Command("get", "Print the value of a key.") { key, json };
+        return WithKeys(command, async (parsed, keys, timeout, stop) =>
+        {
+            var name = parsed.GetValue(key)!;
+            var found = await Answers.WithinAsync(timeout, limit => keys.GetAsync(name, limit), stop).ConfigureAwait(false)
+                ?? throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
+            ProgramOutput.WriteLine(parsed.GetValue(json) ? Encoding.UTF8.GetBytes(Json(found)) : found.Value.Span);
+        });
+    }
+
+    private static Command Put() => Write(new("put", "Set the value of a key, and print the revision."), expected: null);
+
+    private static Command Swap() =>
+        Write(
+            new("cas", "Set the value of a key if it has not changed since a revision, and print the new revision."),
+            new("revision") { Description = "The revision of the key's last change, as printed by --json; 0 if the key must not exist." }
+        );
+
+    private static Command Write(Command command, Argument<ulong>? expected)
+    {
+        var (key, value) = (Key(), Value());
+        var time = Durations.Limit("--ttl", "Delete the key after this time.");
+        foreach (var argument in new Argument?[] { key, expected, value }.OfType<Argument>())
+        {
+            command.Add(argument);
+        }
+
+        command.Add(time);
+        var result = new ResultLine(command);
+        return WithKeys(command, async (parsed, keys, timeout, stop) =>
+        {
+            var name = parsed.GetValue(key)!;
+            var bytes = parsed.GetValue(value) is { } text
+                ? Encoding.UTF8.GetBytes(text)
+                : await StandardInput.ReadAllAsync(stop).ConfigureAwait(false);
+            var options = new PutOptions
+            {
+                TimeToLive = parsed.GetValue(time),
+                ExpectedRevision = expected is null ? null : parsed.GetValue(expected),
+            };
+            var revision = await keys.PutAsync(name, bytes, options, stop).ConfigureAwait(false);
+            result.Print(parsed, new { key = name, revision }, revision.ToString(CultureInfo.InvariantCulture));
+        });
+    }
+
+    private static Command Remove()
+    {
+        var key = Key();
+        var command = new Command("rm", "Delete a key.") { key };
+        var result = new ResultLine(command);
+        return WithKeys(command, async (parsed, keys, timeout, stop) =>
+        {
+            var name = parsed.GetValue(key)!;
+            if (!await keys.DeleteAsync(name, expectedRevision: null, stop).ConfigureAwait(false))
+            {
+                throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
+            }
+
+            result.Print(parsed, new { key = name, deleted = true });
+        });
+    }
+
+    private static Command List()
+    {
+        var (prefix, json) = (Prefix(), SharedOptions.Json());
+        var command = new Command("ls", "List the keys with a prefix, with their values.") { prefix, json };
+        return WithKeys(command, async (parsed, keys, timeout, stop) =>
+        {
+            await foreach (
+                var key in Answers
+                    .WithinAsync(timeout, limit => keys.ListAsync(parsed.GetValue(prefix)!, limit), stop)
+                    .ConfigureAwait(false)
+            )
+            {
+                Console.WriteLine(parsed.GetValue(json) ? Json(key) : $"{Printable.Of(key.Key)}  {Printable.Of(key.Value.Span)}");
+            }
+        });
+    }
+
+    private static Command Watch()
+    {
+        var (prefix, json) = (Prefix(), SharedOptions.Json());
+        var from = new Option<ulong>("--from")
+        {
+            Description = "Start with the changes of this revision. [default: print the existing keys first]",
+            HelpName = "revision",
+        };
+        var command = new Command("watch", "Print the keys with a prefix, then their changes until interrupted: + new value, - deleted.")
+        {
+            prefix,
+            from,
+            json,
+        };
+        return WithKeys(command, async (parsed, keys, timeout, stop) =>
+        {
+            await foreach (var change in keys.WatchAsync(parsed.GetValue(prefix)!, parsed.GetValue(from), stop).ConfigureAwait(false))
+            {
+                ProgramOutput.WriteLine(parsed.GetValue(json) ? Json(change) : Text(change));
+            }
+        });
+    }
+
+    private static Argument<string> Key() => new("key") { Description = "The key: 1 to 1,024 bytes of UTF-8." };
+
+    private static Argument<string?> Value() =>
+        new("value") { Description = "The value. [default: standard input]", Arity = ArgumentArity.ZeroOrOne };
+
+    private static Argument<string> Prefix() =>
+        new("prefix")
+        {
+            Description = "The start of the keys. [default: all keys]",
+            Arity = ArgumentArity.ZeroOrOne,
+            DefaultValueFactory = static _ => "",
+        };
+
+    private static string Text(KeyChange change) =>
+        change.Kind switch
+        {
+            KeyChangeKind.Put => $"+ {Printable.Of(change.Key)}  {Printable.Of(change.Value.Span)}",
+            KeyChangeKind.Deleted => $"- {Printable.Of(change.Key)}",
+            _ => "= existing keys:",
+        };
+
+    private static string Json(KeyChange change) =>
+        Json(
+            new JsonObject
+            {
+                ["change"] = change.Kind.ToString().ToLowerInvariant(),
+                ["key"] = change.Key,
+                ["value"] = Encoding.UTF8.GetString(change.Value.Span),
+                ["revision"] = change.Revision,
+            },
+            change.Value.Span
+        );
+
+    private static string Json(KeyEntry key) =>
+        Json(
+            new JsonObject
+            {
+                ["key"] = key.Key,
+                ["value"] = Encoding.UTF8.GetString(key.Value.Span),
+                ["revision"] = key.Revision,
+                ["expires"] = key.Expires,
+            },
+            key.Value.Span
+        );
+
+    private static string Json(JsonObject fields, ReadOnlySpan<byte> value)
+    {
+        if (MessageText.HexUnlessText(value) is { } hex)
+        {
+            fields["hex"] = hex;
+        }
+
+        return fields.ToJsonString();
+    }
+
+    private static Command WithKeys(Command command, Func<ParseResult, KeyClient, TimeSpan, CancellationToken, Task> run)
+    {
+        var group = new Option<ulong>("--group")
+        {
+            Description = "The placement group. Each has its own keys.",
+            HelpName = "number",
+            DefaultValueFactory = static _ => 1,
+        };
+        var stale = new Option<bool>("--stale") { Description = "Read what one replica has, also without a quorum. It can be old." };
+        command.Add(group);
+        group.Validators.Add(static result =>
+        {
+            if (result.Tokens is [{ Value: "0" }])
+            {
+                result.AddError("--group starts at 1.");
+            }
+        });
+        if (command.Name is "get" or "ls")
+        {
+            command.Add(stale);
+        }
+
+        return ConnectOptions.Connected(command, (parsed, client, timeout, stop) =>
+            run(
+                parsed,
+                (parsed.GetValue(stale) ? client.Session.Keys.Stale : client.Session.Keys).In(new GroupId(parsed.GetValue(group))),
+                timeout,
+                stop
+            )
+        );
+    }
+}

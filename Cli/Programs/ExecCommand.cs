@@ -1,0 +1,173 @@
+using System.CommandLine;
+using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Routing;
+
+namespace Wetware.Cli.Programs;
+
+/// <summary><c>ww exec</c>: runs a program on a node, or on all peers that a query selects.</summary>
+internal static class ExecCommand
+{
+    public static Command Create()
+    {
+        var on = new Option<string?>("--on")
+        {
+            Description = "Run on every peer that this query selects, such as 'WHERE region=us-east-1'. [default: the node that answers]",
+            HelpName = "query",
+        };
+        var at = new Option<string?>("--at")
+        {
+            Description =
+                "Run on the node of this anchor, such as /<peer id>/hello, and store the process there. 'ww anchor rm' removes it.",
+            HelpName = "path",
+        };
+        var command = new Command(
+            "exec",
+            "Run a WebAssembly program on nodes of the cluster. Output streams back; the exit code is the program's."
+        )
+        {
+            on,
+            at,
+        };
+        var rom = RomOptions.AddTo(command);
+        command.Add(rom.Engine);
+        var connect = ConnectOptions.AddTo(command);
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(on) is not null && result.GetValue(at) is not null)
+            {
+                result.AddError("--on and --at exclude each other.");
+            }
+        });
+        command.SetAction(
+            (parsed, cancellationToken) =>
+                parsed.GetValue(at) is { } path
+                    ? AtAsync(rom, parsed, connect.Read(parsed), path, cancellationToken)
+                    : RunAsync(rom, parsed, connect.Read(parsed), parsed.GetValue(on), cancellationToken)
+        );
+        return command;
+    }
+
+    private static async Task<int> RunAsync(
+        RomOptions rom,
+        ParseResult parsed,
+        Connector connector,
+        string? on,
+        CancellationToken cancellationToken
+    )
+    {
+        var query = Query.All;
+        if (on is not null && !QueryParser.TryParse(on, out query, out var error))
+        {
+            // The caret needs its own lines.
+            await Console.Error.WriteLineAsync($"ww: bad query\n{error}").ConfigureAwait(false);
+            return ExitCode.Usage;
+        }
+
+        var program = rom.Load(parsed);
+        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        client.KeepNode();
+        if (on is null)
+        {
+            var granting = await rom.SessionAsync(parsed, client, client.Session, cancellationToken).ConfigureAwait(false);
+            using var process = await StartAsync(client.Session, program, rom.Request(parsed, granting), cancellationToken)
+                .ConfigureAwait(false);
+            return await ProgramRun.FollowAsync(process, "the program", cancellationToken).ConfigureAwait(false);
+        }
+
+        var records = new List<ClusterRecord>();
+        await foreach (var record in client.Session.QueryAsync(query, cancellationToken).ConfigureAwait(false))
+        {
+            records.Add(record);
+        }
+
+        if (records.Count == 0)
+        {
+            throw new WetwareException(FailureReason.NotFound, "the query selects no peer");
+        }
+
+        var codes = await Task.WhenAll(records.Select(record => OnAsync(connector, record, program, RequestAsync, cancellationToken)))
+            .ConfigureAwait(false);
+        return codes.FirstOrDefault(static code => code != ExitCode.Success);
+
+        async Task<ProcessRequest> RequestAsync(WetwareClient each) =>
+            rom.Request(parsed, await rom.SessionAsync(parsed, each, each.Session, cancellationToken).ConfigureAwait(false));
+    }
+
+    private static async Task<int> AtAsync(
+        RomOptions rom,
+        ParseResult parsed,
+        Connector connector,
+        string path,
+        CancellationToken cancellationToken
+    )
+    {
+        var program = rom.Load(parsed);
+        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        client.KeepNode();
+        var node = "/" + path.TrimStart('/').Split('/')[0];
+        using var host = await Answers
+            .WithinAsync(connector.Timeout, stop => client.Session.Anchors.LoadAsync(node, stop), cancellationToken)
+            .ConfigureAwait(false);
+        var session = host.Session ?? throw new CommandException($"'{path}' does not start with a node; 'ww anchor ls' lists the nodes");
+        var granting = await rom.SessionAsync(parsed, client, session, cancellationToken).ConfigureAwait(false);
+        using var process = await StartAsync(session, program, rom.Request(parsed, granting), cancellationToken).ConfigureAwait(false);
+        if (!await client.Session.Anchors.StoreAsync(path, process, cancellationToken: cancellationToken).ConfigureAwait(false))
+        {
+            await process.KillAsync(cancellationToken).ConfigureAwait(false);
+            throw new CommandException($"{path} already has a value");
+        }
+
+        return await ProgramRun.FollowAsync(process, path, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static Task<RemoteProcess> StartAsync(
+        WetwareSession session,
+        Rom program,
+        ProcessRequest request,
+        CancellationToken cancellationToken
+    ) =>
+        program.StartAsync(
+            session,
+            request with
+            {
+                Input = StandardInput.Open(),
+                Output = new ProgramOutput(),
+                Error = new ProgramOutput(isError: true),
+            },
+            cancellationToken
+        );
+
+    /// <summary>
+    /// Runs the program on one of several peers. Each line of output starts with the peer, and a failing peer does not end the others.
+    /// </summary>
+    private static async Task<int> OnAsync(
+        Connector connector,
+        ClusterRecord record,
+        Rom program,
+        Func<WetwareClient, Task<ProcessRequest>> request,
+        CancellationToken cancellationToken
+    )
+    {
+        var name = $"/{NodeName.Of(record.Peer)}";
+        try
+        {
+            await using var client = await connector.ConnectAsync(record, cancellationToken).ConfigureAwait(false);
+            client.KeepNode();
+            await using var output = new PrefixedLineWriter(Console.Out, name);
+            await using var error = new PrefixedLineWriter(Console.Error, name);
+            var asked = await request(client).ConfigureAwait(false);
+            using var process = await program
+                .StartAsync(client.Session, asked with { Output = output, Error = error }, cancellationToken)
+                .ConfigureAwait(false);
+            return await ProgramRun.FollowAsync(process, name, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WetwareException failure)
+        {
+            await Console.Error.WriteLineAsync($"ww: {name}: {failure.Message}").ConfigureAwait(false);
+            return ExitCode.Failure;
+        }
+    }
+}

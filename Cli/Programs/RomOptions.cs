@@ -1,0 +1,196 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Sessions;
+using Wetware.Wasm;
+
+namespace Wetware.Cli.Programs;
+
+/// <summary>The options of every command that starts a program: the program, its arguments and its environment.</summary>
+internal sealed class RomOptions
+{
+    private readonly Argument<FileInfo> _rom = new("rom")
+    {
+        Description = "A WebAssembly module or component for WASI: a file, or the id of a blob.",
+        HelpName = "rom.wasm",
+    };
+
+    private readonly Argument<string[]> _arguments = new("arguments")
+    {
+        Description = "Arguments of the program. Put -- before arguments that start with a dash.",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    private readonly Option<string[]> _environment = new("--env", "-e")
+    {
+        Description = "NAME=value in the program's environment. Repeat for several.",
+        HelpName = "NAME=value",
+    };
+
+    private readonly Option<string[]> _grant = new("--grant", "-g")
+    {
+        Description =
+            $"Service that the program can use: {string.Join(", ", ServiceNames.All)}, one of the node's own, or all. "
+            + "Some can be limited, as in a policy: queues.publish=orders/*. Repeat for several. [default: none]",
+        HelpName = "service",
+    };
+
+    private readonly Option<string> _invoke = new("--invoke")
+    {
+        Description = "Call this export with the arguments as numbers, and print its results. _initialize, or else _start, runs first.",
+        HelpName = "function",
+    };
+
+    private readonly Option<bool> _dial = new("--dial") { Description = "The same as --grant all.", Hidden = true };
+    private readonly Option<bool> _local = new("--local") { Description = "Grant nothing, which is the default.", Hidden = true };
+
+    private RomOptions()
+    {
+        _environment.Validators.Add(Check);
+        _grant.Validators.Add(CheckGrants);
+    }
+
+    /// <summary>The choice among the engines of a node, for commands that start programs there.</summary>
+    public Option<string> Engine { get; } =
+        new("--engine") { Description = "The engine. [default: that of the node]", HelpName = "wasmtime|managed" };
+
+    /// <summary>Adds the options to a command.</summary>
+    public static RomOptions AddTo(Command command)
+    {
+        var options = new RomOptions();
+        command.Add(options._rom);
+        command.Add(options._arguments);
+        command.Add(options._environment);
+        command.Add(options._grant);
+        command.Add(options._invoke);
+        return options;
+    }
+
+    /// <summary>Adds <c>--dial</c> and <c>--local</c>, which <c>--grant</c> replaces.</summary>
+    public void AddDeprecatedGrants(Command command)
+    {
+        command.Add(_dial);
+        command.Add(_local);
+        command.Validators.Add(result =>
+        {
+            bool[] given = [result.GetValue(_dial), result.GetValue(_local), result.GetResult(_grant) is not null];
+            if (given.Count(static isGiven => isGiven) > 1)
+            {
+                result.AddError("--local, --dial and --grant exclude each other.");
+            }
+        });
+    }
+
+    /// <summary>The program.</summary>
+    public Rom Load(ParseResult parsed) =>
+        parsed.GetValue(_rom) is { Exists: false } missing && Cid.TryParse(missing.ToString(), out var blob)
+            ? new Rom(null, blob)
+            : new Rom(Load(parsed.GetValue(_rom)!), default);
+
+    /// <summary>Reads the file of a module.</summary>
+    public static byte[] Load(FileInfo file)
+    {
+        InputFiles.Require(file.ToString());
+
+        // A pipe or a device does not tell its length.
+        var (most, piece) = (ModuleLimits.Default.ModuleBytesMax, new byte[64 << 10]);
+        using var input = File.OpenRead(file.FullName);
+        using var bytes = new MemoryStream((int)Math.Min(file.Length, most));
+        while (input.Read(piece) is var count and > 0)
+        {
+            if (bytes.Length + count > most)
+            {
+                throw new CommandException($"{file} is too large: a program has at most {most >> 20} MiB");
+            }
+
+            bytes.Write(piece, 0, count);
+        }
+
+        return bytes.Length == bytes.Capacity ? bytes.GetBuffer() : bytes.ToArray();
+    }
+
+    /// <summary>Whether the program gets any services of a session.</summary>
+    public bool IsGranted(ParseResult parsed) => Grants(parsed) is { Length: > 0 };
+
+    /// <summary>The grants for a limited session; empty if all services are granted as a whole.</summary>
+    public string[] LimitedGrants(ParseResult parsed) => Grants(parsed) is { } grants && grants.Any(IsLimited) ? grants : [];
+
+    /// <summary>Returns the session for the program's services, which is a limited one if a service is granted only in part.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="client">The connection to the cluster.</param>
+    /// <param name="whole">The session for services that are granted as a whole.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<WetwareSession> SessionAsync(
+        ParseResult parsed,
+        WetwareClient client,
+        WetwareSession whole,
+        CancellationToken cancellationToken
+    ) =>
+        LimitedGrants(parsed) is { Length: > 0 } grants
+            ? await client.OpenSessionAsync(grants, cancellationToken).ConfigureAwait(false)
+            : whole;
+
+    /// <summary>Creates the request to run the program, with the granted services of a session and without streams.</summary>
+    public ProcessRequest Request(ParseResult parsed, WetwareSession? session) =>
+        new(parsed.GetValue(_arguments) ?? [])
+        {
+            Session = session,
+            Function = parsed.GetValue(_invoke) ?? "",
+            Engine = parsed.GetValue(Engine) ?? "",
+            Grant =
+                Grants(parsed) is not { } names || session is null ? []
+                : names.Contains("all") ? session.Granted
+                : [.. names.Select(static name => name.Split('.', '=')[0]).Distinct()],
+            Environment = Variables(parsed.GetValue(_environment) ?? []),
+        };
+
+    private string[]? Grants(ParseResult parsed) => parsed.GetValue(_dial) ? ["all"] : parsed.GetValue(_grant);
+
+    private static bool IsLimited(string grant) => grant.AsSpan().ContainsAny('.', '=');
+
+    private static void CheckGrants(OptionResult result)
+    {
+        foreach (var token in result.Tokens.Where(static token => IsLimited(token.Value)))
+        {
+            try
+            {
+                SessionGrant.Parse(token.Value);
+            }
+            catch (WetwareOptionsException failure)
+            {
+                result.AddError($"--grant {failure.Message}.");
+            }
+
+            if (token.Value.StartsWith(ServiceNames.Processes, StringComparison.Ordinal))
+            {
+                result.AddError($"--grant '{token.Value}': only a policy limits programs; grant '{ServiceNames.Processes}'.");
+            }
+        }
+    }
+
+    private static void Check(OptionResult result)
+    {
+        foreach (var token in result.Tokens)
+        {
+            if (token.Value.IndexOf('=', StringComparison.Ordinal) <= 0)
+            {
+                result.AddError($"--env must be NAME=value, not '{token.Value}'.");
+            }
+        }
+    }
+
+    /// <summary>The last value of a name counts.</summary>
+    private static Dictionary<string, string> Variables(string[] entries)
+    {
+        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var entry in entries)
+        {
+            var at = entry.IndexOf('=', StringComparison.Ordinal);
+            variables[entry[..at]] = entry[(at + 1)..];
+        }
+
+        return variables;
+    }
+}

@@ -1,0 +1,87 @@
+using System.CommandLine;
+using System.Text;
+using Wetware.Client;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Cli.Queues;
+
+/// <summary>The options of <c>ww queue pub</c> that describe a message.</summary>
+internal sealed class PublishSettings
+{
+    private readonly Option<string?> _key = new("--key", "-k")
+    {
+        Description = "The key, if the queue has keys. For lines, each line is its own key.",
+        HelpName = "key",
+    };
+
+    private readonly Option<TimeSpan> _delay = Durations.Option("--delay", "Deliver after this time.");
+
+    private readonly Option<DateTimeOffset?> _at = Durations.Date("--at", "Deliver at this time of the cluster's clock.");
+
+    private readonly Option<TimeSpan> _timeToLive = Durations.Limit("--ttl", "Remove it after this time, unless a consumer has it then.");
+
+    private readonly Option<int> _priority = new("--priority", "-p")
+    {
+        Description = "0 to 7. Messages of a higher priority are delivered first.",
+        HelpName = "number",
+    };
+
+    private readonly Option<string?> _group = new("--group")
+    {
+        Description = "Deliver it after all earlier messages of this group are done.",
+        HelpName = "name",
+    };
+
+    private readonly Option<string[]> _headers = new("--header")
+    {
+        Description = "What consumers should know about the message. Repeat it for several.",
+        HelpName = "name=value",
+    };
+
+    /// <summary>Adds the options to a command.</summary>
+    public PublishSettings(Command command)
+    {
+        foreach (var option in new Option[] { _key, _delay, _at, _timeToLive, _priority, _group, _headers })
+        {
+            command.Add(option);
+        }
+
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(_priority) is < 0 or > QueueLimits.PriorityMax)
+            {
+                result.AddError($"--priority must be between 0 and {QueueLimits.PriorityMax}.");
+            }
+
+            if (result.GetValue(_headers)!.FirstOrDefault(header => header.IndexOf('=', StringComparison.Ordinal) < 1) is { } wrong)
+            {
+                result.AddError($"--header must be name=value, not '{wrong}'.");
+            }
+        });
+    }
+
+    /// <summary>The options that a user has entered.</summary>
+    public PublishOptions Read(ParseResult parsed) =>
+        new()
+        {
+            Key = parsed.GetValue(_key) is { } named ? Encoding.UTF8.GetBytes(named) : default(ReadOnlyMemory<byte>?),
+            Delay = parsed.GetValue(_delay),
+            At = parsed.GetValue(_at),
+            TimeToLive = parsed.GetValue(_timeToLive),
+            Priority = parsed.GetValue(_priority),
+            Group = parsed.GetValue(_group),
+            Headers = Split(parsed.GetValue(_headers)!),
+        };
+
+    private static Dictionary<string, string> Split(string[] texts)
+    {
+        var headers = new Dictionary<string, string>();
+        foreach (var text in texts)
+        {
+            var name = text[..text.IndexOf('=', StringComparison.Ordinal)];
+            headers[name] = text[(name.Length + 1)..];
+        }
+
+        return headers;
+    }
+}

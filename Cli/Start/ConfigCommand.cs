@@ -1,0 +1,63 @@
+using System.CommandLine;
+using Wetware.Cli.Configuration;
+using Wetware.Cli.Http;
+using Wetware.Host.Admission;
+using Wetware.Host.Storage;
+
+namespace Wetware.Cli.Start;
+
+/// <summary><c>ww config</c>: the options with which a node would start, and their sources.</summary>
+internal static class ConfigCommand
+{
+    private const string Default = "default";
+
+    /// <param name="completion">Returns the sources of the options, once the command runs.</param>
+    public static Command Create(Func<Completion> completion) =>
+        new("config", "Show the options that a node gets from flags, the environment and a file.")
+        {
+            Create("check", "Check the options without starting anything.", (_, _, parsed) =>
+            {
+                completion().CheckVariables();
+                var count = parsed.CommandResult.Command.Options.Count(option => Origin(option, parsed, completion()) != Default);
+                Console.WriteLine($"ok: {count} options are set");
+            }),
+            Create("show", "Print each option, its value, and its source.", (node, http, parsed) =>
+            {
+                var options = node.Read(parsed);
+                var values = node.All.Select(one => (one.Option, string.Join(',', one.Setting.Write(options))));
+                foreach (var (option, value) in values.Concat(http.All.Select(option => (option, Given(option, parsed)))))
+                {
+                    Console.WriteLine(
+                        $"{option.Name[2..], -32} {(value.Length > 0 ? value : "-"), -32} {Origin(option, parsed, completion())}"
+                    );
+                }
+            }),
+        };
+
+    private static Command Create(string name, string description, Action<NodeOptions, HttpOptions, ParseResult> print)
+    {
+        var command = new Command(name, description);
+        var node = NodeOptions.AddTo(command, SharedOptions.DefaultAddress);
+        var http = new HttpOptions(command);
+        command.Add(StartCommand.LogOption());
+        command.Add(StartCommand.JsonOption());
+        command.Add(SharedOptions.Timeout());
+        command.SetAction(parsed =>
+        {
+            var options = node.Read(parsed);
+            options.Validate();
+            Exposure.Check(options);
+            http.Read(parsed, options);
+            _ = DataFolder.FindAbsent(Path.GetFullPath(options.DataFolder));
+            print(node, http, parsed);
+            return ExitCode.Success;
+        });
+        return command;
+    }
+
+    private static string Given(Option option, ParseResult parsed) =>
+        option is Option<bool> flag ? (parsed.GetValue(flag) ? "true" : "false") : string.Join(',', parsed.GetResult(option)?.Tokens ?? []);
+
+    private static string Origin(Option option, ParseResult parsed, Completion completion) =>
+        completion.OriginOf(option) ?? (parsed.GetResult(option) is { Implicit: false } ? "flag" : Default);
+}

@@ -1,0 +1,118 @@
+using System.CommandLine;
+using Microsoft.Extensions.Logging;
+using Wetware.Cli.Configuration;
+using Wetware.Cli.Http;
+using Wetware.Host;
+using Wetware.Host.Admission;
+using Wetware.Raft.Log;
+
+namespace Wetware.Cli.Start;
+
+/// <summary><c>ww start</c>: runs a node until the process is asked to stop.</summary>
+internal static class StartCommand
+{
+    /// <summary>If the log is damaged again within this time, the disk is failing, and the process ends.</summary>
+    private static readonly TimeSpan s_repairsApart = TimeSpan.FromMinutes(1);
+
+    public static Command Create()
+    {
+        var log = LogOption();
+        var json = JsonOption();
+        var command = new Command(
+            "start",
+            "Run a node. It joins the given peers, or founds a new cluster. Each option can also be set in the environment "
+                + "(--join-timeout as WW_JOIN_TIMEOUT; lists with commas) or in the file of --config (join-timeout = \"1m\")."
+        );
+        var node = NodeOptions.AddTo(command, SharedOptions.DefaultAddress);
+        var http = new HttpOptions(command);
+        command.Add(log);
+        command.Add(json);
+        command.SetAction(
+            (parsed, cancellationToken) =>
+            {
+                var options = node.Read(parsed);
+                return RunAsync(options, http.Read(parsed, options), parsed.GetValue(log), parsed.GetValue(json), cancellationToken);
+            }
+        );
+        return command;
+    }
+
+    /// <summary>The format of a node's output.</summary>
+    public static Option<bool> JsonOption() => new("--json") { Description = "Print one JSON object when the node listens, and log JSON." };
+
+    /// <summary>How much a node logs.</summary>
+    public static Option<LogLevel> LogOption() =>
+        new("--log") { Description = "Lowest severity that is logged to standard error.", DefaultValueFactory = _ => LogLevel.Information };
+
+    private static async Task<int> RunAsync(
+        WetwareOptions options,
+        HttpSettings? web,
+        LogLevel level,
+        bool json,
+        CancellationToken cancellationToken
+    )
+    {
+        Exposure.Check(options);
+        options = options with { HasHttpLogin = web?.NeedsLogin };
+        using var logging = new Logging(level, json);
+        var logs = logging.Factory;
+        using var hangup = Hangup.Handle(() => Log.Reloading(logs.CreateLogger("Wetware")));
+        await using var http = web is null ? null : await HttpServer.StartAsync(web, logs, cancellationToken).ConfigureAwait(false);
+        using var reload = Hangup.Handle(() => http?.Reload(logs.CreateLogger("Wetware")));
+        if (web is { NeedsLogin: false } && (options.Authority is not null || options.Allow.Count > 0))
+        {
+            Log.HttpWithoutLogin(logs.CreateLogger("Wetware"), http!.Url);
+        }
+
+        for (long? repaired = null; ; repaired = TimeProvider.System.GetTimestamp())
+        {
+            try
+            {
+                while (await RunNodeAsync(options, http, logs, json, cancellationToken).ConfigureAwait(false) is { } reason)
+                {
+                    Log.Restarting(logs.CreateLogger("Wetware"), reason);
+                }
+
+                return ExitCode.Success;
+            }
+            catch (LogDamagedException damage)
+                when (repaired is null || TimeProvider.System.GetElapsedTime(repaired.Value) > s_repairsApart)
+            {
+                Log.Repairing(logs.CreateLogger("Wetware"), damage.Message);
+            }
+        }
+    }
+
+    /// <summary>Runs a node until it has stopped.</summary>
+    /// <returns>Why another one must start; null if none must.</returns>
+    /// <exception cref="LogDamagedException">The node cannot read a stored entry. After a restart, its peers repair the log.</exception>
+    private static async Task<string?> RunNodeAsync(
+        WetwareOptions options,
+        HttpServer? http,
+        ILoggerFactory logs,
+        bool json,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var node = await WetwareNode.StartAsync(options, logs, cancellationToken).ConfigureAwait(false);
+        using var reload = Hangup.Handle(node.Reload);
+        using var export = TelemetryExport.StartIfAsked(node.Peer, logs.CreateLogger("Wetware"));
+        try
+        {
+            using var served = http?.Tenure.Begin(node);
+            // The reader of standard output can be stuck, which must not delay a stop.
+            _ = Task.Run(() => StartupBanner.PrintAsync(node, http?.Url, json, cancellationToken), CancellationToken.None);
+            await node.Completion.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (RestartException back)
+        {
+            return back.Message;
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            await node.StopAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,53 @@
+using System.Text.Json;
+using Wetware.Core;
+using Wetware.Host;
+
+namespace Wetware.Cli.Start;
+
+/// <summary>What <c>ww start</c> prints once the node runs: its identity and its addresses.</summary>
+internal static class StartupBanner
+{
+    /// <summary>Prints the identity, and later that the node can serve requests. Programs query its status instead.</summary>
+    public static async Task PrintAsync(WetwareNode node, string? http, bool json, CancellationToken cancellationToken)
+    {
+        Print(node, http, json);
+        await node.WhenReadyAsync(cancellationToken).ConfigureAwait(false);
+        if (!json)
+        {
+            Console.WriteLine("ready");
+        }
+    }
+
+    private static void Print(WetwareNode node, string? http, bool json)
+    {
+        var addresses = node.Addresses.Select(address => address.ToString()).ToArray();
+        if (json)
+        {
+            Console.WriteLine(
+                JsonSerializer.Serialize(
+                    new
+                    {
+                        name = NodeName.Of(node.Peer),
+                        peer = node.Peer.ToString(),
+                        server = node.Server.ToString(),
+                        addresses,
+                        http,
+                    }
+                )
+            );
+            return;
+        }
+
+        Console.WriteLine($"name      {NodeName.Of(node.Peer)}");
+        Console.WriteLine($"peer      {node.Peer}");
+        foreach (var address in addresses)
+        {
+            Console.WriteLine($"listening {address}");
+        }
+
+        if (http is not null)
+        {
+            Console.WriteLine($"dashboard {http}");
+        }
+    }
+}

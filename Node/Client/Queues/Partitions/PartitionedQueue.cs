@@ -1,0 +1,121 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Several queues under one name. Messages with the same group or key go to the same partition, and the consumers divide the partitions
+/// among themselves. Each partition is an ordinary queue with all its guarantees. Safe for concurrent use.
+/// </summary>
+public sealed class PartitionedQueue
+{
+    /// <summary>Partitions of a queue. Each counts as one of the cluster's queues.</summary>
+    public const int PartitionsMax = 128;
+
+    private readonly KeyClient _keys;
+    private readonly StickyPartitioner _turns;
+
+    internal PartitionedQueue(KeyClient keys, string name, IReadOnlyList<MessageQueue> partitions)
+    {
+        Invariant.Check(partitions.Count is > 0 and <= PartitionsMax);
+        (_keys, Name, Partitions) = (keys, name, partitions);
+        _turns = new(partitions.Count, () => partitions.Any(partition => partition.Group != partitions[0].Group), TimeProvider.System);
+    }
+
+    /// <summary>Its name.</summary>
+    public string Name { get; }
+
+    /// <summary>The partitions. Their number never changes.</summary>
+    public IReadOnlyList<MessageQueue> Partitions { get; }
+
+    /// <summary>Chooses the partition for a message: by its group, or else by its key, or else in turn. Use it for transactions.</summary>
+    public MessageQueue Choose(PublishOptions options = default)
+    {
+        var key = options.Group is { } group ? Encoding.UTF8.GetBytes(group) : options.Key?.ToArray();
+        var number = key is null ? (uint)_turns.Next() : BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(key));
+        return Partitions[(int)(number % Partitions.Count)];
+    }
+
+    /// <summary>Publishes a message to the partition from <see cref="Choose"/>.</summary>
+    /// <inheritdoc cref="MessageQueue.PublishAsync"/>
+    public ValueTask<PublishResult> PublishAsync(
+        ReadOnlyMemory<byte> payload,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    ) => Choose(options).PublishAsync(payload, options, cancellationToken);
+
+    /// <summary>
+    /// Leases the messages of this consumer's share of the partitions, until the token is cancelled. The shares change when a consumer
+    /// starts or stops, or was silent for <see cref="ConsumeOptions.Visibility"/>. Leases stay valid when their partition moves.
+    /// Partitions without a quorum are tried again, as long as another one of the share has one.
+    /// </summary>
+    /// <inheritdoc cref="MessageQueue.ConsumeAsync"/>
+    public IAsyncEnumerable<Lease> ConsumeAsync(ConsumeOptions? options = null, CancellationToken cancellationToken = default) =>
+        Partitions is [var only]
+            ? only.ConsumeAsync(options, cancellationToken)
+            : ShareAsync(options ?? ConsumeOptions.Default, cancellationToken);
+
+    /// <summary>Leases from each partition in turn until the share changes.</summary>
+    private static async IAsyncEnumerable<Lease> LeaseAsync(
+        MessageQueue[] share,
+        Task changed,
+        ConsumeOptions options,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var feeds = Array.ConvertAll(share, partition => new PartitionFeed(partition, options, cancellationToken));
+        try
+        {
+            while (
+                await Task.WhenAny([changed, .. feeds.Select(static feed => feed.Due)]).WaitAsync(cancellationToken).ConfigureAwait(false)
+                != changed
+            )
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                foreach (var feed in feeds.Where(feed => feed.Due.IsCompleted && !changed.IsCompleted))
+                {
+                    var waiting = await feed.TurnAsync().ConfigureAwait(false);
+                    if (Array.TrueForAll(feeds, static one => one.Outage is not null))
+                    {
+                        throw feed.Outage!;
+                    }
+
+                    while (waiting.TryDequeue(out var lease))
+                    {
+                        if (!lease.IsLost)
+                        {
+                            yield return lease;
+                        }
+                    }
+                }
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(feeds.Select(static feed => feed.DisposeAsync().AsTask())).ConfigureAwait(false);
+        }
+    }
+
+    private async IAsyncEnumerable<Lease> ShareAsync(ConsumeOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        options.Validate();
+        var consumers = new ConsumerGroup(_keys, Name, options.Visibility);
+        await using (consumers.ConfigureAwait(false))
+        {
+            while (true)
+            {
+                var (place, count, changed) = consumers.Read();
+                MessageQueue[] share = [.. Partitions.Where((_, number) => place >= 0 && number % count == place)];
+                await foreach (var lease in LeaseAsync(share, changed, options, cancellationToken).ConfigureAwait(false))
+                {
+                    yield return lease;
+                }
+
+                await changed.ConfigureAwait(false);
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using Wetware.Rpc;
+
+namespace Wetware.Client;
+
+/// <summary>Calls that can be repeated on another node, because they have no effect, or the same one each time.</summary>
+internal static class IdempotentCalls
+{
+    /// <summary>Asks the current node. If it is lost, or has no leader while another node has one, asks the next one.</summary>
+    /// <param name="source">The nodes.</param>
+    /// <param name="ask">Asks one node.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="Core.WetwareException">The node refuses the call, or there is no other node.</exception>
+    public static async Task<T> AskAsync<T>(
+        this ISessionSource source,
+        Func<HeldServices, Task<T>> ask,
+        CancellationToken cancellationToken
+    )
+    {
+        while (true)
+        {
+            var services = source.Current;
+            try
+            {
+                return await UntilCanceledAsync(ask(services), cancellationToken).ConfigureAwait(false);
+            }
+            catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
+            {
+                if (!await source.RenewAsync(services, cancellationToken).ConfigureAwait(false))
+                {
+                    throw;
+                }
+            }
+            catch (RpcException unknown)
+                when (unknown.Type == RpcErrorType.Unimplemented && ReleaseOf(services) != Protocol.Release.Current)
+            {
+                throw new RpcException(
+                    unknown.Type,
+                    $"the node runs Wetware {ReleaseOf(services)}, and does not support this call of {Protocol.Release.Current}: {unknown.Message}",
+                    inner: unknown
+                );
+            }
+            catch (RpcException refused) when (refused.Reason == Core.FailureReason.Unavailable)
+            {
+                if (!await source.LeavesAsync(services, cancellationToken).ConfigureAwait(false))
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    /// <summary>The build of the node that serves a session.</summary>
+    public static Protocol.Release ReleaseOf(HeldServices services) => Protocol.Release.Read(services.Session.Wire.Local.Release);
+
+    /// <summary>A call to a node in this process ends only with its handler, which can wait for a quorum. The caller need not.</summary>
+    private static Task<T> UntilCanceledAsync<T>(Task<T> asking, CancellationToken cancellationToken)
+    {
+        const TaskContinuationOptions OnFault = TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously;
+        if (cancellationToken.CanBeCanceled)
+        {
+            // A failure after the end of the wait is no unobserved exception.
+            _ = asking.ContinueWith(static failed => failed.Exception, CancellationToken.None, OnFault, TaskScheduler.Default);
+        }
+
+        return asking.WaitAsync(cancellationToken);
+    }
+}
