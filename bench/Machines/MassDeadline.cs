@@ -18,6 +18,7 @@ internal sealed class MassDeadline(Cluster cluster, MassDeadline.Kind kind, int 
 
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(10);
 
     public enum Kind
@@ -43,34 +44,31 @@ internal sealed class MassDeadline(Cluster cluster, MassDeadline.Kind kind, int 
         await using var other = await WetwareClient.ConnectAsync(cluster.Addresses, WetwareClientOptions.Default, stop);
         var queue = await client.Session.Queues.OpenAsync("mass", cancellationToken: stop);
         var otherQueue = await other.Session.Queues.OpenAsync("other", cancellationToken: stop);
-        await otherQueue.PublishAsync(default, cancellationToken: stop);
+        await PublishAsync(otherQueue, Task.Delay(s_warmUp, stop), stop);
 
         var revision = await ProbeAsync(client, stop);
         var deadline = DateTimeOffset.UtcNow + lead;
         await FillAsync(client.Session.Queues, queue, deadline, stop);
         var term = (await cluster.SettledAsync(stop)).Max(static view => view.Term.Value);
         var spare = deadline - DateTimeOffset.UtcNow;
-        await Task.Delay(spare > s_poll ? spare - s_poll : TimeSpan.Zero, stop);
+        var before = await PublishAsync(otherQueue, Task.Delay(spare > s_poll ? spare - s_poll : TimeSpan.Zero, stop), stop);
 
         var done = AwaitDoneAsync(client, queue, revision, stop);
-        var latencies = (await PublishAsync(otherQueue, done, stop)).Order().ToArray();
+        var latencies = await PublishAsync(otherQueue, done, stop);
         var seconds = (await done - deadline).TotalSeconds;
         var elections = (await cluster.SettledAsync(stop)).Max(static view => view.Term.Value) - term;
-        await cluster.AgreedAsync(stop);
+        var level = (await cluster.AgreedAsync(stop))[0].Level;
 
-        var (median, p99) = (latencies[latencies.Length / 2], latencies[latencies.Length * 99 / 100]);
-        Row($"{kind}, {items:#,0}: time left after the set-up (if negative, raise --lead)", $"{spare.TotalSeconds:0.0} s");
+        Row($"{kind}, {items:#,0}, level {level}: time left after the set-up (if negative, raise --lead)", $"{spare.TotalSeconds:0.0} s");
         Row($"{kind}: time until all are done", $"{seconds:0.0} s");
         Row($"{kind}: elections", $"{elections}");
-        Row(
-            $"{kind}: {latencies.Length:#,0} publishes of another client, median / p99 / worst",
-            $"{median:0.0} / {p99:0.0} / {latencies[^1]:0.0} ms"
-        );
-        return spare > TimeSpan.Zero && elections == 0 && p99 < GoalMilliseconds;
+        Latencies("before the deadline", before);
+        Latencies("until all are done", latencies);
+        return spare > TimeSpan.Zero && elections == 0 && P99(latencies) < GoalMilliseconds;
     }
 
     /// <summary>Publishes on a schedule, without waiting for replies. So a stall counts for every message that it delays.</summary>
-    /// <returns>The milliseconds from the planned time of each message to its reply.</returns>
+    /// <returns>The milliseconds from the planned time of each message to its reply, sorted.</returns>
     private static async Task<double[]> PublishAsync(MessageQueue queue, Task until, CancellationToken stop)
     {
         var (sent, clock) = (new List<Task<double>>(), Stopwatch.StartNew());
@@ -84,7 +82,7 @@ internal sealed class MassDeadline(Cluster cluster, MassDeadline.Kind kind, int 
             await Task.Delay(1, stop);
         } while (!until.IsCompleted);
 
-        return await Task.WhenAll(sent);
+        return [.. (await Task.WhenAll(sent)).Order()];
 
         async Task<double> OneAsync(TimeSpan planned)
         {
@@ -98,6 +96,14 @@ internal sealed class MassDeadline(Cluster cluster, MassDeadline.Kind kind, int 
 
     private static void Row(FormattableString what, FormattableString measured) =>
         Report.Row(what.ToString(CultureInfo.InvariantCulture), measured.ToString(CultureInfo.InvariantCulture));
+
+    private static double P99(double[] sorted) => sorted[sorted.Length * 99 / 100];
+
+    private void Latencies(string when, double[] sorted) =>
+        Row(
+            $"{kind}: {sorted.Length:#,0} publishes of another client {when}, median / p99 / worst",
+            $"{sorted[sorted.Length / 2]:0.0} / {P99(sorted):0.0} / {sorted[^1]:0.0} ms"
+        );
 
     private Task FillAsync(QueueClient queues, MessageQueue queue, DateTimeOffset deadline, CancellationToken stop) =>
         Parallel.ForEachAsync(

@@ -51,6 +51,22 @@ public sealed class QueueUpkeepTests(QueueNode shared) : IClassFixture<QueueNode
     }
 
     [Fact]
+    public async Task The_leader_removes_more_expired_keys_than_one_command_does_and_a_watcher_gets_each()
+    {
+        const int Keys = 5_000;
+        var (keys, batch) = (shared.Node.Session.Keys, Queues.Transaction());
+        for (var i = 0; i < Keys; i++)
+        {
+            batch.Put($"due/{i}", default, TimeSpan.FromMilliseconds(1));
+        }
+
+        var before = await keys.PutAsync("due", default, cancellationToken: Limit);
+        await batch.CommitAsync(Limit);
+        var changes = keys.WatchAsync("due/", before + 1, Limit).Where(static change => change.Kind == KeyChangeKind.Deleted);
+        Assert.Equal(Keys, await changes.Take(Keys).Select(static change => change.Key).Distinct().CountAsync(Limit));
+    }
+
+    [Fact]
     public async Task A_deleted_queue_is_gone_with_more_messages_than_one_command_removes()
     {
         var queue = await Queues.OpenAsync("large", cancellationToken: Limit);
