@@ -17,6 +17,12 @@ internal sealed class DueTimer : IDisposable
     /// <summary>The longest wait before the leader checks again. It can be a new one.</summary>
     private static readonly TimeSpan s_waitMax = TimeSpan.FromSeconds(5);
 
+    /// <summary>
+    /// After a tick, the leader pauses for as long as that took, and at most this long. So a backlog leaves time to clients, and
+    /// slower followers keep up.
+    /// </summary>
+    private static readonly TimeSpan s_pauseMax = TimeSpan.FromMilliseconds(20);
+
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
     private readonly RaftLoop _loop;
@@ -24,7 +30,7 @@ internal sealed class DueTimer : IDisposable
     private readonly ITimer _timer;
     private readonly byte[] _tick;
 
-    /// <summary>Guards changes of <see cref="_due"/>, <see cref="_set"/> and the timer, so that neither thread misses the other's.</summary>
+    /// <summary>Guards changes of <see cref="_due"/>, <see cref="_set"/> and the timer, so that no thread misses the other's.</summary>
     private readonly Lock _lock = new();
 
     /// <summary>When the next lease or delay ends; 0 if there is none.</summary>
@@ -76,10 +82,10 @@ internal sealed class DueTimer : IDisposable
     public void Dispose() => _timer.Dispose();
 
     /// <summary>Sets the timer for a time on the replicated clock. The caller holds the lock.</summary>
-    private void Wait(ulong due)
+    private void Wait(ulong due, TimeSpan pause = default)
     {
         _set = due;
-        var wait = Math.Clamp(Left(due), 0, (long)s_waitMax.TotalMilliseconds);
+        var wait = Math.Clamp(Left(due), (long)pause.TotalMilliseconds, (long)s_waitMax.TotalMilliseconds);
         _timer.Change(TimeSpan.FromMilliseconds(wait), Timeout.InfiniteTimeSpan);
     }
 
@@ -110,6 +116,7 @@ internal sealed class DueTimer : IDisposable
             _isSending = status.IsLeader;
         }
 
+        var start = TimeProvider.System.GetTimestamp();
         var outcome = status.IsLeader
             ? await _loop.ProposeAsync(_group.Id, _tick, s_timeout).ConfigureAwait(false)
             : Outcome.Dropped("this node is not the leader");
@@ -126,7 +133,8 @@ internal sealed class DueTimer : IDisposable
                 _sentIn = status.Term;
                 if (_due != 0)
                 {
-                    Wait(_due);
+                    var took = TimeProvider.System.GetElapsedTime(start);
+                    Wait(_due, took < s_pauseMax ? took : s_pauseMax);
                 }
 
                 return;
