@@ -36,7 +36,12 @@ internal static class QueueConsumeCommand
     {
         var (acks, count) = (new Queue<Task>(), 0UL);
         // It leases no more than it prints, because a message that is given back loses its place.
-        var options = new ConsumeOptions { Prefetch = Batch, Wanted = () => countMax - count };
+        var options = new ConsumeOptions
+        {
+            Prefetch = Batch,
+            Wanted = () => countMax - count,
+            OnDamaged = static failure => Console.Error.WriteLine($"ww: skipped: {Printable.Of(failure.Message)}"),
+        };
         try
         {
             await foreach (var lease in queue.ConsumeAsync(options, cancellationToken).ConfigureAwait(false))

@@ -20,6 +20,7 @@ internal static class QueuesCommand
             QueuePublishCommand.Create(),
             QueueConsumeCommand.Create(),
             QueuePeekCommand.Create(),
+            QueueDropCommand.Create(),
             Purge(),
             Remove(),
             DeadCommand.Create(),

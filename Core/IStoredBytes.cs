@@ -6,12 +6,24 @@ public interface IStoredBytes : IDisposable
     /// <summary>The number of bytes.</summary>
     long Length { get; }
 
+    /// <summary>Whether a read by anyone has found them damaged or missing.</summary>
+    bool IsDamaged => false;
+
     /// <summary>Reads exactly as many bytes as <paramref name="destination"/> has room for.</summary>
     /// <exception cref="IOException">They cannot be read, or are damaged.</exception>
     void Read(long position, Span<byte> destination);
 
     /// <summary>Reads like <see cref="Read"/> if that needs no disk. Returns whether it has filled the destination.</summary>
     bool TryReadCached(long position, Span<byte> destination) => false;
+
+    /// <summary>Reads like <see cref="Read"/>, but compares no checksum. For a caller that can verify a range by itself.</summary>
+    /// <returns>False if the bytes are missing, or their sector is unreadable. Then the destination has no meaning.</returns>
+    /// <exception cref="IOException">The read has failed for a reason that says nothing about the bytes, such as a permission.</exception>
+    bool TryReadUnverified(long position, Span<byte> destination)
+    {
+        Read(position, destination);
+        return true;
+    }
 
     /// <summary>Opens the part that starts at a position, if an <see cref="IPartWriter"/> has stored it on its own.</summary>
     /// <returns>The part, which stays until the caller disposes of it; null if no part starts there.</returns>

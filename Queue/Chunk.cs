@@ -28,8 +28,14 @@ internal sealed class Chunk(int number)
     /// <summary>Whether a frozen copy reads <see cref="Bytes"/>, so that this memory cannot be used again.</summary>
     public bool IsShared;
 
-    /// <summary>Whether compaction could not read it, and leaves it alone.</summary>
-    public bool IsUnreadable;
+    /// <summary>Whether its file has failed a read. Then each record is read and verified alone, and compaction skips it.</summary>
+    public volatile bool IsDamaged;
+
+    /// <summary>Whether the next <see cref="DamageSearch"/> looks at it.</summary>
+    public bool IsSuspect;
+
+    /// <summary>Whether the current one does.</summary>
+    public bool IsSearched;
 
     /// <summary>Bytes of all its records.</summary>
     public int Used;
@@ -47,4 +53,17 @@ internal sealed class Chunk(int number)
     public bool IsStored => SnapshotPlace >= 0 || File is not null;
 
     public bool IsWriting => Write != 0;
+
+    /// <summary>Can be called on any thread while the chunk is in use. Returns whether the damage is new.</summary>
+    public bool MarkDamaged()
+    {
+        if (IsDamaged)
+        {
+            return false;
+        }
+
+        IsDamaged = true;
+        Volatile.Write(ref IsSuspect, true);
+        return true;
+    }
 }

@@ -34,6 +34,9 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>Bytes of memory beyond which chunks leave.</summary>
     public long BytesMax { get; set; } = options.CacheBytes;
 
+    /// <inheritdoc cref="PayloadOptions.Damaged"/>
+    public Action? Damaged => options.Damaged;
+
     public void Dispose()
     {
         Files?.Dispose();
@@ -107,33 +110,27 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <exception cref="IOException">It cannot be read.</exception>
     public void Read(Chunk chunk, int start, Memory<byte> destination)
     {
-        Invariant.Check(chunk.IsStored && start + destination.Length <= chunk.Used);
-        var (source, position) = chunk.File is null ? (Snapshot!, chunk.SnapshotPlace) : (chunk.File, 0);
-        if (Files is null)
-        {
-            source.Read(position + start, destination.Span);
-        }
-        else
-        {
-            Files.Read(source, position + start, destination);
-        }
+        Invariant.Check(start + destination.Length <= chunk.Used);
+        var (source, position) = SourceOf(chunk);
+        Read(source, position + start, destination);
     }
 
-    /// <summary>Reads each stored chunk once, and marks those that are damaged.</summary>
-    public void MarkUnreadable(List<Chunk> chunks)
+    /// <summary>Reads a range of a stored chunk whose file is damaged. Returns whether the file has it.</summary>
+    /// <exception cref="IOException">The disk fails in another way.</exception>
+    public bool TryReadUnverified(Chunk chunk, int start, Memory<byte> destination)
     {
-        var bytes = new byte[chunks.Select(static chunk => chunk.Used).DefaultIfEmpty().Max()];
-        foreach (var chunk in chunks.Where(static chunk => chunk.IsStored))
-        {
-            try
-            {
-                Read(chunk, 0, bytes.AsMemory(0, chunk.Used));
-            }
-            catch (IOException)
-            {
-                chunk.IsUnreadable = true;
-            }
-        }
+        Invariant.Check(start + destination.Length <= chunk.Used);
+        var (source, position) = SourceOf(chunk);
+        using var remains = new UnverifiedBytes(source);
+        Read(remains, position + start, destination);
+        return remains.IsPresent;
+    }
+
+    /// <summary>Where a stored chunk is.</summary>
+    public (IStoredBytes Source, long Position) SourceOf(Chunk chunk)
+    {
+        Invariant.Check(chunk.IsStored);
+        return chunk.File is null ? (Snapshot!, chunk.SnapshotPlace) : (chunk.File, 0);
     }
 
     /// <summary>Releases the memory and the file of a chunk.</summary>
@@ -150,7 +147,8 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
             EndWriting(chunk);
         }
 
-        (chunk.File, chunk.SnapshotPlace, chunk.Used, chunk.Next, chunk.IsUnreadable) = (null, -1, 0, null, false);
+        (chunk.File, chunk.SnapshotPlace, chunk.Used, chunk.Next) = (null, -1, 0, null);
+        (chunk.IsDamaged, chunk.IsSuspect, chunk.IsSearched) = (false, false, false);
     }
 
     /// <summary>Gives the chunks their files, as far as these are written.</summary>
@@ -171,6 +169,18 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
             {
                 file?.Dispose();
             }
+        }
+    }
+
+    private void Read(IStoredBytes source, long position, Memory<byte> destination)
+    {
+        if (Files is null)
+        {
+            source.Read(position, destination.Span);
+        }
+        else
+        {
+            Files.Read(source, position, destination);
         }
     }
 

@@ -11,7 +11,7 @@ namespace Wetware.Queue;
 internal sealed class ColdStore(PayloadOptions options) : IBlocks, IDisposable
 {
     /// <summary>The queue in their records. No real one has this number.</summary>
-    private const int Queue = int.MinValue;
+    public const int Queue = int.MinValue;
 
     private readonly PayloadStore _payloads = new(
         options with
@@ -29,6 +29,9 @@ internal sealed class ColdStore(PayloadOptions options) : IBlocks, IDisposable
 
     /// <summary>Whether there are files. Otherwise no memory is saved here.</summary>
     public bool HasFiles => options.Open is not null;
+
+    /// <summary>Whether a file that is in use is damaged.</summary>
+    public bool IsDamaged => _payloads.Chunks.All.Any(static chunk => chunk is { Live: > 0, File.IsDamaged: true });
 
     public long BytesHeld => _payloads.BytesHeld + _payloads.SpareBytes + ((long)_entries.Length * Unsafe.SizeOf<Entry>());
 
@@ -110,7 +113,7 @@ internal sealed class ColdStore(PayloadOptions options) : IBlocks, IDisposable
         catch (IOException)
         {
             // The file reports its damage. The machine can continue until it needs one of these blocks.
-            chunk.IsUnreadable = true;
+            _payloads.Suspect(chunk, isDamaged: true);
         }
     }
 

@@ -57,6 +57,8 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
             {
                 sessions.Keep(session, command.Sequence, reply.Bytes);
             }
+
+            _lease.AddPayloads();
         }
     }
 
@@ -69,7 +71,11 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         const int SmallBytes = 4096;
         const int OutcomeBytes = 32;
         var operations = command.Kind == CommandKind.Transact ? Math.Min(command.Operations.Count, QueueLimits.OperationsMax) : 0;
-        if (command.Kind == CommandKind.Lease || stored.Length <= SmallBytes + (operations * OutcomeBytes))
+        if (command.Kind == CommandKind.Lease)
+        {
+            _lease.Repeat(command.LeaseQueue, stored);
+        }
+        else if (stored.Length <= SmallBytes + (operations * OutcomeBytes))
         {
             reply.Repeat(stored);
         }
@@ -104,6 +110,9 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
                 break;
             case CommandKind.Purge:
                 Purge(command.PurgeQueue, command.PurgeBelow);
+                break;
+            case CommandKind.Discard when state.Level > ClusterLevel.First:
+                Discard(command.DiscardQueue, command.DiscardOffset);
                 break;
             case CommandKind.DeleteQueue:
                 DeleteQueue(command.DeletedQueue);
@@ -206,6 +215,23 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         {
             Refuse(state.Queues.WhyAbsent(id));
         }
+    }
+
+    private void Discard(QueueId id, ulong offset)
+    {
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            Refuse(state.Queues.WhyAbsent(id));
+            return;
+        }
+
+        var slot = queue.Index.Find(offset);
+        if (slot != 0)
+        {
+            state.Discard(queue, slot);
+        }
+
+        reply.Purged(slot == 0 ? 0U : 1U, state.Clock);
     }
 
     private void DeleteQueue(QueueId id)

@@ -47,6 +47,10 @@ internal readonly ref struct CommandReader
 
     public ulong PurgeBelow => _raw.Purge.Below;
 
+    public QueueId DiscardQueue => new(_raw.Discard.Queue);
+
+    public ulong DiscardOffset => _raw.Discard.Offset;
+
     public QueueId DeletedQueue => new(_raw.DeleteQueue);
 
     public int Level => _raw.RaiseLevel;

@@ -1,5 +1,3 @@
-using Wetware.Protocol.Queues;
-
 namespace Wetware.Queue;
 
 /// <summary>Empties chunks that have few payloads left, so that memory and disk follow the live bytes.</summary>
@@ -20,22 +18,25 @@ internal static class Compaction
         }
         catch (IOException)
         {
-            // The file reports its damage. The machine can continue until a command needs one of these payloads.
-            chunk.IsUnreadable = true;
+            state.Payloads.Suspect(chunk, isDamaged: true);
         }
 
         return true;
     }
 
-    /// <summary>Reads and verifies all payloads. Each chunk is read once, however many queues share it.</summary>
+    /// <summary>Reads and verifies all payloads. Each chunk is read once, however many queues share it. Lost ones pass.</summary>
     /// <param name="state">The state.</param>
     /// <param name="areMoved">Whether they are copied to new chunks, so that their files and snapshot are not needed any more.</param>
+    /// <param name="skipsDamagedFiles">Whether a chunk whose file fails its checksum is left to the <see cref="DamageSearch"/>.</param>
     /// <exception cref="IOException">One is damaged, or cannot be read.</exception>
-    public static void ReadAll(QueueState state, bool areMoved)
+    public static void ReadAll(QueueState state, bool areMoved, bool skipsDamagedFiles)
     {
         foreach (var chunk in state.Payloads.Chunks.All.Where(static chunk => chunk.IsStored).ToArray())
         {
-            Read(state, chunk, areMoved);
+            if (!skipsDamagedFiles || state.Payloads.TryLoad(chunk))
+            {
+                Read(state, chunk, areMoved);
+            }
         }
     }
 
@@ -57,15 +58,17 @@ internal static class Compaction
 
     private static bool ReadMessage(QueueState state, Chunk chunk, int start, int queue, ulong offset, bool isMoved)
     {
-        var owner = state.Queues.FindAny(new QueueId((uint)Math.Abs((long)queue)));
-        var slot = (queue < 0 ? owner?.Backlog?.Blocks.Index : owner?.Index)?.Find(offset) ?? 0;
+        var slot = PayloadOwner.IndexOf(state, queue)?.Find(offset) ?? 0;
         if (slot == 0 || !state.Messages.Read(slot).Payload.IsAt(chunk.Number, start))
         {
             return false;
         }
 
-        var payload = state.ReadPayload(slot);
-        if (isMoved)
+        if (state.Payloads.Inspect(state.Messages.Read(slot), queue, offset, out var payload) != PayloadHealth.Sound)
+        {
+            ReadLost(PayloadOwner.Of(state, slot), queue, offset, isMoved);
+        }
+        else if (isMoved)
         {
             state.MovePayload(slot, payload);
         }
@@ -80,12 +83,28 @@ internal static class Compaction
             return false;
         }
 
-        var value = state.Keys.ValueOf(entry);
-        if (isMoved)
+        if (state.Payloads.Inspect(entry.Record.AsMessage, LargeValues.Queue, entry.Revision, out var value) != PayloadHealth.Sound)
+        {
+            ReadLost(PayloadOwner.Of(state, entry), LargeValues.Queue, entry.Revision, isMoved);
+        }
+        else if (isMoved)
         {
             state.Keys.Move(entry, value);
         }
 
         return true;
+    }
+
+    private static void ReadLost(PayloadOwner owner, int queue, ulong offset, bool isMoved)
+    {
+        if (owner.Inspect(out var remains) is not PayloadHealth.Lost and var health)
+        {
+            throw new DamagedRecordException(new(queue, offset, owner.Place, health));
+        }
+
+        if (isMoved)
+        {
+            owner.Move(remains, isLost: true);
+        }
     }
 }

@@ -46,6 +46,19 @@ internal ref struct Content
         return scratch.AsSpan(0, length);
     }
 
+    /// <summary>Zeros that are as long as the headers and the payload of a damaged message, as far as its remains tell.</summary>
+    public static Content Blank(ReadOnlySpan<byte> remains, bool hasHeaders)
+    {
+        if (!hasHeaders || remains.Length <= LengthBytes)
+        {
+            return new Content(default, new byte[remains.Length]);
+        }
+
+        var rest = remains.Length - LengthBytes;
+        var headers = Math.Clamp(System.Buffers.Binary.BinaryPrimitives.ReadInt32LittleEndian(remains), 1, rest);
+        return new Content(new byte[headers], new byte[rest - headers]);
+    }
+
     /// <summary>Separates the headers from the payload.</summary>
     /// <exception cref="IOException">The stored bytes are damaged.</exception>
     public static Content Split(ReadOnlySpan<byte> stored, bool hasHeaders)

@@ -14,6 +14,7 @@ internal sealed class FrozenPayloads
     private readonly int _number;
     private readonly bool _isLarge;
     private readonly IStoredBytes? _snapshot;
+    private readonly Action? _damaged;
     private byte[] _window = [];
     private int _chunk = -1;
     private int _from;
@@ -26,7 +27,7 @@ internal sealed class FrozenPayloads
     /// <param name="isLarge">Whether a snapshot should refer to whole chunks.</param>
     public FrozenPayloads(AppendList<Chunk> chunks, int number, Chunk? filling, ChunkCache cache, bool isLarge)
     {
-        (_chunks, _number, _snapshot, _isLarge) = (chunks, number, cache.Snapshot, isLarge);
+        (_chunks, _number, _snapshot, _isLarge, _damaged) = (chunks, number, cache.Snapshot, isLarge, cache.Damaged);
         Invariant.Check(filling is not { IsStored: true });
         foreach (var chunk in cache.InMemory.Where(static chunk => !chunk.IsStored))
         {
@@ -37,6 +38,9 @@ internal sealed class FrozenPayloads
 
     /// <summary>The files that <see cref="WriteChunks"/> has created. The chunks take them when this copy is released.</summary>
     public List<(int Chunk, IStoredBytes File)> Written { get; } = [];
+
+    /// <summary>Whether a small state can have records that are marked as lost. A release of level 1 could not load its snapshot.</summary>
+    public bool AllowsLost { get; set; }
 
     /// <summary>Appends the full chunks of a large state to a snapshot. Only those without a file are written.</summary>
     /// <param name="output">The snapshot; null if it can have no parts.</param>
@@ -80,7 +84,9 @@ internal sealed class FrozenPayloads
         var (bytes, _, _, used, _) = ViewOf(place.Chunk);
         if (bytes is not null)
         {
-            return bytes.AsSpan(place.Start, length);
+            return PayloadRecord.IsLost(bytes.AsSpan(place.Start), place.Length)
+                ? Lost(bytes.AsSpan(place.Start, length), new(queue, offset, place, PayloadHealth.Lost))
+                : bytes.AsSpan(place.Start, length);
         }
 
         if (place.Chunk != _chunk || place.Start < _from || place.Start + length > _until)
@@ -91,17 +97,16 @@ internal sealed class FrozenPayloads
         }
 
         var record = _window.AsSpan(place.Start - _from, length);
-        try
+        if (PayloadRecord.IsSound(record, queue, offset, message))
         {
-            PayloadRecord.Open(record, queue, offset, message);
             return record;
         }
-        catch (IOException)
-        {
-            // A file notices and reports its damage when it is read as a whole.
-            Fill(place.Chunk, 0, used);
-            throw;
-        }
+
+        // A file notices and reports its damage when it is read as a whole.
+        record = Fill(place.Chunk, 0, used).Slice(place.Start, length);
+        return PayloadRecord.IsLost(record, place.Length)
+            ? Lost(record, new(queue, offset, place, PayloadHealth.Lost))
+            : throw new DamagedRecordException(new(queue, offset, place, PayloadHealth.Damaged));
     }
 
     /// <summary>Lets the machine use the memory of the chunks again.</summary>
@@ -112,6 +117,9 @@ internal sealed class FrozenPayloads
             chunk.IsShared = false;
         }
     }
+
+    private ReadOnlySpan<byte> Lost(ReadOnlySpan<byte> bytes, DamagedRecord record) =>
+        AllowsLost || _isLarge ? bytes : throw new DamagedRecordException(record);
 
     private View ViewOf(int number)
     {
@@ -130,7 +138,20 @@ internal sealed class FrozenPayloads
             _window = new byte[System.Numerics.BitOperations.RoundUpToPowerOf2((uint)bytes)];
         }
 
-        source.Read(position + start, _window.AsSpan(0, bytes));
+        try
+        {
+            source.Read(position + start, _window.AsSpan(0, bytes));
+        }
+        catch (IOException)
+        {
+            if (_chunks.Items[chunk].MarkDamaged())
+            {
+                _damaged?.Invoke();
+            }
+
+            throw;
+        }
+
         (_chunk, _from, _until) = (chunk, start, start + bytes);
         return _window.AsSpan(0, bytes);
     }

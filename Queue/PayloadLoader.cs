@@ -68,7 +68,7 @@ internal sealed class PayloadLoader(QueueState state)
 
         try
         {
-            Compaction.ReadAll(state, areMoved: state.Payloads.BytesUsed <= cacheBytes);
+            Compaction.ReadAll(state, areMoved: state.Payloads.BytesUsed <= cacheBytes, skipsDamagedFiles: true);
         }
         catch (IOException damage)
         {

@@ -13,6 +13,9 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     /// <summary>Returns the number of machines that share the memory. Called on any thread.</summary>
     public Func<int> Sharers { get; init; } = static () => 1;
 
+    /// <summary>Called on any thread when a machine has new work for its <see cref="PayloadRepair"/>. Must not block.</summary>
+    public Action? Damaged { get; init; }
+
     /// <summary>One machine's share of the memory for payloads. It stays large enough for a writer and a few readers.</summary>
     public long CacheBytes
     {

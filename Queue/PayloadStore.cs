@@ -9,6 +9,10 @@ namespace Wetware.Queue;
 /// </summary>
 internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 {
+    /// <summary>Damaged records that are listed at a time. Others fail like them, and are listed when there is room.</summary>
+    private const int DamagedMax = 64 << 10;
+
+    private readonly Dictionary<(int Chunk, int Start), DamagedRecord> _damaged = [];
     private readonly ChunkCache _cache = new(options);
     private readonly ChunkTable _chunks = new();
     private readonly List<Chunk> _retired = [];
@@ -43,8 +47,11 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>All chunks, also unused ones.</summary>
     public ChunkTable Chunks => _chunks;
 
-    /// <summary>Null unless the state is being salvaged.</summary>
-    public LostPayloads? Lost { get; private set; }
+    /// <summary>The records that are known to be damaged. Invariant: none of them is freed.</summary>
+    public IReadOnlyCollection<DamagedRecord> Damaged => _damaged.Values;
+
+    /// <summary>Whether <see cref="Damaged"/> takes no more.</summary>
+    public bool IsDamagedFull => _damaged.Count >= DamagedMax;
 
     private bool IsFrozen => _frozen is not null;
 
@@ -141,13 +148,6 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         }
     }
 
-    /// <summary>Marks the chunks that cannot be read. From now on, their payloads are zeros.</summary>
-    public void BeginSalvage()
-    {
-        _cache.MarkUnreadable([.. _chunks.Items]);
-        Lost = new LostPayloads();
-    }
-
     /// <summary>Stores a copy of a payload until <see cref="Free"/>.</summary>
     public PayloadPlace Add(int queue, ulong offset, ReadOnlySpan<byte> payload, bool hasHeaders)
     {
@@ -156,7 +156,6 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             return default;
         }
 
-        Lost?.Follow(queue, offset, payload);
         var bytes = PayloadRecord.Bytes(payload.Length);
         var chunk = _filling is not null && _filling.Used + bytes <= options.ChunkBytes ? _filling : BeginChunk(bytes);
         var place = new PayloadPlace(chunk.Number, chunk.Used, payload.Length, hasHeaders);
@@ -168,58 +167,106 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         return place;
     }
 
+    /// <summary>Marks the payload that was just added as lost.</summary>
+    public void MarkLost(PayloadPlace place)
+    {
+        var chunk = _chunks[place.Chunk];
+        Invariant.Check(chunk is { IsStored: false, IsWriting: false } && place.Start + PayloadRecord.Bytes(place.Length) == chunk.Used);
+        var (queue, offset, _) = PayloadRecord.ReadHeader(chunk.Bytes.AsSpan(place.Start));
+        PayloadRecord.MarkLost(chunk.Bytes.AsSpan(place.Start), place.Length);
+        Note(new(queue, offset, place, PayloadHealth.Lost));
+    }
+
     /// <summary>A payload. Valid until the next call of any method.</summary>
-    /// <exception cref="IOException">The file with the payload cannot be read.</exception>
-    public ReadOnlySpan<byte> Read(scoped in Message message, int queue, ulong offset)
+    /// <exception cref="DamagedRecordException">It is damaged.</exception>
+    /// <exception cref="IOException">The disk fails in another way.</exception>
+    public ReadOnlySpan<byte> Read(scoped in Message message, int queue, ulong offset) =>
+        Inspect(message, queue, offset, out var payload) is not PayloadHealth.Sound and var health
+            ? throw new DamagedRecordException(new(queue, offset, message.Payload, health))
+            : payload;
+
+    /// <summary>Reads a payload, or as many bytes of what is left of it. They are valid until the next call of any method.</summary>
+    /// <exception cref="IOException">The disk fails in another way than by damage.</exception>
+    public PayloadHealth Inspect(scoped in Message message, int queue, ulong offset, out ReadOnlySpan<byte> payload)
     {
         var place = message.Payload;
         if (place.Length == 0)
         {
-            return [];
+            payload = [];
+            return PayloadHealth.Sound;
         }
 
         var chunk = _chunks[place.Chunk];
-        if (Lost is not null && (chunk.IsUnreadable || Lost.Copies.Contains((queue, offset))))
+        if (!TryLoad(chunk))
         {
-            return Lost.Read(queue, place.Length);
-        }
-
-        if (chunk.Bytes is null)
-        {
-            _cache.Load(chunk, _filling);
+            return InspectRemains(message, queue, offset, out payload);
         }
 
         _cache.Use(chunk);
-        return chunk.IsStored
-            ? PayloadRecord.Open(chunk.Bytes.AsSpan(place.Start, PayloadRecord.Bytes(place.Length)), queue, offset, message)
-            : chunk.Bytes.AsSpan(place.Start + PayloadRecord.HeaderBytes, place.Length);
-    }
-
-    /// <summary>Reads and verifies one payload of a stored chunk. Valid until the next call.</summary>
-    /// <exception cref="IOException">It is damaged, or cannot be read.</exception>
-    public ReadOnlySpan<byte> ReadRecord(scoped in Message message, int queue, ulong offset)
-    {
-        var (chunk, bytes) = (_chunks[message.Payload.Chunk], PayloadRecord.Bytes(message.Payload.Length));
-        // A read that has failed can still write to its memory.
-        (var record, _alone) = (_alone.Length < bytes ? new byte[bytes] : _alone, []);
-        _cache.Read(chunk, message.Payload.Start, record.AsMemory(0, bytes));
-        _alone = record;
-        return PayloadRecord.Open(record.AsSpan(0, bytes), queue, offset, message);
+        var record = chunk.Bytes.AsSpan(place.Start, PayloadRecord.Bytes(place.Length));
+        payload = record.Slice(PayloadRecord.HeaderBytes, place.Length);
+        return PayloadRecord.IsLost(record, place.Length) ? Note(new(queue, offset, place, PayloadHealth.Lost))
+            : !chunk.IsStored || PayloadRecord.IsSound(record, queue, offset, message) ? PayloadHealth.Sound
+            : Note(new(queue, offset, place, PayloadHealth.Damaged));
     }
 
     /// <summary>Like <see cref="Read"/>, for a payload whose neighbours are not needed soon. Its chunk stays on the disk.</summary>
     public ReadOnlySpan<byte> ReadAlone(scoped in Message message, int queue, ulong offset)
     {
+        var (chunk, length) = (_chunks[message.Payload.Chunk], message.Payload.Length);
         try
         {
-            return _chunks[message.Payload.Chunk].Bytes is null ? ReadRecord(message, queue, offset) : Read(message, queue, offset);
+            if (chunk is { Bytes: null, IsDamaged: false })
+            {
+                var record = TakeAlone(length);
+                _cache.Read(chunk, message.Payload.Start, record.AsMemory(0, PayloadRecord.Bytes(length)));
+                _alone = record;
+                if (PayloadRecord.IsSound(record.AsSpan(0, PayloadRecord.Bytes(length)), queue, offset, message))
+                {
+                    return record.AsSpan(PayloadRecord.HeaderBytes, length);
+                }
+            }
         }
         catch (IOException)
         {
-            // A file notices and reports its damage when it is read as a whole.
-            return Read(message, queue, offset);
+            Suspect(chunk, isDamaged: true);
+        }
+
+        // A file notices and reports its damage when it is read as a whole.
+        return Read(message, queue, offset);
+    }
+
+    /// <summary>Brings a chunk into memory. Returns false if its file is damaged.</summary>
+    public bool TryLoad(Chunk chunk)
+    {
+        try
+        {
+            if (chunk is { Bytes: null, IsDamaged: false })
+            {
+                _cache.Load(chunk, _filling);
+            }
+        }
+        catch (IOException)
+        {
+            Suspect(chunk, isDamaged: true);
+        }
+
+        return chunk.Bytes is not null;
+    }
+
+    /// <summary>Lets the next <see cref="DamageSearch"/> look at a chunk.</summary>
+    /// <param name="chunk">The chunk.</param>
+    /// <param name="isDamaged">Whether its file has failed a read. Otherwise, it has records that are marked as lost.</param>
+    public void Suspect(Chunk chunk, bool isDamaged)
+    {
+        if (isDamaged ? chunk.MarkDamaged() : !Interlocked.Exchange(ref chunk.IsSuspect, true))
+        {
+            options.Damaged?.Invoke();
         }
     }
+
+    /// <inheritdoc cref="ChunkCache.SourceOf"/>
+    public (IStoredBytes Source, long Position) SourceOf(Chunk chunk) => _cache.SourceOf(chunk);
 
     /// <summary>
     /// Finds a chunk whose payloads should move: one of a few that keep a snapshot on the disk, or the one with most freed bytes if a third
@@ -231,7 +278,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         if (
             !IsFrozen
             && areFewLeft
-            && _chunks.All.FirstOrDefault(static chunk => chunk is { SnapshotPlace: >= 0, IsUnreadable: false }) is { } left
+            && _chunks.All.FirstOrDefault(static chunk => chunk is { SnapshotPlace: >= 0, IsDamaged: false }) is { } left
         )
         {
             return left;
@@ -247,7 +294,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         {
             if (
                 chunk != _filling
-                && chunk is { Live: > 0, IsUnreadable: false }
+                && chunk is { Live: > 0, IsDamaged: false }
                 && chunk.Used - chunk.Live > ((sparsest?.Used - sparsest?.Live) ?? 0)
             )
             {
@@ -279,6 +326,11 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         if (place.Length == 0)
         {
             return;
+        }
+
+        if (_damaged.Count > 0)
+        {
+            _damaged.Remove((place.Chunk, place.Start));
         }
 
         var chunk = _chunks[place.Chunk];
@@ -331,6 +383,51 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         }
 
         _retired.Clear();
+    }
+
+    /// <summary>Reads one record of a damaged file. Only its hash counts, so a damaged header or neighbour costs nothing.</summary>
+    private PayloadHealth InspectRemains(scoped in Message message, int queue, ulong offset, out ReadOnlySpan<byte> payload)
+    {
+        var (place, record) = (message.Payload, TakeAlone(message.Payload.Length));
+        var isPresent = _cache.TryReadUnverified(
+            _chunks[place.Chunk],
+            place.Start,
+            record.AsMemory(0, PayloadRecord.HeaderBytes + place.Length)
+        );
+        _alone = record;
+        payload = record.AsSpan(PayloadRecord.HeaderBytes, place.Length);
+        if (!isPresent)
+        {
+            Array.Clear(record, PayloadRecord.HeaderBytes, place.Length);
+            return Note(new(queue, offset, place, PayloadHealth.Missing));
+        }
+
+        return PayloadRecord.Matches(payload, message)
+            ? PayloadHealth.Sound
+            : Note(new(queue, offset, place, PayloadRecord.IsLost(record, place.Length) ? PayloadHealth.Lost : PayloadHealth.Damaged));
+    }
+
+    /// <summary>Takes the memory for one record. A read that has failed can still write to it, so only a successful one returns it.</summary>
+    private byte[] TakeAlone(int length)
+    {
+        (var record, _alone) = (_alone.Length < PayloadRecord.Bytes(length) ? new byte[PayloadRecord.Bytes(length)] : _alone, []);
+        return record;
+    }
+
+    private PayloadHealth Note(DamagedRecord record)
+    {
+        var address = (record.Place.Chunk, record.Place.Start);
+        if (_damaged.ContainsKey(address))
+        {
+            _damaged[address] = record;
+        }
+        else if (!IsDamagedFull)
+        {
+            _damaged.Add(address, record);
+            options.Damaged?.Invoke();
+        }
+
+        return record.Health;
     }
 
     private Chunk BeginChunk(int bytes)

@@ -191,6 +191,20 @@ internal sealed class QueryHandler : IDisposable
         }
 
         var count = Collect(state, queue, scan, out var next);
+        try
+        {
+            WriteFound(state, count, next);
+        }
+        catch (DamagedRecordException damage) when (damage.Record.Queue > 0 && damage.Record.Offset > state.Messages.OffsetOf(_found[0]))
+        {
+            // The messages before a damaged one are returned. The next scan starts at it, and fails.
+            next = damage.Record.Offset;
+            WriteFound(state, Array.IndexOf(_found, queue.Index.Find(next), 0, count), next);
+        }
+    }
+
+    private void WriteFound(QueueState state, int count, ulong next)
+    {
         var entries = Begin(state).InitEntries();
         entries.Next = next;
         var list = entries.InitList(count);
@@ -254,10 +268,15 @@ internal sealed class QueryHandler : IDisposable
             next = state.Messages.OffsetOf(slot) + 1;
         }
 
-        if (queue.Index.FindFrom(next) == 0)
+        if (queue.Index.FindFrom(next) is var following && following == 0)
         {
             // A reader that waits for the next message must not wait for one that was removed.
             next = Math.Max(next, queue.NextOffset);
+        }
+        else if (countMax == 0)
+        {
+            // This finds the offset of a message without reading it.
+            next = state.Messages.OffsetOf(following);
         }
 
         return count;

@@ -35,7 +35,11 @@ public sealed class QueueMachine : IDisposable
         Limits.Check();
         (_payloads, _state) = (payloads, new QueueState(payloads));
         _commands = new CommandHandler(_state, _sessions, _reply, _incoming);
+        Repair = new PayloadRepair(_state);
     }
+
+    /// <summary>Finds and repairs damaged payloads. <see cref="Restore"/> replaces it.</summary>
+    public PayloadRepair Repair { get; private set; }
 
     /// <summary>The log index of the last applied command.</summary>
     public LogIndex Applied { get; private set; }
@@ -54,6 +58,12 @@ public sealed class QueueMachine : IDisposable
 
     /// <summary>A hash of the replicated state. Each command updates it, so reading it is free.</summary>
     public ulong Digest => StateHash.Mix(_state.Digest, _sessions.Digest);
+
+    /// <summary>
+    /// Whether <see cref="Digest"/> can be compared with that of other replicas. It cannot while a command session keeps a reply of level 1
+    /// for which this replica lacked a damaged payload. Such a reply changes nothing else, and later replies of the session replace it.
+    /// </summary>
+    public bool IsDigestComparable => _sessions.IncompleteReplies == 0;
 
     /// <summary>About how many bytes a snapshot of the state takes.</summary>
     public long SnapshotBytes => QueueSnapshot.Measure(_state, _sessions);
@@ -149,6 +159,7 @@ public sealed class QueueMachine : IDisposable
     /// <summary>Executes a query on the current state, without changing it.</summary>
     /// <param name="query">The encoded query. The machine does not keep it.</param>
     /// <param name="answer">Receives the encoded answer.</param>
+    /// <exception cref="DamagedPayloadException">The answer needs a damaged payload. Nothing was written.</exception>
     public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer)
     {
         ArgumentNullException.ThrowIfNull(answer);
@@ -161,8 +172,14 @@ public sealed class QueueMachine : IDisposable
         {
             answer.Write(_queries.Refuse(_state, QueueStatus.Malformed));
         }
-
-        Close();
+        catch (DamagedRecordException damage) when (damage.Record.Queue != ColdStore.Queue)
+        {
+            throw new DamagedPayloadException(Repair.Describe(damage.Record));
+        }
+        finally
+        {
+            Close();
+        }
     }
 
     /// <summary>Finds a queue by its name. Returns <see cref="QueueId.None"/> if there is none.</summary>
@@ -221,10 +238,10 @@ public sealed class QueueMachine : IDisposable
     {
         ArgumentNullException.ThrowIfNull(replay);
         ArgumentNullException.ThrowIfNull(lostKeys);
-        Salvage.Begin(_state);
+
+        // Damaged messages stay until then, because later commands would have other effects without them.
         replay();
-        Salvage.DropKeys(_state, lostKeys);
-        return Salvage.End(_state, _sessions);
+        return Salvage.Run(_state, Repair, lostKeys);
     }
 
     /// <summary>
@@ -279,11 +296,12 @@ public sealed class QueueMachine : IDisposable
 
         _sessions = sessions;
         _commands = new CommandHandler(state, sessions, _reply, _incoming);
+        Repair = new PayloadRepair(state);
     }
 
-    /// <summary>Reads all payloads and large values, also those that are still in the snapshot.</summary>
+    /// <summary>Reads all payloads and large values, also those that are still in the snapshot. Those marked as lost pass.</summary>
     /// <exception cref="IOException">One is damaged, or cannot be read.</exception>
-    public void VerifyPayloads() => Compaction.ReadAll(_state, areMoved: false);
+    public void VerifyPayloads() => Compaction.ReadAll(_state, areMoved: false, skipsDamagedFiles: false);
 
     /// <summary>Frees some memory and disk, as each command does. Call it while no commands come. It changes no replicated state.</summary>
     /// <returns>Whether another call can free more.</returns>

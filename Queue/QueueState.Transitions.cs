@@ -133,7 +133,14 @@ internal sealed partial class QueueState
             Priority = Messages.Read(slot).Priority,
             Group = Messages.GroupOf(slot),
         };
-        Enqueue(other, ReadPayload(slot), place.HasHeaders, letter);
+        var message = Messages.Read(slot);
+        var health = Payloads.Inspect(message, queue.Number, Messages.OffsetOf(slot), out var stored);
+        var offset = Enqueue(other, stored, place.HasHeaders, letter);
+        if (health != PayloadHealth.Sound)
+        {
+            PayloadOwner.InheritDamage(this, other.Index.Find(offset), message.PayloadHash);
+        }
+
         queue.Dropped++;
         Remove(queue, slot);
     }

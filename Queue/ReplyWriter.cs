@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Wetware.Capnp;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
@@ -11,10 +12,20 @@ namespace Wetware.Queue;
 internal sealed class ReplyWriter : IDisposable
 {
     private readonly MessageOutput _output = new(QueueLimits.ReplyBytesMax);
+    private Wire.Reply.Builder _leased;
     private StructListBuilder<Wire.Reply.Outcome.Builder> _outcomes;
     private StructListBuilder<Wire.Reply.Message.Builder> _messages;
 
     public ReadOnlySpan<byte> Bytes => _output.Bytes;
+
+    /// <summary>Whether an encoded reply has zeros where other replicas have a payload. See <see cref="MarkIncomplete"/>.</summary>
+    public static bool IsIncomplete(ReadOnlySpan<byte> reply)
+    {
+        // The segment table and the root pointer come first. The first word of the root has the status, and then the failed operation.
+        const int RootAt = 16;
+        const ulong OkAndFailed = 1UL << 32;
+        return reply.Length >= RootAt + sizeof(ulong) && (MemoryMarshal.Read<ulong>(reply[RootAt..]) & 0xFFFFFFFF_0000FFFF) == OkAndFailed;
+    }
 
     public void Dispose() => _output.Dispose();
 
@@ -67,10 +78,13 @@ internal sealed class ReplyWriter : IDisposable
 
     public void BeginMessages(int count, ulong clock)
     {
-        var reply = _output.Begin<Wire.Reply.Builder>();
-        reply.Clock = clock;
-        _messages = reply.InitMessages(count);
+        _leased = _output.Begin<Wire.Reply.Builder>();
+        _leased.Clock = clock;
+        _messages = _leased.InitMessages(count);
     }
+
+    /// <summary>Marks a reply with messages by a field that only a failed transaction uses otherwise, so that snapshots keep the mark.</summary>
+    public void MarkIncomplete() => _leased.Failed = 1;
 
     public void Message(int index, ulong offset, in Delivery delivery, in Content content, int priority, bool isLarge)
     {

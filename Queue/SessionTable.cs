@@ -34,6 +34,9 @@ internal sealed class SessionTable
 
     public ulong Digest => StateHash.Mix(_hashSum, NextId);
 
+    /// <summary>The number of kept replies that <see cref="ReplyWriter.IsIncomplete"/>. Other replicas have other hashes for them.</summary>
+    public int IncompleteReplies { get; private set; }
+
     public CommandSession? Oldest => _oldest;
 
     /// <summary>Opens a session.</summary>
@@ -109,7 +112,8 @@ internal sealed class SessionTable
             (session.Sequences, session.Replies, session.Epoch) = ([.. session.Sequences], [.. session.Replies], _owner.Epoch);
         }
 
-        _replies.Free(session.Replies[place]);
+        Free(session.Replies[place]);
+        IncompleteReplies += ReplyWriter.IsIncomplete(reply) ? 1 : 0;
         session.Sequences[place] = sequence;
         session.Replies[place] = _replies.Store(reply);
         session.ReplyHashes[place] = StateHash.Of(reply);
@@ -191,11 +195,17 @@ internal sealed class SessionTable
         }
     }
 
+    private void Free(in Block reply)
+    {
+        IncompleteReplies -= IncompleteReplies > 0 && ReplyWriter.IsIncomplete(_replies.Read(reply)) ? 1 : 0;
+        _replies.Free(reply);
+    }
+
     private void End(CommandSession session)
     {
         foreach (ref readonly var reply in session.Replies.AsSpan())
         {
-            _replies.Free(reply);
+            Free(reply);
         }
 
         _hashSum += session.Unseal();

@@ -126,6 +126,9 @@ public sealed class GossipEndpoint : ISelf, IDisposable
         return known;
     }
 
+    /// <summary>Whether bytes have the form of a file of remembered peers. Their signatures are checked when they are used.</summary>
+    public static bool IsPeersFile(ReadOnlyMemory<byte> file) => PexCodec.TryRead(file, out _, out _);
+
     /// <summary>Replaces the published profile of this node, and sends it to all members.</summary>
     /// <param name="profile">The new profile of the same peer.</param>
     /// <param name="now">The present, in milliseconds.</param>

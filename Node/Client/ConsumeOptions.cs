@@ -19,6 +19,12 @@ public sealed record ConsumeOptions
     /// </summary>
     public int Prefetch { get; init; } = 8;
 
+    /// <summary>
+    /// Called for each leased message that is damaged on all members, with an error that names its queue and offset. The consumer skips it,
+    /// and its lease expires like that of a failed attempt. If the callback throws, the sequence ends with its exception.
+    /// </summary>
+    public Action<WetwareException>? OnDamaged { get; init; }
+
     /// <summary>Says before each lease how many more messages the consumer takes, so that it gives none back; null for all.</summary>
     internal Func<ulong>? Wanted { get; init; }
 

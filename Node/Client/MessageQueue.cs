@@ -99,6 +99,36 @@ public sealed class MessageQueue
         return purged;
     }
 
+    /// <summary>Removes one message in any state, without reading it. So it also removes a damaged one.</summary>
+    /// <returns>Whether the message existed.</returns>
+    /// <exception cref="WetwareException">
+    /// The queue was deleted, no quorum answered, or the cluster has level 1 and the queue has an older message.
+    /// </exception>
+    public async Task<bool> RemoveAsync(ulong offset, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfEqual(offset, ulong.MaxValue);
+        var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
+        var (commands, id) = (binding.Commands, binding.Id);
+        var reply = await commands.ExecuteAsync(QueueCommand.Discard(id, offset), cancellationToken).ConfigureAwait(false);
+        if (reply.Status == QueueStatus.Malformed)
+        {
+            // At level 1, only a purge removes a message that is neither leased nor dead.
+            var oldest = await commands.QueryAsync(QueueQuery.Scan(id, from: 0, count: 0), cancellationToken).ConfigureAwait(false);
+            QueueFailures.ThrowUnlessOk(oldest.Status, Name);
+            reply =
+                oldest.Next >= offset
+                    ? await commands.ExecuteAsync(QueueCommand.Purge(id, offset + 1), cancellationToken).ConfigureAwait(false)
+                    : throw new WetwareException(
+                        FailureReason.Unsupported,
+                        $"removing a message that is not the oldest of queue '{Name}' needs cluster level 2; "
+                            + "consume the older ones first, or run 'ww upgrade finalize'"
+                    );
+        }
+
+        QueueFailures.ThrowUnlessOk(reply.Status, Name);
+        return reply.Purged > 0;
+    }
+
     /// <summary>Reads messages in the order of their offsets, without leasing them.</summary>
     /// <param name="from">The offset of the first message.</param>
     /// <param name="deadOnly">Whether to return only dead messages, which have used all their attempts.</param>
@@ -367,6 +397,11 @@ public sealed class MessageQueue
         foreach (var message in reply.Messages)
         {
             waiting.Enqueue(new Lease(binding, _commands.Held, message, visibility));
+        }
+
+        foreach (var failure in reply.Damaged)
+        {
+            options.OnDamaged?.Invoke(failure);
         }
     }
 }

@@ -237,7 +237,7 @@ internal sealed class PinnedCommands : IQueueCommands
         }
     }
 
-    /// <summary>Leases messages, and reads those that are too large for the reply.</summary>
+    /// <summary>Leases messages, and reads those that are too large for the reply, or damaged on the leader.</summary>
     private async ValueTask<QueueReply> LeaseAsync(QueueCommand command, CancellationToken cancellationToken)
     {
         var reply = await SendAsync(command, cancellationToken).ConfigureAwait(false);
@@ -246,7 +246,7 @@ internal sealed class PinnedCommands : IQueueCommands
             return reply;
         }
 
-        var messages = new List<LeasedMessage>();
+        var (messages, damaged) = (new List<LeasedMessage>(), new List<WetwareException>());
         foreach (var message in reply.Messages)
         {
             if (!message.IsLeftOut)
@@ -255,17 +255,29 @@ internal sealed class PinnedCommands : IQueueCommands
                 continue;
             }
 
-            // If the message was removed in the meantime, its lease is lost.
-            var answer = await QueryAsync(QueueQuery.Scan(command.Queue, message.Token.Offset, 1), cancellationToken).ConfigureAwait(false);
-            if (answer.Entries is [var found] && found.Offset == message.Token.Offset)
+            try
             {
-                messages.Add(message with { Payload = found.Payload, Headers = found.Headers, IsLeftOut = false });
+                // If the message was removed in the meantime, its lease is lost.
+                var scan = QueueQuery.Scan(command.Queue, message.Token.Offset, 1);
+                if (
+                    (await QueryAsync(scan, cancellationToken).ConfigureAwait(false)).Entries is [var found]
+                    && found.Offset == message.Token.Offset
+                )
+                {
+                    messages.Add(message with { Payload = found.Payload, Headers = found.Headers, IsLeftOut = false });
+                }
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.Storage)
+            {
+                // Its lease expires, and counts as an attempt. The other messages are delivered.
+                damaged.Add(failure);
             }
         }
 
         return reply with
         {
             Messages = messages,
+            Damaged = damaged,
         };
     }
 

@@ -71,6 +71,9 @@ internal sealed class ConsensusStack : IDisposable
     /// <summary>The cluster level that the data folder requires.</summary>
     public required FolderLevel Folder { get; init; }
 
+    /// <summary>Must be used on the loop, except for its parts.</summary>
+    public WriteAheadLog StoredLog => _log;
+
     public SnapshotStore Snapshots => _log.Snapshots;
 
     /// <summary>Provides copies of the state.</summary>

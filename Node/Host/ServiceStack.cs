@@ -93,6 +93,12 @@ internal sealed class ServiceStack : IAsyncDisposable
     /// <summary>The security options in the replicated state. Valid once the services are open.</summary>
     public SecurityBook Security { get; private set; } = null!;
 
+    /// <summary>Knows the replicas of this node. Valid once the services are open.</summary>
+    public Services.Groups.GroupRouter Router => _groups!.Router;
+
+    /// <summary>The blocks of blobs. Valid once the services are open.</summary>
+    public BlockFolder Blocks { get; private set; } = null!;
+
     /// <summary>Creates the services. They cannot be reached until the node accepts connections.</summary>
     /// <param name="key">The key of this node.</param>
     /// <param name="server">The run of this process.</param>
@@ -163,7 +169,10 @@ internal sealed class ServiceStack : IAsyncDisposable
     private IService[] NamesAndBlobs(ServerId server, ClusterHosts hosts, Func<string, ReservedKeys> keys)
     {
         var names = new NameBook(keys(ServiceNames.Names));
-        var folder = new BlockFolder(Path.GetFullPath(Path.Combine(_options.DataFolder, ServiceNames.Blobs)), _options.BlobBytesMax);
+        var folder = Blocks = new BlockFolder(
+            Path.GetFullPath(Path.Combine(_options.DataFolder, ServiceNames.Blobs)),
+            _options.BlobBytesMax
+        );
         var pins = new PinBook(keys(ServiceNames.Blobs), keys("pins"), folder.BytesMax);
         var exchange = new BlockExchange(folder, hosts);
         _groups!.Backups.OpenBlobs = stop => BlobArchive.OpenAsync(pins, exchange, _groups.Router.First.Group.Status.Level, stop);

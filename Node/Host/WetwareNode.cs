@@ -271,8 +271,8 @@ public sealed class WetwareNode : IAsyncDisposable
         _consensus = await replacement
             .StartAsync(() => repair.StartAsync(() => StartConsensus(repair), cancellationToken), cancellationToken)
             .ConfigureAwait(false);
-        _consensus.Damage = () => repair.Trouble;
         _services.Open(_key, Server, _consensus, _membership, _pool);
+        var damage = WatchDamage(_consensus, repair);
         await _guard.CompleteAsync(_consensus.IsFresh ? null : _services.Security).ConfigureAwait(false);
         Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
         var servers = reception.Servers;
@@ -296,11 +296,27 @@ public sealed class WetwareNode : IAsyncDisposable
                 () => replacement.HasRoom,
                 _stop.Token
             ),
+            damage.Ended,
             repair.RestartAsync(_consensus.Group, _stop.Token),
             _membership.Gossip.Ended,
             _membership.Gossip.Yielded,
         ];
         Array.ForEach(ends, end => _ = WatchAsync(end));
+    }
+
+    /// <summary>Starts the scrubber, and the repair of the damage that it or any other reader finds.</summary>
+    private DamageRepair WatchDamage(ConsensusStack consensus, StateRepair atStart)
+    {
+        var (loop, log, router) = (consensus.Loop, consensus.StoredLog, _services.Router);
+        var repair = new DamageRepair(loop, log, consensus.Backups, consensus.Queues, router, _logger)
+        {
+            StaysSuspect = atStart.Trouble.Length > 0,
+        };
+        consensus.Damage = () => repair.StaysSuspect ? atStart.Trouble : repair.Trouble;
+        var scrubber = new Scrubber(loop, log, router, _services.Blocks, repair, _logger) { BytesPerSecond = _options.ScrubBytesPerSecond };
+        _tasks.Add(repair.RunAsync(_stop.Token));
+        _tasks.Add(scrubber.RunAsync(_options.ScrubInterval, _stop.Token));
+        return repair;
     }
 
     private ConsensusStack StartConsensus(StateRepair repair)

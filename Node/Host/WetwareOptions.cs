@@ -206,6 +206,17 @@ public sealed record WetwareOptions
     [Setting("Memory for queued messages, keys and values. The others are in files of the data folder.", Min = "1MiB", Max = "1TiB")]
     public long PayloadCacheBytes { get; init; } = 256 << 20;
 
+    /// <summary>
+    /// The pause between two passes of the scrubber, which reads and verifies the data at rest. The first pass begins ten seconds after the
+    /// start. Zero turns the scrubber off: then damage is found and repaired when a reader meets it.
+    /// </summary>
+    [Setting("Pause between two passes of the scrubber, which verifies the data folder. 0 turns it off.", Min = "0s", Max = "30d")]
+    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>The rate at which the scrubber reads, in bytes per second. The default takes a day and a half for a terabyte.</summary>
+    [Setting("Rate at which the scrubber reads, in bytes per second.", Min = "64KiB", Max = "1TiB")]
+    public long ScrubBytesPerSecond { get; init; } = 8 << 20;
+
     /// <summary>How long to wait for a proposal before its outcome is reported as unknown.</summary>
     [Setting("How long to wait for a write before its outcome is reported as unknown.", Min = "1ms", Max = "1h")]
     public TimeSpan ProposalTimeout { get; init; } = TimeSpan.FromSeconds(10);

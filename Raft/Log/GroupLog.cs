@@ -190,6 +190,21 @@ public sealed class GroupLog : IRaftStorage
         }
     }
 
+    /// <summary>Says where the durable entries from an index on are stored; null if there are none.</summary>
+    /// <param name="from">The first index. Entries that were compacted are skipped.</param>
+    /// <param name="bytesMax">The size of the records at which no more are added. There is at least one.</param>
+    public StoredEntries? Locate(LogIndex from, long bytesMax)
+    {
+        var stored = new StoredEntries(Id, from < FirstIndex ? FirstIndex : from);
+        while (stored.Next <= LastIndex && stored.Next <= DurableIndex && (stored.Bytes == 0 || stored.Bytes < bytesMax))
+        {
+            var position = _entries[stored.Next];
+            stored.Add(position is { State: EntryState.Known, Offset: not 0 } ? _log.SegmentOf(position) : null, position);
+        }
+
+        return stored.Bytes > 0 ? stored : null;
+    }
+
     /// <summary>Removes all entries that a complete snapshot replaces, readable or not.</summary>
     public void CompactUnder(Snapshot snapshot)
     {

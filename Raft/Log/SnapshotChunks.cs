@@ -15,6 +15,9 @@ internal sealed class SnapshotChunks(IFile file, string name, SnapshotHeader hea
     private readonly int _tableBytes = header.PartCount * PartTable.RowBytes;
     private byte[]? _buffer;
 
+    /// <summary>The bytes of all chunks, without their headers.</summary>
+    public long Bytes => _tableAt + _tableBytes;
+
     /// <exception cref="LogFormatException">The table is damaged.</exception>
     public PartTable ReadTable()
     {
@@ -52,10 +55,59 @@ internal sealed class SnapshotChunks(IFile file, string name, SnapshotHeader hea
             : throw Damage($"chunk {chunk}");
     }
 
+    /// <summary>Reads from a position to the end of its chunk at most, and compares no checksum.</summary>
+    /// <returns>The number of bytes; 0 if the file lacks them.</returns>
+    public int ReadUnverified(long position, Span<byte> destination)
+    {
+        var (chunk, skip) = Math.DivRem(position, LogLimits.SnapshotChunkBytes);
+        try
+        {
+            var bytes = (int)Math.Min(destination.Length, LogLimits.SnapshotChunkBytes - skip);
+            return file.ReadAt(destination[..bytes], SnapshotChunk.OffsetOf(chunk) + SnapshotChunk.HeaderBytes + skip);
+        }
+        catch (IOException failure) when (NativeDisk.IsUnreadable(failure))
+        {
+            return 0;
+        }
+    }
+
+    /// <summary>Checks both copies of the header.</summary>
+    /// <exception cref="LogFormatException">One is damaged.</exception>
+    public void VerifyHeader()
+    {
+        var bytes = new byte[SnapshotHeader.Bytes];
+        if (
+            file.ReadAt(bytes, 0) != bytes.Length
+            || !bytes.AsSpan(0, bytes.Length / 2).SequenceEqual(bytes.AsSpan(bytes.Length / 2))
+            || !SnapshotHeader.TryRead(bytes, out _)
+        )
+        {
+            throw Damage("its header");
+        }
+    }
+
+    /// <summary>Corrects each chunk in which a single bit has flipped, in the file. Returns whether there was one.</summary>
+    public bool CorrectBits()
+    {
+        var (buffer, isAny) = (new byte[SnapshotChunk.Stride], false);
+        for (var chunk = 0L; chunk * LogLimits.SnapshotChunkBytes < Bytes; chunk++)
+        {
+            var expected = (int)Math.Min(LogLimits.SnapshotChunkBytes, Bytes - (chunk * LogLimits.SnapshotChunkBytes));
+            var stored = buffer.AsSpan(0, SnapshotChunk.HeaderBytes + expected);
+            if (file.ReadAt(stored, SnapshotChunk.OffsetOf(chunk)) == stored.Length && SnapshotChunk.CorrectBit(stored, chunk) is { } at)
+            {
+                file.WriteDurably(stored.Slice(at, 1), SnapshotChunk.OffsetOf(chunk) + at);
+                isAny = true;
+            }
+        }
+
+        return isAny;
+    }
+
     private LogFormatException Damage(string where)
     {
         var reason = $"snapshot {name} is damaged in {where}";
-        store?.Report(reason);
+        store?.Report(name, reason);
         return new(reason);
     }
 }

@@ -106,6 +106,43 @@ public sealed class SnapshotReader : IDisposable
         }
     }
 
+    /// <inheritdoc cref="IStoredBytes.TryReadUnverified"/>
+    public bool TryReadUnverified(long position, Span<byte> destination)
+    {
+        Invariant.Check(position >= 0 && position + destination.Length <= Reference.Bytes);
+        for (var done = 0; done < destination.Length; )
+        {
+            var (part, at, bytes) = _table.Locate(position + done);
+            var piece = destination.Slice(done, (int)Math.Min(bytes, destination.Length - done));
+            var read =
+                part is not { } shared ? _own.ReadUnverified(at, piece)
+                : _store!.TryReadUnverified(shared, at, piece) ? piece.Length
+                : 0;
+            if (read == 0)
+            {
+                return false;
+            }
+
+            done += read;
+        }
+
+        return true;
+    }
+
+    /// <summary>Verifies the next chunk of the snapshot's own file, and with the first one its header. Parts are left out.</summary>
+    /// <param name="position">The sum of the results of the earlier calls.</param>
+    /// <returns>The number of verified bytes; 0 at the end.</returns>
+    /// <exception cref="LogFormatException">They are damaged.</exception>
+    public int VerifyOwn(long position)
+    {
+        if (position == 0)
+        {
+            _own.VerifyHeader();
+        }
+
+        return position < _own.Bytes ? _own.Read(position).Length : 0;
+    }
+
     /// <inheritdoc cref="IStoredBytes.OpenPart"/>
     public IStoredBytes? OpenPart(long position) => _table.Locate(position) is ({ } part, 0, _) ? _store!.Open(part) : null;
 

@@ -79,7 +79,7 @@ public sealed class SnapshotStore
         }
 
         var name = FileNames.Snapshot(group, snapshot.Metadata.Index, snapshot.Metadata.Term);
-        var file = _files.Open(name);
+        var file = OpenFile(name);
         try
         {
             // The same snapshot may have been stored again from another sender, which may have encoded it differently.
@@ -92,6 +92,21 @@ public sealed class SnapshotStore
             file.Dispose();
             throw;
         }
+    }
+
+    /// <summary>
+    /// Corrects single flipped bits in the file of a complete snapshot, one for each chunk. A last resort if no other copy exists, because
+    /// larger damage is rarely taken for one bit: the caller must check the content.
+    /// </summary>
+    /// <returns>Whether a bit was corrected.</returns>
+    public bool CorrectBits(GroupId group, Snapshot snapshot)
+    {
+        ArgumentNullException.ThrowIfNull(snapshot);
+        var name = FileNames.Snapshot(group, snapshot.Metadata.Index, snapshot.Metadata.Term);
+        using var file = _files.Open(name);
+        var bytes = new byte[SnapshotHeader.Bytes];
+        return SnapshotHeader.TryRead(bytes.AsSpan(0, file.ReadAt(bytes, 0)), out var header)
+            && new SnapshotChunks(file, name, header, store: null).CorrectBits();
     }
 
     /// <summary>Deletes the group's snapshots that are older than the one in use, and incomplete ones before it.</summary>
@@ -208,6 +223,19 @@ public sealed class SnapshotStore
         {
             // The damage is reported when the snapshot is opened.
             return null;
+        }
+    }
+
+    private IFile OpenFile(string name)
+    {
+        try
+        {
+            return _files.Open(name);
+        }
+        catch (FileNotFoundException) when (Parts.HasSnapshot(name))
+        {
+            Parts.Report(name, $"snapshot {name} is missing");
+            throw;
         }
     }
 

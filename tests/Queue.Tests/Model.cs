@@ -81,7 +81,7 @@ internal partial class Model
         known.LastUsed = Clock;
         if (known.Replies.TryGetValue(sequence, out var kept))
         {
-            return kept;
+            return _level > 1 ? kept with { Messages = [.. kept.Messages.Select(message => AsRepeated(command.Queue, message))] } : kept;
         }
 
         if (known.Replies.Keys.Any(k => k > sequence && k % QueueLimits.SessionWindow == sequence % QueueLimits.SessionWindow))
@@ -100,6 +100,16 @@ internal partial class Model
         known.Replies[sequence] = reply;
         return reply;
     }
+
+    /// <summary>From level 2 on, sessions keep no payloads. A retry gets those of the messages that still exist.</summary>
+    private LeasedMessage AsRepeated(QueueId id, LeasedMessage message) =>
+        _queues.Exists(queue => queue.Number == id.Value && queue.Messages.Exists(one => one.Offset == message.Token.Offset))
+            ? message
+            : message with
+            {
+                Payload = default,
+                Headers = default,
+            };
 
     private QueueReply Status(QueueStatus status, int failed = 0) =>
         new()

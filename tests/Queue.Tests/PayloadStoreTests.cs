@@ -96,7 +96,7 @@ public sealed class PayloadStoreTests
         var files = new DamagedFiles();
         using var store = new PayloadStore(new PayloadOptions(0, () => files) { ChunkBytes = 64 });
         var messages = Enumerable.Range(0, 10).Select(i => new Stored(store, (ulong)i, new byte[40])).ToList();
-        Assert.Throws<IOException>(() => messages.ForEach(message => message.Verify(store)));
+        Assert.ThrowsAny<IOException>(() => messages.ForEach(message => message.Verify(store)));
     }
 
     /// <summary>A payload with what the machine knows about it.</summary>

@@ -1,15 +1,17 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Wetware.Client.Identity;
 using Wetware.Host.Services.Queues;
 using Wetware.Queue;
 using Wetware.Raft.Log.Files;
 
 namespace Wetware.Host.Backup;
 
-/// <summary>A temporary folder for a machine that has no log. If no folder can be made, the machine keeps everything in memory.</summary>
+/// <summary>A temporary folder for a machine that has no log. What cannot be written there stays in memory.</summary>
 internal sealed class ScratchFolder : IDisposable
 {
     private readonly DirectoryInfo? _folder;
     private readonly PartStore? _parts;
+    private volatile string? _failure;
 
     public ScratchFolder()
     {
@@ -18,15 +20,23 @@ internal sealed class ScratchFolder : IDisposable
         {
             _folder = Directory.CreateTempSubdirectory("ww-verify-");
             _parts = new PartStore(new DiskFileSystem(_folder.FullName));
-            Payloads = PayloadFiles.In(_parts, cacheBytes, NullLogger.Instance);
+            Payloads = PayloadFiles.In(_parts, cacheBytes, NullLogger.Instance, failed: reason => _failure = reason);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
+            _failure = StorageFault.Explain(failure);
             Payloads = new PayloadOptions(cacheBytes, Open: null);
         }
     }
 
     public PayloadOptions Payloads { get; }
+
+    /// <summary>Why the folder has taken no more files, and what to do; null if it has.</summary>
+    public string? Trouble =>
+        _failure is { } reason
+            ? $"the temporary folder {Path.GetTempPath()} is full or unusable ({reason}), so the index stays in memory; "
+                + $"{(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR")} names another one"
+            : null;
 
     public void Dispose()
     {

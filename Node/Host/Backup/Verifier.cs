@@ -16,6 +16,9 @@ namespace Wetware.Host.Backup;
 /// </summary>
 public sealed class Verifier
 {
+    /// <summary>Damaged messages and values of a state that get a line each.</summary>
+    private const int NamedMax = 100;
+
     private readonly Action<string, long, long>? _progress;
     private readonly List<string> _found = [];
     private readonly List<string> _problems = [];
@@ -40,12 +43,7 @@ public sealed class Verifier
         {
             if (Directory.Exists(path))
             {
-                var log = Path.Combine(path, "log");
-                var owner = verifier.VerifyLog(Directory.Exists(log) ? log : path);
-                if (Directory.Exists(log))
-                {
-                    verifier.VerifyKey(identityFile ?? Path.Combine(path, "identity.pem"), owner);
-                }
+                verifier.VerifyFolder(path, identityFile);
             }
             else
             {
@@ -72,13 +70,25 @@ public sealed class Verifier
         return verifier;
     }
 
-    /// <summary>Loads a state. What does not fit in memory goes to the folder for temporary files.</summary>
-    private static ulong DigestOf(IStoredBytes state)
+    private void VerifyFolder(string path, string? identityFile)
     {
-        using var scratch = new ScratchFolder();
-        using var machine = new QueueStateMachine(scratch.Payloads);
-        machine.Load(state)();
-        return machine.Digest;
+        var log = Path.Combine(path, "log");
+        if (!Directory.Exists(log))
+        {
+            VerifyLog(path);
+            return;
+        }
+
+        try
+        {
+            VerifyKey(identityFile ?? Path.Combine(path, "identity.pem"), VerifyLog(log));
+        }
+        finally
+        {
+            var files = new FolderFiles(_found, _problems, _progress);
+            files.VerifyBlobs(Path.Combine(path, Client.ServiceNames.Blobs));
+            files.VerifySmall(path);
+        }
     }
 
     private void VerifyKey(string file, NodeId owner)
@@ -104,21 +114,68 @@ public sealed class Verifier
         using var log = WriteAheadLog.Open(files, options);
         var recovery = log.Recovery;
         Say($"log       {recovery.Bytes} bytes in {recovery.Segments} files, {recovery.TornBytes} bytes never acknowledged");
+        VerifyIdentity(files);
+        log.Snapshots.Parts.BeginScrub();
         foreach (var group in log.Groups)
         {
             var count = group.StoredLast - group.FirstIndex.Previous;
             var (term, commit) = (group.HardState.Term, group.HardState.Commit);
             Say($"group {group.Id}   {count} entries to {group.StoredLast}, committed to {commit}, term {term}");
-            if (group.LatestSnapshot is { } snapshot)
-            {
-                using var reader = log.Snapshots.Open(group.Id, snapshot);
-                VerifyState("snapshot", reader);
-            }
-
+            VerifySnapshot(log, group);
             Judge(log, group, folder);
         }
 
+        VerifyParts(log.Snapshots.Parts);
         return log.Identity.Node;
+    }
+
+    private void VerifyIdentity(OverlayFileSystem files)
+    {
+        using var file = files.Open("identity");
+        var bytes = new byte[file.Length];
+        if (!bytes.AsSpan(0, file.ReadAt(bytes, 0) / 2).SequenceEqual(bytes.AsSpan(bytes.Length / 2)))
+        {
+            _problems.Add($"one of the two copies in the file identity of {files.Name} is damaged; the node uses the other one");
+        }
+    }
+
+    private void VerifySnapshot(WriteAheadLog log, GroupLog group)
+    {
+        try
+        {
+            if (group.LatestSnapshot is { } snapshot)
+            {
+                using var reader = log.Snapshots.Open(group.Id, snapshot);
+                using var headers = log.Snapshots.Open(group.Id, snapshot);
+                VerifyState("snapshot", reader);
+                _ = headers.VerifyOwn(0);
+            }
+        }
+        catch (Exception failure) when (failure is LogFormatException or InvalidDataException)
+        {
+            // The other groups are still checked.
+            Complain(failure.Message);
+        }
+    }
+
+    /// <summary>Reads the parts that are left, because damage has ended the reading of their snapshot, or it is not in use.</summary>
+    private void VerifyParts(PartStore parts)
+    {
+        foreach (var part in parts.OpenUnverified())
+        {
+            using (part)
+            {
+                if (PayloadReader.TryRead(part, 0, new byte[part.Length]) is { } failure)
+                {
+                    Complain(failure.Message);
+                }
+            }
+        }
+
+        foreach (var file in parts.DamagedFiles)
+        {
+            Complain(file.Reason);
+        }
     }
 
     private void Judge(WriteAheadLog log, GroupLog group, string folder)
@@ -138,15 +195,75 @@ public sealed class Verifier
     private void VerifyState(string what, SnapshotReader reader)
     {
         var total = reader.Reference.Bytes;
-        reader.Verify(done => _progress?.Invoke(what, done, total));
-        _ = MemberDirectory.Cut(new StoredState(reader, NullLogger.Instance), out var state);
-        if (state.Length == 0)
+        var isSound = true;
+        try
         {
-            Say($"{what, -9} at {reader.Metadata.Index}: {total} bytes; no state: from a witness, a new group, or one that has moved away");
-            return;
+            reader.Verify(done => _progress?.Invoke(what, done, total));
+        }
+        catch (LogFormatException damage)
+        {
+            isSound = false;
+            Complain(damage.Message);
         }
 
-        Say($"{what, -9} at {reader.Metadata.Index}: {total} bytes, digest {DigestOf(state):x16}");
+        var index = reader.Metadata.Index;
+        try
+        {
+            _ = MemberDirectory.Cut(new StoredState(reader, NullLogger.Instance), out var state);
+            if (state.Length == 0)
+            {
+                Say($"{what, -9} at {index}: {total} bytes; no state: from a witness, a new group, or one that has moved away");
+                return;
+            }
+
+            var digest = VerifyPayloads(state);
+            Say($"{what, -9} at {index}: {total} bytes, digest {digest:x16}");
+        }
+        catch (Exception failure) when (!isSound && failure is IOException or InvalidDataException)
+        {
+            // The damage is named, and hides which messages it hits.
+        }
+    }
+
+    /// <summary>Loads a state, names its damaged payloads, and returns its digest. What does not fit in memory goes to temporary files.</summary>
+    private ulong VerifyPayloads(IStoredBytes state)
+    {
+        using var scratch = new ScratchFolder();
+        try
+        {
+            using var machine = new QueueStateMachine(scratch.Payloads);
+            machine.Load(state)();
+            var repair = machine.Current.Repair;
+            repair.SearchAll();
+            _problems.AddRange(
+                repair.List(0, NamedMax).Select(static damaged => $"{damaged.Name} is damaged; a node fetches it if another member has it")
+            );
+            if (repair.Count > NamedMax)
+            {
+                _problems.Add($"at least {repair.Count - NamedMax} more messages and values are damaged");
+            }
+
+            return machine.Digest;
+        }
+        catch (OutOfMemoryException failure) when (scratch.Trouble is { } trouble)
+        {
+            throw new StorageException($"the state was not checked, because memory is short: {trouble}", failure);
+        }
+        finally
+        {
+            if (scratch.Trouble is { } trouble && !_found.Contains($"note      {trouble}"))
+            {
+                Say($"note      {trouble}");
+            }
+        }
+    }
+
+    private void Complain(string problem)
+    {
+        if (!_problems.Contains(problem))
+        {
+            _problems.Add(problem);
+        }
     }
 
     private void Say(FormattableString line) => _found.Add(line.ToString(CultureInfo.InvariantCulture));

@@ -12,6 +12,9 @@ internal interface IStateMachine
     /// <summary>A hash of the whole state. It is equal on every replica after the same index.</summary>
     ulong Digest { get; }
 
+    /// <summary>False while local damage changes <see cref="Digest"/>, but not what the machine does.</summary>
+    bool IsDigestComparable => true;
+
     /// <summary>The cluster level of the state.</summary>
     int Level => Protocol.ClusterLevel.First;
 

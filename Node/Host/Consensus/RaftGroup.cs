@@ -131,7 +131,7 @@ internal sealed class RaftGroup
         _snapshots.Load(snapshot, state);
         (_applied, _appliedTerm) = (snapshot.Metadata.Index, snapshot.Metadata.Term);
         Invariant.Check(_node.Applied == _applied);
-        Digests.Add(_applied, _appliedTerm, _machine.Digest);
+        RecordDigest();
         Publish();
     }
 
@@ -330,11 +330,19 @@ internal sealed class RaftGroup
             }
 
             (_applied, _appliedTerm) = (entry.Index, entry.Term);
-            Digests.Add(_applied, _appliedTerm, _machine.Digest);
+            RecordDigest();
         }
 
         _ = _node.StepLocal(ready.AfterApply);
         return effort;
+    }
+
+    private void RecordDigest()
+    {
+        if (_machine.IsDigestComparable)
+        {
+            Digests.Add(_applied, _appliedTerm, _machine.Digest);
+        }
     }
 
     private void ApplyCommand(in Entry entry)
@@ -386,7 +394,7 @@ internal sealed class RaftGroup
     {
         _isInstalling = false;
         (_applied, _appliedTerm) = (snapshot.Metadata.Index, snapshot.Metadata.Term);
-        Digests.Add(_applied, _appliedTerm, _machine.Digest);
+        RecordDigest();
         _pending.Skipped(_applied);
         Deliver(job);
         Deliver();

@@ -45,6 +45,14 @@ internal sealed class StoredState(SnapshotReader reader, ILogger logger) : IStor
         }
     }
 
+    public bool TryReadUnverified(long position, Span<byte> destination)
+    {
+        lock (_gate)
+        {
+            return reader.TryReadUnverified(position, destination);
+        }
+    }
+
     public IStoredBytes? OpenPart(long position) => reader.OpenPart(position);
 
     public void Dispose()

@@ -11,6 +11,8 @@ internal sealed class StoredTail(IStoredBytes all, long from) : IStoredBytes
 
     public void Read(long position, Span<byte> destination) => all.Read(from + position, destination);
 
+    public bool TryReadUnverified(long position, Span<byte> destination) => all.TryReadUnverified(from + position, destination);
+
     public IStoredBytes? OpenPart(long position) => all.OpenPart(from + position);
 
     public void Dispose() => all.Dispose();

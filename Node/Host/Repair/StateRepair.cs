@@ -8,14 +8,13 @@ using Wetware.Host.Net;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
-using Wetware.Raft.Log.Files;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Repair;
 
 /// <summary>
-/// Replaces a damaged snapshot, or one with a damaged part, by that of another member. This happens before the consensus starts, so a node
-/// that finds damage restarts. Its log and its vote stay, so it keeps all its promises.
+/// Replaces a snapshot that is too damaged to run with by that of another member, before the consensus starts. The node's log and its vote
+/// stay, so it keeps all its promises. Damaged messages and values are left to <see cref="DamageRepair"/>.
 /// </summary>
 /// <param name="folder">The folder of the log.</param>
 /// <param name="peer">This node.</param>
@@ -51,7 +50,6 @@ internal sealed class StateRepair(
 
     private readonly HashSet<GroupId> _unrepaired = [];
     private TaskCompletionSource<string> _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private PartStore? _parts;
     private bool _isTried;
     private bool _wasServed;
     private volatile string _work = "";
@@ -100,10 +98,11 @@ internal sealed class StateRepair(
                     logger
                 );
                 if (
-                    !snapshot.Verify(cancellationToken)
+                    !snapshot.IsUsable(cancellationToken)
                     && await ReplaceAsync(snapshot, group.Id == GroupInfo.First ? s_patience : s_placedPatience, cancellationToken)
                         .ConfigureAwait(false)
                         is { } why
+                    && !snapshot.TryCorrect(cancellationToken)
                 )
                 {
                     _unrepaired.Add(group.Id);
@@ -132,29 +131,17 @@ internal sealed class StateRepair(
             throw new StorageException($"log {folder}: the stored state must be verified");
         }
 
-        _parts = log.Snapshots.Parts;
-        _parts.Damaged = reason =>
-        {
-            if (_trouble.Length == 0 && _damage.TrySetResult(reason))
-            {
-                Log.Damaged(logger, reason);
-            }
-        };
+        var damage = _damage;
+        log.Snapshots.Parts.Damaged = reason => damage.TrySetResult(reason);
     }
 
-    /// <summary>Waits for damage, and for members that can repair it. Files that no snapshot needs are repaired without them.</summary>
-    /// <exception cref="RestartException">There are both.</exception>
+    /// <summary>If the repair at the start has failed, waits for members that can help.</summary>
+    /// <exception cref="RestartException">There are some.</exception>
     public async Task RestartAsync(RaftGroup group, CancellationToken stop)
     {
         if (_trouble.Length == 0)
         {
-            var reason = await _damage.Task.ConfigureAwait(false);
-            if (HasOthers() || _parts is { IsSnapshotDamaged: false })
-            {
-                throw new RestartException($"{reason}, and a start repairs that", null);
-            }
-
-            GiveUp("there is no other member");
+            return;
         }
 
         // If members have sent something unusable, another attempt will probably fail too.
@@ -165,8 +152,6 @@ internal sealed class StateRepair(
             await Task.Delay(s_ledFirst * (0.5 + (2 * Random.Shared.NextDouble())), stop).ConfigureAwait(false);
         } while (!group.Status.IsReady || !await HasHelperAsync(group, stop).ConfigureAwait(false));
         throw new RestartException("the stored state is still damaged, and a start repairs that", null);
-
-        bool HasOthers() => group.Status.Voters.Length + group.Status.Learners.Length > 1;
     }
 
     private static async Task RequireLeaderAsync(RemoteNode member, CancellationToken cancellationToken)

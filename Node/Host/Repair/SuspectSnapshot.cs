@@ -20,6 +20,9 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
 {
     private const int PieceBytes = Consensus.Limits.BackupPieceBytesMax;
 
+    /// <summary>Damaged payloads from which on one transfer of the state is faster than a call for each.</summary>
+    private const int FetchedPayloadsMax = 10_000;
+
     /// <summary>How long a member can take for an answer. It may have to store a snapshot first.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_progressEvery = TimeSpan.FromSeconds(5);
@@ -27,8 +30,8 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
     private readonly Snapshot _own = group.LacksSnapshot ? Lost(group) : group.LatestSnapshot!;
     private long _told = Stopwatch.GetTimestamp();
 
-    /// <summary>Reads the snapshot with all its parts, and returns whether it is sound.</summary>
-    public bool Verify(CancellationToken cancellationToken)
+    /// <summary>Reads the snapshot with all its parts, and returns whether the group can run with it.</summary>
+    public bool IsUsable(CancellationToken cancellationToken)
     {
         if (group.LacksSnapshot)
         {
@@ -49,8 +52,28 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         catch (Exception damage) when (damage is LogFormatException or IOException)
         {
             Log.Damaged(logger, damage.Message);
+            return CanLoad();
+        }
+    }
+
+    /// <summary>Corrects single flipped bits, and returns whether the group can run afterwards.</summary>
+    public bool TryCorrect(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (group.LacksSnapshot || !log.Snapshots.CorrectBits(group.Id, _own))
+            {
+                return false;
+            }
+        }
+        catch (Exception failure) when (failure is IOException or LogException)
+        {
+            Log.Damaged(logger, failure.Message);
             return false;
         }
+
+        Log.BitCorrected(logger, group.Id.Value);
+        return IsUsable(cancellationToken);
     }
 
     /// <summary>The other members that the snapshot and the log name, the newest first.</summary>
@@ -150,6 +173,24 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         if (trouble is not null)
         {
             throw new InvalidDataException(trouble);
+        }
+    }
+
+    /// <summary>Whether the damage is only in some messages and values, without which all commands can be applied.</summary>
+    private bool CanLoad()
+    {
+        try
+        {
+            using var state = new StoredState(log.Snapshots.Open(group.Id, _own), logger);
+            using var machine = new QueueStateMachine(PayloadFiles.Beside(log, cacheBytes: 0, logger));
+            _ = MemberDirectory.Cut(state, out var rest);
+            machine.Load(rest)();
+            machine.Current.Repair.SearchAll();
+            return machine.Current.Repair is { LacksBlock: false, Count: < FetchedPayloadsMax };
+        }
+        catch (Exception damage) when (damage is LogFormatException or IOException or InvalidDataException)
+        {
+            return false;
         }
     }
 

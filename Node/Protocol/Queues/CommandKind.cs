@@ -32,4 +32,7 @@ public enum CommandKind
 
     /// <summary>Raises the cluster level of a group. Only the cluster itself can give it.</summary>
     RaiseLevel = 10,
+
+    /// <summary>Removes one message, whatever its state. Needs cluster level 2.</summary>
+    Discard = 11,
 }

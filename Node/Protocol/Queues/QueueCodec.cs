@@ -63,6 +63,10 @@ public static class QueueCodec
                 purge.Queue = command.Queue.Value;
                 purge.Below = command.Below;
                 break;
+            case CommandKind.Discard:
+                var discard = wire.InitDiscard();
+                (discard.Queue, discard.Offset) = (command.Queue.Value, command.Offset);
+                break;
             case CommandKind.DeleteQueue:
                 wire.DeleteQueue = command.Queue.Value;
                 break;

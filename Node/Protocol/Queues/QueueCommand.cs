@@ -19,7 +19,7 @@ public sealed record QueueCommand
     /// <summary>The operations of Transact.</summary>
     public IReadOnlyList<QueueOperation> Operations { get; private init; } = [];
 
-    /// <summary>The queue for Lease, Purge and DeleteQueue.</summary>
+    /// <summary>The queue for Lease, Purge, Discard and DeleteQueue.</summary>
     public QueueId Queue { get; private init; }
 
     /// <summary>The largest number of messages for Lease.</summary>
@@ -36,6 +36,9 @@ public sealed record QueueCommand
 
     /// <summary>The first offset that Purge keeps.</summary>
     public ulong Below { get; private init; }
+
+    /// <summary>The message for Discard.</summary>
+    public ulong Offset { get; private init; }
 
     /// <summary>The cluster level for RaiseLevel.</summary>
     internal int Level { get; private init; }
@@ -113,6 +116,12 @@ public sealed record QueueCommand
     /// status is <see cref="QueueStatus.QueueNotEmpty"/>.
     /// </summary>
     public static QueueCommand DeleteQueue(QueueId queue) => new(CommandKind.DeleteQueue) { Queue = queue };
+
+    /// <summary>
+    /// Removes one message in any state, without reading it. The reply counts it as purged, if it exists. Below cluster level 2, the status
+    /// is <see cref="QueueStatus.Malformed"/>.
+    /// </summary>
+    public static QueueCommand Discard(QueueId queue, ulong offset) => new(CommandKind.Discard) { Queue = queue, Offset = offset };
 
     /// <summary>Takes a group to a <see cref="ClusterLevel"/>, unless it has reached it. Clients cannot give this command.</summary>
     public static QueueCommand RaiseLevel(int level)

@@ -27,6 +27,9 @@ public sealed record QueueReply
     /// <summary>The number of messages that Purge removed.</summary>
     public int Purged { get; init; }
 
+    /// <summary>For each leased message that is not in <see cref="Messages"/> because it is damaged, the error that names it.</summary>
+    internal IReadOnlyList<Core.WetwareException> Damaged { get; init; } = [];
+
     /// <summary>The transaction with the groups in which the client has found its queues; null if all were in one.</summary>
     internal QueueCommand? Across { get; init; }
 }

@@ -73,6 +73,10 @@ interface Consensus {
 
   digests @16 (asked :List(ReplicaDigest)) -> (node :UInt64, release :Member.Release, known :List(ReplicaDigest));
   # For each group, the digest at the asked index, or at the last applied one if that is lower. Those that are forgotten are left out.
+
+  payload @17 (group :UInt64, queue :Int32, offset :UInt64, key :Data) -> (bytes :Data);
+  # Returns a stored message, a block of a packed queue (negative `queue`) or the value of `key` (`queue` 0, with the revision as `offset`)
+  # for a member whose own copy is damaged. Empty if the callee has no sound copy. It needs no leader: the caller knows the hash.
 }
 
 struct ReplicaDigest {

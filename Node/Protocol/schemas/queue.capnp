@@ -76,6 +76,13 @@ struct Command {
 
     raiseLevel @24 :UInt16;
     # Takes the group to this cluster level, unless it has reached it. Only the cluster itself can give it, once every member supports it.
+
+    discard :group {
+      # Removes one message in any state, without reading it. From cluster level 2 on. The reply counts it as purged, if it exists.
+
+      queue @25 :UInt32;
+      offset @26 :UInt64;
+    }
   }
 
   account @18 :UInt32;

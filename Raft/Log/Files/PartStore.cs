@@ -17,7 +17,10 @@ public sealed class PartStore
     private readonly Lock _names = new();
     private readonly Dictionary<ulong, int> _users = [];
     private readonly Dictionary<string, List<PartReference>> _snapshots = new(StringComparer.Ordinal);
+    private readonly Dictionary<ulong, PartReference> _known = [];
+    private readonly Dictionary<string, DamagedFile> _damaged = new(StringComparer.Ordinal);
     private readonly Queue<ulong> _unused = new();
+    private HashSet<ulong> _unverified = [];
     private ulong _last;
     private bool _isDeleting;
     private bool _isClosed;
@@ -36,6 +39,18 @@ public sealed class PartStore
 
     /// <summary>Whether a snapshot needs a file that was reported as damaged. A start builds the other files again.</summary>
     public bool IsSnapshotDamaged { get; private set; }
+
+    /// <summary>The files that were reported as damaged since the last <see cref="Trust"/>, also those that are deleted by now.</summary>
+    public IReadOnlyList<DamagedFile> DamagedFiles
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _damaged.Values.Select(file => file with { Groups = GroupsOf(file.Name) })];
+            }
+        }
+    }
 
     /// <summary>Writes and syncs a new part. A read of the whole part verifies its checksum.</summary>
     /// <param name="bytes">At least one byte, and at most <see cref="LogLimits.PartBytesMax"/>.</param>
@@ -56,6 +71,11 @@ public sealed class PartStore
             using var file = Create(FileNames.Part(reference.Number));
             file.WriteAt(bytes, 0);
             file.Sync();
+            lock (_gate)
+            {
+                _known.Add(reference.Number, reference);
+            }
+
             return new Part(this, reference);
         }
         catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
@@ -68,8 +88,52 @@ public sealed class PartStore
     /// <summary>Ends the suspicion, after the snapshots in use were verified or replaced.</summary>
     public void Trust()
     {
-        IsSuspect = false;
-        _files.Delete(FileNames.Suspect);
+        lock (_gate)
+        {
+            (IsSuspect, IsSnapshotDamaged) = (false, false);
+            _damaged.Clear();
+        }
+
+        lock (_names)
+        {
+            if (!_isClosed)
+            {
+                _files.Delete(FileNames.Suspect);
+            }
+        }
+    }
+
+    /// <summary>Begins a pass over all parts. A part counts as verified once anyone has read it as a whole.</summary>
+    public void BeginScrub()
+    {
+        lock (_gate)
+        {
+            _unverified = [.. _known.Keys];
+        }
+    }
+
+    /// <summary>Opens the parts of the pass that are still in use and not verified, one after another. The caller disposes of each.</summary>
+    public IEnumerable<IStoredBytes> OpenUnverified()
+    {
+        ulong[] numbers;
+        lock (_gate)
+        {
+            numbers = [.. _unverified];
+        }
+
+        foreach (var number in numbers)
+        {
+            IStoredBytes? part;
+            lock (_gate)
+            {
+                part = _unverified.Contains(number) && _known.TryGetValue(number, out var known) ? Open(known) : null;
+            }
+
+            if (part is not null)
+            {
+                yield return part;
+            }
+        }
     }
 
     /// <summary>Learns the files of the folder, and which snapshots refer to them.</summary>
@@ -85,6 +149,11 @@ public sealed class PartStore
             // A damaged snapshot may refer to any file.
             _snapshots[name] = [.. parts ?? unnamed.Select(static number => new PartReference(number, 0, 0))];
             _snapshots[name].ForEach(part => _users[part.Number] = _users.GetValueOrDefault(part.Number) + 1);
+        }
+
+        foreach (var part in _snapshots.Values.SelectMany(static parts => parts).Where(static part => part.Bytes > 0))
+        {
+            _known[part.Number] = part;
         }
 
         _last = present.Concat(_users.Keys).Append(0UL).Max();
@@ -130,6 +199,7 @@ public sealed class PartStore
                 if (--_users[number] == 0)
                 {
                     _users.Remove(number);
+                    _known.Remove(number);
                     _unused.Enqueue(number);
                 }
             }
@@ -157,6 +227,15 @@ public sealed class PartStore
         }
     }
 
+    /// <summary>Whether a snapshot's file should exist.</summary>
+    internal bool HasSnapshot(string snapshot)
+    {
+        lock (_gate)
+        {
+            return _snapshots.ContainsKey(snapshot);
+        }
+    }
+
     /// <summary>Called when a snapshot's file is gone.</summary>
     internal void ReleaseFor(string snapshot)
     {
@@ -179,7 +258,17 @@ public sealed class PartStore
         {
             using var file = _files.Open(name);
             var isRead = file.ReadAt(destination, position) == destination.Length;
-            if (isRead && (destination.Length < part.Bytes || Crc32C.Of(destination) == part.Checksum))
+            if (isRead && destination.Length < part.Bytes)
+            {
+                return;
+            }
+
+            lock (_gate)
+            {
+                _unverified.Remove(part.Number);
+            }
+
+            if (isRead && Crc32C.Of(destination) == part.Checksum)
             {
                 return;
             }
@@ -194,16 +283,39 @@ public sealed class PartStore
         }
 
         var reason = $"file {name} of {_files.Name} {trouble}";
-        Report(reason, IsInSnapshot(part));
+        Report(name, reason);
         throw new LogFormatException(reason);
     }
 
-    /// <summary>Called when a part or a snapshot is damaged.</summary>
-    internal void Report(string reason, bool isInSnapshot = true)
+    /// <inheritdoc cref="IStoredBytes.TryReadUnverified"/>
+    internal bool TryReadUnverified(PartReference part, long position, Span<byte> destination)
     {
-        if (isInSnapshot)
+        try
         {
-            IsSnapshotDamaged = true;
+            using var file = _files.Open(FileNames.Part(part.Number));
+            return file.ReadAt(destination, position) == destination.Length;
+        }
+        catch (IOException failure) when (failure is FileNotFoundException || NativeDisk.IsUnreadable(failure))
+        {
+            return false;
+        }
+        catch (UnauthorizedAccessException failure)
+        {
+            throw new IOException(failure.Message, failure);
+        }
+    }
+
+    /// <summary>Called when a part or a snapshot is damaged.</summary>
+    internal void Report(string name, string reason)
+    {
+        lock (_gate)
+        {
+            if (!_damaged.ContainsKey(name))
+            {
+                _damaged.Add(name, new DamagedFile(name, reason) { CanBeRebuilt = GroupsOf(name).Count == 0 });
+            }
+
+            IsSnapshotDamaged |= !_damaged[name].CanBeRebuilt;
         }
 
         if (Damaged is not { } damaged)
@@ -232,11 +344,29 @@ public sealed class PartStore
         }
     }
 
-    private bool IsInSnapshot(PartReference part)
+    /// <summary>The groups whose snapshots need a file.</summary>
+    private List<GroupId> GroupsOf(string name)
+    {
+        var (groups, isPart) = (new List<GroupId>(), FileNames.TryPart(name, out var number));
+        foreach (var (snapshot, parts) in _snapshots)
+        {
+            if (
+                (isPart ? parts.Exists(one => one.Number == number) : snapshot == name)
+                && FileNames.TrySnapshot(snapshot, out var group, out _, out _, out _)
+            )
+            {
+                groups.Add(group);
+            }
+        }
+
+        return groups;
+    }
+
+    private bool IsDamaged(PartReference part)
     {
         lock (_gate)
         {
-            return _snapshots.Values.Any(parts => parts.Exists(one => one.Number == part.Number));
+            return _damaged.Count > 0 && _damaged.ContainsKey(FileNames.Part(part.Number));
         }
     }
 
@@ -287,6 +417,10 @@ public sealed class PartStore
         public PartReference Reference => reference;
 
         public long Length => reference.Bytes;
+
+        public bool IsDamaged => store.IsDamaged(reference);
+
+        public bool TryReadUnverified(long position, Span<byte> destination) => store.TryReadUnverified(reference, position, destination);
 
         public void Read(long position, Span<byte> destination)
         {

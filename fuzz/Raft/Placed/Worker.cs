@@ -42,7 +42,9 @@ internal sealed class Worker(PlacedWorld world)
 
     private async Task<QueueStatus> ConsumeAsync(int count)
     {
-        var messages = (await ExecuteAsync(() => QueueCommand.Lease(_queue, count, 3_000))).Messages;
+        // The reply to a retry leaves out the payload of a message that was removed since.
+        var leased = await ExecuteAsync(() => QueueCommand.Lease(_queue, count, 3_000));
+        var messages = leased.Messages.Where(static one => !one.IsLeftOut).ToList();
         foreach (var (offset, number) in messages.Select(static one => (one.Token.Offset, BitConverter.ToUInt64(one.Payload.Span))))
         {
             PlacedWorld.Require(number == offset, $"message {number} is at offset {offset}");

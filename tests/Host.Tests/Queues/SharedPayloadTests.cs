@@ -98,10 +98,13 @@ public sealed class SharedPayloadTests : IDisposable
         _log.Snapshots.Parts.Damaged = found => reason = found;
         _disk.Open(name).WriteAt("damage"u8, 0);
         _disk.Delete(isMissing ? name : "another");
-        Assert.Throws<IOException>(_machine.VerifyPayloads);
+        Assert.ThrowsAny<IOException>(_machine.VerifyPayloads);
         Assert.Contains(name, reason, StringComparison.Ordinal);
         _log.Dispose();
-        Assert.Throws<QueueSnapshotException>(Start);
+        Start();
+        _machine.Repair.SearchAll();
+        // The header of a record is not needed to save its payload.
+        Assert.Equal(isMissing, _machine.Repair.Count > 0);
         Assert.True(_log.Snapshots.Parts.IsSuspect);
     }
 

@@ -33,14 +33,14 @@ public sealed class LargeStateTests : IDisposable
         {
             await RequireAllAsync(second);
             Assert.Equal(Keys, await CountKeysAsync(second));
-            File.WriteAllText(Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Order().ElementAt(9), "damage");
-            await Assert.ThrowsAnyAsync<WetwareException>(() => BackUpAsync(first, backup));
-            await Assert.ThrowsAsync<RestartException>(() => first.Completion.WaitAsync(s_patience, Limit));
-            Assert.Contains(".part", Assert.Single(Verifier.Verify(options.DataFolder).Problems), StringComparison.Ordinal);
-
-            await using var repaired = await WetwareNode.StartAsync(options, cancellationToken: Limit);
-            await RequireAllAsync(repaired);
-            await BackUpAsync(repaired, backup);
+            var part = Directory.GetFiles(Path.Combine(options.DataFolder, "log"), "*.part").Order().ElementAt(9);
+            File.WriteAllText(part, "damage");
+            var refused = await Assert.ThrowsAnyAsync<WetwareException>(() => BackUpAsync(first, backup));
+            Assert.Contains(".part", refused.Message, StringComparison.Ordinal);
+            await UntilAsync(() => !File.Exists(part));
+            await BackUpAsync(first, backup);
+            await RequireAllAsync(first);
+            await first.StopAsync(Limit);
         }
 
         using (var recovery = ClusterRecovery.Open(options.DataFolder, null, options.Namespace))
@@ -81,15 +81,21 @@ public sealed class LargeStateTests : IDisposable
             }
 
             await Assert.ThrowsAnyAsync<WetwareException>(() => BackUpAsync(first, Path.Combine(_folder, "backup")));
-            await Assert.ThrowsAsync<RestartException>(() => first.Completion.WaitAsync(s_patience, Limit));
+            await UntilAsync(() => first.Note.Contains("of queue 'jobs'", StringComparison.Ordinal));
         }
 
-        await using var damaged = await WetwareNode.StartAsync(options, cancellationToken: Limit);
-        Assert.Contains("not repaired yet", damaged.Note, StringComparison.Ordinal);
+        await using var damaged = await WetwareNode.StartAsync(
+            options with
+            {
+                ScrubInterval = TimeSpan.FromSeconds(1),
+                ScrubBytesPerSecond = 1 << 30,
+            },
+            cancellationToken: Limit
+        );
+        await UntilAsync(() => damaged.Note.Contains("of queue 'jobs'", StringComparison.Ordinal));
         await using var returned = await JoinAsync(damaged);
-        await Assert.ThrowsAsync<RestartException>(() => damaged.Completion.WaitAsync(s_patience, Limit));
-        await using var repaired = await WetwareNode.StartAsync(options, cancellationToken: Limit);
-        await RequireAllAsync(repaired);
+        await UntilAsync(() => !damaged.Note.Contains("damaged", StringComparison.Ordinal));
+        await RequireAllAsync(damaged);
 
         Task<WetwareNode> JoinAsync(WetwareNode node) =>
             WetwareNode.StartAsync(Options("second") with { Votes = false, Join = [node.Addresses[0].ToString()] }, null, Limit);
@@ -153,6 +159,8 @@ public sealed class LargeStateTests : IDisposable
         await using var restarted = await WetwareNode.StartAsync(options, cancellationToken: Limit);
         Assert.Equal(Enumerable.Range(0, Few), (await ReadAsync(restarted, "jobs")).Order());
     }
+
+    private static Task UntilAsync(Func<bool> holds) => Processes.Dialogue.UntilAsync(() => Task.FromResult(holds()));
 
     private static byte[] Payload(int number)
     {

@@ -27,6 +27,8 @@ internal sealed class BlockFolder(string path, long bytesMax)
 
     public long BytesMax => bytesMax;
 
+    public string FullPath => path;
+
     public bool Exists => Directory.Exists(path);
 
     public Cid[] Roots => Locked(() => _held.Keys.ToArray());

@@ -4,6 +4,7 @@ using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
+using Wetware.Queue;
 
 namespace Wetware.Host.Services.Groups;
 
@@ -39,7 +40,22 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     /// <summary>The first group. It must have been added.</summary>
     public ReplicaQueues First => field ??= _local[GroupInfo.First];
 
-    public void Add(ReplicaQueues replica) => Invariant.Check(_local.TryAdd(replica.Group.Id, replica));
+    /// <summary>The replicas of this node.</summary>
+    public IEnumerable<ReplicaQueues> Replicas => _local.Values;
+
+    public GroupPeers Peers => peers;
+
+    /// <inheritdoc cref="Proposer.Repair"/>
+    public Func<ReplicaQueues, DamagedPayload, Task<bool>> Repair { get; set; } = static (_, _) => Task.FromResult(false);
+
+    public void Add(ReplicaQueues replica)
+    {
+        replica.Proposer.Repair = damaged => Repair(replica, damaged);
+        Invariant.Check(_local.TryAdd(replica.Group.Id, replica));
+    }
+
+    /// <summary>This node's replica of a group; null if it has none.</summary>
+    public ReplicaQueues? FindLocal(GroupId group) => _local.GetValueOrDefault(group);
 
     public void Remove(GroupId group)
     {

@@ -284,6 +284,9 @@ internal sealed class ConsensusServer(
     public ValueTask CopyAsync(CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call) =>
         groups.CopyAsync(peer, call);
 
+    public ValueTask PayloadAsync(CallContext<Wire.Consensus.PayloadParams.Reader, Wire.Consensus.PayloadResults.Builder> call) =>
+        groups.PayloadAsync(peer, call);
+
     public ValueTask AdmissionAsync(CallContext<Wire.Consensus.AdmissionParams.Reader, Wire.Consensus.AdmissionResults.Builder> call) =>
         copy.AnswerAsync(call);
 

@@ -53,6 +53,19 @@ internal sealed class GroupDesk(RaftLoop loop, GroupRouter router, GroupDirector
         call.Results.Size = copy.Size;
     }
 
+    /// <summary>Also for the first group.</summary>
+    public async ValueTask PayloadAsync(
+        PeerId peer,
+        CallContext<Wire.Consensus.PayloadParams.Reader, Wire.Consensus.PayloadResults.Builder> call
+    )
+    {
+        RequireMember(peer);
+        var (queue, offset, key) = (call.Params.Queue, call.Params.Offset, call.Params.Key.ToArray());
+        var replica = router.FindLocal(new GroupId(call.Params.Group))
+            ?? throw new WetwareException(FailureReason.NotFound, $"this node has no group {call.Params.Group}");
+        call.Results.SetBytes(await replica.CallAsync(machine => machine.Repair.Read(queue, offset, key)).ConfigureAwait(false));
+    }
+
     /// <summary>After a recovery, the history is another one, and the replicas of former members may be all that is left.</summary>
     public async ValueTask PlacesAsync(CallContext<Wire.Consensus.PlacesParams.Reader, Wire.Consensus.PlacesResults.Builder> call)
     {
@@ -67,9 +80,19 @@ internal sealed class GroupDesk(RaftLoop loop, GroupRouter router, GroupDirector
     }
 
     /// <exception cref="WetwareException">The caller is not a member, or the number is not that of a placement group.</exception>
-    private GroupId Require(PeerId peer, ulong group) =>
-        !router.First.Group.Directory.Members.Any(member => member.Peer == peer)
-            ? throw new WetwareException(FailureReason.Denied, $"peer {peer} is not a member")
-        : group > GroupInfo.First.Value ? new GroupId(group)
-        : throw new WetwareException(FailureReason.Invalid, $"group {group} is not a placement group");
+    private GroupId Require(PeerId peer, ulong group)
+    {
+        RequireMember(peer);
+        return group > GroupInfo.First.Value
+            ? new GroupId(group)
+            : throw new WetwareException(FailureReason.Invalid, $"group {group} is not a placement group");
+    }
+
+    private void RequireMember(PeerId peer)
+    {
+        if (!router.First.Group.Directory.Members.Any(member => member.Peer == peer))
+        {
+            throw new WetwareException(FailureReason.Denied, $"peer {peer} is not a member");
+        }
+    }
 }

@@ -18,7 +18,7 @@ internal static class CommandEffects
             var wire = message.GetRoot<Wire.Command.Reader>();
             return wire.Which switch
             {
-                Wire.Command.Which.Purge or Wire.Command.Which.DeleteQueue => SpaceEffect.Clears,
+                Wire.Command.Which.Purge or Wire.Command.Which.Discard or Wire.Command.Which.DeleteQueue => SpaceEffect.Clears,
                 Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession => SpaceEffect.Clears,
                 Wire.Command.Which.RaiseLevel => SpaceEffect.Clears,
                 // A consumer opens its queue with the command that would create it.

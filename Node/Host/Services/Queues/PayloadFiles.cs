@@ -37,12 +37,15 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     private bool _isFull;
     private bool _isHung;
 
+    /// <summary>Learns why a file cannot be written, on any thread.</summary>
+    public Action<string>? Failed { get; init; }
+
     /// <summary>Options with which machines store their payloads beside a log.</summary>
     public static PayloadOptions Beside(WriteAheadLog log, long cacheBytes, ILogger logger) => In(log.Snapshots.Parts, cacheBytes, logger);
 
     /// <summary>Options with which machines store their payloads as parts.</summary>
-    public static PayloadOptions In(PartStore parts, long cacheBytes, ILogger logger) =>
-        new(Loops.Heap.Limit(cacheBytes, share: 5), () => new PayloadFiles(parts, TimeSpan.FromSeconds(1), logger))
+    public static PayloadOptions In(PartStore parts, long cacheBytes, ILogger logger, Action<string>? failed = null) =>
+        new(Loops.Heap.Limit(cacheBytes, share: 5), () => new PayloadFiles(parts, TimeSpan.FromSeconds(1), logger) { Failed = failed })
         {
             HistoryBytes = Loops.Heap.Limit(4 * Protocol.Queues.QueueLimits.ChangeBytesMax, share: 16),
         };
@@ -197,6 +200,7 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
             if (!_isFull && !Volatile.Read(ref _isDisposed))
             {
                 _isFull = true;
+                Failed?.Invoke(StorageFault.Explain(failure));
                 Log.PayloadsStay(logger, StorageFault.Explain(failure));
             }
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Protocol;
+using Wetware.Queue;
 
 namespace Wetware.Host.Services.Queues;
 
@@ -22,6 +23,9 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     private readonly SharedReads _reads = new((time, answer) => loop.ReadAsync(group.Id, time, answer), timeout);
     private readonly Action _abandon = group.AbandonProposals;
     private static readonly TimeSpan s_readingMax = TimeSpan.FromSeconds(1);
+
+    /// <summary>Tries to replace a damaged payload of this replica, and returns whether it has.</summary>
+    public Func<DamagedPayload, Task<bool>> Repair { get; set; } = static _ => Task.FromResult(false);
 
     /// <summary>Replicates a command.</summary>
     /// <param name="command">The command. Must not change until this method returns.</param>
@@ -48,21 +52,11 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     }
 
     /// <summary>Answers a query from this replica's state, after a linearizable read.</summary>
-    /// <exception cref="WetwareException">No leader confirmed the read in time.</exception>
-    public async Task<byte[]> QueryAsync(ReadOnlyMemory<byte> query, IStateMachine machine)
-    {
-        var answer = new ArrayBufferWriter<byte>();
-        await _reads.RunAsync(() => machine.Query(query.Span, answer)).ConfigureAwait(false);
-        return answer.WrittenSpan.ToArray();
-    }
+    /// <exception cref="WetwareException">No leader confirmed the read in time, or it needs a payload of which there is no sound copy.</exception>
+    public Task<byte[]> QueryAsync(ReadOnlyMemory<byte> query, IStateMachine machine) => AnswerAsync(query, machine, isLinear: true);
 
     /// <summary>Answers a query from the current state of this replica, which may be behind.</summary>
-    public Task<byte[]> QueryLocalAsync(ReadOnlyMemory<byte> query, IStateMachine machine) => loop.CallAsync(group.Id, () =>
-        {
-            var answer = new ArrayBufferWriter<byte>();
-            machine.Query(query.Span, answer);
-            return answer.WrittenSpan.ToArray();
-        });
+    public Task<byte[]> QueryLocalAsync(ReadOnlyMemory<byte> query, IStateMachine machine) => AnswerAsync(query, machine, isLinear: false);
 
     /// <summary>
     /// Returns the queues of some replicas. Blocks for at most a second until the Raft loop has answered. Must not be called on a loop.
@@ -95,6 +89,46 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
         if (group.Refusal is { Length: > 0 } refusal)
         {
             throw new WetwareException(FailureReason.Unavailable, refusal);
+        }
+    }
+
+    /// <summary>Answers a query. Each damaged payload that it meets is repaired first, as long as there is time.</summary>
+    private async Task<byte[]> AnswerAsync(ReadOnlyMemory<byte> query, IStateMachine machine, bool isLinear)
+    {
+        var (answer, started) = (new ArrayBufferWriter<byte>(), TimeProvider.System.GetTimestamp());
+        DamagedPayload? damaged;
+        while (true)
+        {
+            damaged = null;
+            await (isLinear ? _reads.RunAsync(() => Ask()) : loop.CallAsync(group.Id, Ask)).ConfigureAwait(false);
+            if (damaged is null)
+            {
+                return answer.WrittenSpan.ToArray();
+            }
+
+            if (!await Repair(damaged).ConfigureAwait(false))
+            {
+                throw new WetwareException(FailureReason.Storage, $"{damaged.Name} is damaged, and no member has provided a sound copy");
+            }
+
+            if (TimeProvider.System.GetElapsedTime(started) > timeout)
+            {
+                throw new WetwareException(FailureReason.Unavailable, "the node is repairing the damaged payloads that the query needs");
+            }
+        }
+
+        bool Ask()
+        {
+            try
+            {
+                machine.Query(query.Span, answer);
+                return true;
+            }
+            catch (DamagedPayloadException failure)
+            {
+                damaged = failure.Payload;
+                return false;
+            }
         }
     }
 

@@ -204,6 +204,9 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             case Wire.Command.Which.Purge:
                 uses.Add((new QueueId(wire.Purge.Queue) { Group = group }, GrantText.Manage));
                 break;
+            case Wire.Command.Which.Discard:
+                uses.Add((new QueueId(wire.Discard.Queue) { Group = group }, GrantText.Manage));
+                break;
             case Wire.Command.Which.DeleteQueue:
                 var deleted = new QueueId(wire.DeleteQueue) { Group = group };
                 uses.Add((deleted, GrantText.Manage));

@@ -24,12 +24,19 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
 
     public QueueReplicas(PayloadOptions payloads, Func<RaftConfig, RaftConfig> configure, Func<GroupSettings> settings)
     {
-        (_payloads, _configure, _settings) = (payloads with { Sharers = () => Volatile.Read(ref _count) }, configure, settings);
+        _payloads = payloads with { Sharers = () => Volatile.Read(ref _count), Damaged = ReportDamage };
+        (_configure, _settings) = (configure, settings);
         First = new QueueStateMachine(_payloads);
     }
 
     /// <summary>The machine of the first group.</summary>
     public QueueStateMachine First { get; }
+
+    /// <inheritdoc cref="PayloadOptions.Damaged"/>
+    public Action? Damaged { get; set; }
+
+    /// <summary>Whether a machine has found damage, also before <see cref="Damaged"/> was set.</summary>
+    public bool HasFoundDamage { get; private set; }
 
     /// <summary>All machines. Safe for concurrent use.</summary>
     public IEnumerable<QueueStateMachine> Machines => _placed.Values.Select(static one => one.Machine).Prepend(First);
@@ -84,5 +91,11 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
         {
             machine.Dispose();
         }
+    }
+
+    private void ReportDamage()
+    {
+        HasFoundDamage = true;
+        Damaged?.Invoke();
     }
 }

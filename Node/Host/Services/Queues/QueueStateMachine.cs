@@ -32,6 +32,8 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public int Level => _machine.Level;
 
+    public bool IsDigestComparable => _machine.IsDigestComparable;
+
     public ulong Clock => _machine.Clock;
 
     public long Bytes => _machine.SnapshotBytes;

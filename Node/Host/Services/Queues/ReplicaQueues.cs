@@ -75,6 +75,11 @@ internal sealed class ReplicaQueues : IDisposable
         return Proposer.ProposeAsync(request.Bytes, cancellationToken);
     }
 
+    /// <summary>Runs a function with the machine on the loop. It must not change the replicated state.</summary>
+    /// <exception cref="WetwareException">The loop has ended.</exception>
+    public Task<T> CallAsync<T>(Func<QueueMachine, T> call) =>
+        _loop.CallAsync(Protocol.Members.GroupInfo.First, () => call(_machine.Current));
+
     public void Dispose()
     {
         _timer.Dispose();

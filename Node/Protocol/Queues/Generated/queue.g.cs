@@ -50,6 +50,9 @@ internal static class Command
 
         /// <summary>Takes the group to this cluster level, unless it has reached it. Only the cluster itself can give it, once every member supports it.</summary>
         RaiseLevel = 10,
+
+        /// <summary>Removes one message in any state, without reading it. From cluster level 2 on. The reply counts it as purged, if it exists.</summary>
+        Discard = 11,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -107,6 +110,9 @@ internal static class Command
 
         /// <summary>Takes the group to this cluster level, unless it has reached it. Only the cluster itself can give it, once every member supports it.</summary>
         public ushort RaiseLevel => _raw.GetUInt16(10);
+
+        /// <summary>Removes one message in any state, without reading it. From cluster level 2 on. The reply counts it as purged, if it exists.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Discard.Reader Discard => new(_raw);
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -300,6 +306,18 @@ internal static class Command
                 _raw.SetUInt16(8, 10);
                 _raw.SetUInt16(10, value);
             }
+        }
+
+        /// <summary>Removes one message in any state, without reading it. From cluster level 2 on. The reply counts it as purged, if it exists.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Discard.Builder Discard => new(_raw);
+
+        /// <summary>Removes one message in any state, without reading it. From cluster level 2 on. The reply counts it as purged, if it exists.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Discard.Builder InitDiscard()
+        {
+            _raw.SetUInt16(8, 11);
+            _raw.SetUInt32(5, 0);
+            _raw.SetUInt64(3, 0);
+            return new(_raw);
         }
 
         /// <summary>
@@ -698,6 +716,70 @@ internal static class Command
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Command.Across.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
+        }
+    }
+
+    /// <summary>Removes one message in any state, without reading it. From cluster level 2 on. The reply counts it as purged, if it exists.</summary>
+    public static class Discard
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xd280457d1cf1a6bfUL;
+
+        /// <summary>Reads Discard. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field queue.</summary>
+            public uint Queue => _raw.GetUInt32(5);
+
+            /// <summary>The field offset.</summary>
+            public ulong Offset => _raw.GetUInt64(3);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Discard. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field queue.</summary>
+            public uint Queue
+            {
+                get => _raw.GetUInt32(5);
+                set => _raw.SetUInt32(5, value);
+            }
+
+            /// <summary>The field offset.</summary>
+            public ulong Offset
+            {
+                get => _raw.GetUInt64(3);
+                set => _raw.SetUInt64(3, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Command.Discard.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 

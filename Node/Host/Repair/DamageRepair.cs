@@ -1,0 +1,291 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
+using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+using Wetware.Raft.Log;
+using Wetware.Raft.Log.Files;
+
+namespace Wetware.Host.Repair;
+
+/// <summary>
+/// Repairs damage while the node runs. Sound payloads leave a damaged file, and the others are fetched from members. Then a new snapshot
+/// replaces the damaged snapshot, parts and entries. It runs no task while there is no damage. Safe for concurrent use.
+/// </summary>
+internal sealed class DamageRepair : IAsyncDisposable
+{
+    /// <summary>Payloads that are listed in one call on the loop.</summary>
+    private const int PageCount = 256;
+
+    /// <summary>Payloads that a round names in the log, and that the status names.</summary>
+    private const int LoggedMax = 20;
+    private const int NamedMax = 3;
+
+    private readonly RaftLoop _loop;
+    private readonly WriteAheadLog _log;
+    private readonly Backups _backups;
+    private readonly GroupRouter _router;
+    private readonly ILogger _logger;
+    private readonly PayloadFetcher _fetcher;
+    private readonly Chore _chore;
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The groups that need a new snapshot, with their last damaged entry if they have one.</summary>
+    private readonly ConcurrentDictionary<GroupId, LogIndex> _outdated = new();
+    private HashSet<string> _loggedFiles = [];
+    private HashSet<string> _loggedPayloads = [];
+    private volatile string _trouble = "";
+
+    public DamageRepair(RaftLoop loop, WriteAheadLog log, Backups backups, QueueReplicas machines, GroupRouter router, ILogger logger)
+    {
+        (_loop, _log, _backups, _router, _logger) = (loop, log, backups, router, logger);
+        _fetcher = new PayloadFetcher(router.Peers);
+        _chore = new Chore("the repair of damaged files", TimeSpan.FromSeconds(3), RoundAsync, logger);
+        (Parts.Damaged, machines.Damaged, router.Repair) = (_ => _chore.Wake(), _chore.Wake, RepairForQueryAsync);
+        if (Parts.DamagedFiles.Count > 0 || machines.HasFoundDamage)
+        {
+            _chore.Wake();
+        }
+    }
+
+    /// <summary>Which damage is not repaired, and what to do; empty if there is none.</summary>
+    public string Trouble => _trouble;
+
+    /// <summary>Fails with <see cref="RestartException"/> if a start can build the damaged data again.</summary>
+    public Task Ended => _ended.Task;
+
+    /// <summary>Whether the next start must verify the snapshots, whatever is repaired here.</summary>
+    public bool StaysSuspect { get; init; }
+
+    private PartStore Parts => _log.Snapshots.Parts;
+
+    /// <summary>Called when the stored copy of an entry is damaged.</summary>
+    public void ReportEntry(GroupId group, LogIndex index)
+    {
+        Metrics.Found.Add(1);
+        Log.EntryDamaged(_logger, index.Value, group.Value);
+        _outdated.AddOrUpdate(group, index, (_, known) => known < index ? index : known);
+        _chore.Wake();
+    }
+
+    /// <summary>Repairs until the node stops.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        await Task.Delay(Timeout.InfiniteTimeSpan, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await DisposeAsync().ConfigureAwait(false);
+    }
+
+    public ValueTask DisposeAsync() => _chore.DisposeAsync();
+
+    private static string Advise(List<DamagedPayload> left)
+    {
+        var names = string.Join(", ", left.Take(NamedMax).Select(static damaged => damaged.Name));
+        return $"damaged, and no member has provided a sound copy: {names}{(left.Count > NamedMax ? $" and {left.Count - NamedMax} more" : "")} "
+            + $"({Advise(left[0])})";
+    }
+
+    private static string Advise(DamagedPayload damaged) =>
+        damaged.IsNeededByCommands ? "remove its crawl, or see 'ww recover'"
+        : damaged.Key.IsEmpty ? "'ww queue drop' removes a message"
+        : "set or delete the key";
+
+    /// <summary>A query waits for the repair of the payload that it needs.</summary>
+    private async Task<bool> RepairForQueryAsync(ReplicaQueues replica, DamagedPayload damaged)
+    {
+        if (await _fetcher.RepairAsync(replica, damaged, CancellationToken.None).ConfigureAwait(false) != PayloadFetcher.Result.Repaired)
+        {
+            return false;
+        }
+
+        Repaired(replica, [damaged]);
+        _chore.Wake();
+        return true;
+    }
+
+    private async Task<bool> RoundAsync(CancellationToken stop)
+    {
+        var files = Parts.DamagedFiles;
+        Tell(files);
+        var rebuilt = files.FirstOrDefault(static file => file is { CanBeRebuilt: true, Groups.Count: 0 });
+        if (_loop.Ended.IsCompleted)
+        {
+            return rebuilt is not null && Restart(rebuilt);
+        }
+
+        var (left, held) = (new List<DamagedPayload>(), new HashSet<GroupId>());
+        foreach (var replica in _router.Replicas)
+        {
+            var before = left.Count;
+            await RepairAsync(replica, left, marksLost: rebuilt is null, stop).ConfigureAwait(false);
+            var (usesFile, lacksIndex) = await replica
+                .CallAsync(static machine => (machine.Repair.UsesDamagedFile, machine.Repair.IsIndexDamaged))
+                .ConfigureAwait(false);
+            if (rebuilt is not null && (lacksIndex || left.Count > before))
+            {
+                return Restart(rebuilt);
+            }
+
+            if (usesFile)
+            {
+                held.Add(replica.Group.Id);
+            }
+        }
+
+        Tell(left);
+        _trouble = left.Count > 0 ? Advise(left) : _trouble;
+        await RenewSnapshotsAsync(files, held, stop).ConfigureAwait(false);
+        return Conclude(files, left, isHeld: held.Count > 0);
+    }
+
+    /// <param name="replica">The replica.</param>
+    /// <param name="left">Receives the payloads that stay damaged.</param>
+    /// <param name="marksLost">Whether the log and the snapshots of this node have no sound copy either.</param>
+    /// <param name="stop">Cancels the repair.</param>
+    private async Task RepairAsync(ReplicaQueues replica, List<DamagedPayload> left, bool marksLost, CancellationToken stop)
+    {
+        while (await replica.CallAsync(static machine => machine.Repair.Search()).ConfigureAwait(false))
+        {
+            stop.ThrowIfCancellationRequested();
+        }
+
+        var repaired = new List<DamagedPayload>();
+        var hopeless = new List<DamagedPayload>();
+        var before = left.Count;
+        while (
+            await replica.CallAsync(machine => machine.Repair.List(left.Count - before, PageCount)).ConfigureAwait(false) is [_, ..] page
+        )
+        {
+            foreach (var damaged in page)
+            {
+                stop.ThrowIfCancellationRequested();
+                var result = await _fetcher.RepairAsync(replica, damaged, stop).ConfigureAwait(false);
+                (result == PayloadFetcher.Result.Repaired ? repaired : left).Add(damaged);
+                if (result == PayloadFetcher.Result.NoCopy && damaged.IsInDamagedFile && marksLost)
+                {
+                    hopeless.Add(damaged);
+                }
+            }
+        }
+
+        foreach (var damaged in hopeless)
+        {
+            await replica.CallAsync(machine => machine.Repair.TryMarkLost(damaged)).ConfigureAwait(false);
+        }
+
+        if (repaired.Count > 0)
+        {
+            Repaired(replica, repaired);
+        }
+    }
+
+    private void Repaired(ReplicaQueues replica, List<DamagedPayload> repaired)
+    {
+        Metrics.Repaired.Add(repaired.Count);
+        Log.PayloadsRepaired(_logger, repaired.Count == 1 ? repaired[0].Name : $"{repaired[0].Name} and {repaired.Count - 1} more");
+        _outdated.TryAdd(replica.Group.Id, LogIndex.Zero);
+    }
+
+    /// <summary>Stores the groups whose snapshots or entries are damaged, unless their states still need a damaged file.</summary>
+    private async Task RenewSnapshotsAsync(IReadOnlyList<DamagedFile> files, HashSet<GroupId> held, CancellationToken stop)
+    {
+        var groups = files.SelectMany(static file => file.Groups).Concat(_outdated.Keys).Except(held);
+        foreach (var group in groups.ToArray())
+        {
+            _outdated.TryRemove(group, out var entry);
+            try
+            {
+                if (_router.FindLocal(group) is { } replica)
+                {
+                    await RenewSnapshotAsync(replica, entry, stop).ConfigureAwait(false);
+                }
+            }
+            catch (Exception failure) when (failure is WetwareException or IOException or LogException)
+            {
+                // The status names the damage, and the next round tries again.
+                _outdated.AddOrUpdate(group, entry, (_, known) => known < entry ? entry : known);
+            }
+        }
+    }
+
+    private async Task RenewSnapshotAsync(ReplicaQueues replica, LogIndex damagedEntry, CancellationToken stop)
+    {
+        // A snapshot is named by its index, so a new one needs a new entry.
+        var id = replica.Group.Id;
+        var tick = new GroupRequest(id, RequestKind.Command, GroupCalls.Encode(QueueCommand.Tick));
+        _ = GroupCalls.ReplyOf(id, await replica.SendAsync(tick, stop).ConfigureAwait(false));
+        _backups.Return(await _backups.OpenAsync(id).ConfigureAwait(false), id);
+        if (damagedEntry != LogIndex.Zero && await _loop.CallAsync(GroupInfo.First, Compact).ConfigureAwait(false))
+        {
+            Log.EntryReplaced(_logger, damagedEntry.Value, id.Value);
+        }
+
+        bool Compact()
+        {
+            var stored = _log.Group(id);
+            if (
+                damagedEntry >= stored.FirstIndex
+                && damagedEntry <= stored.LatestSnapshot?.Metadata.Index
+                && damagedEntry <= stored.LastIndex
+            )
+            {
+                stored.Compact(damagedEntry);
+            }
+
+            return damagedEntry < stored.FirstIndex;
+        }
+    }
+
+    /// <returns>Whether another round is needed.</returns>
+    private bool Conclude(IReadOnlyList<DamagedFile> before, List<DamagedPayload> left, bool isHeld)
+    {
+        var files = Parts.DamagedFiles;
+        var needed = files.FirstOrDefault(static file => file.Groups.Count > 0);
+        var isClean = needed is null && !isHeld && files.Count == before.Count;
+        if (isClean && files.Count > 0 && !StaysSuspect)
+        {
+            Parts.Trust();
+            _loggedFiles.Clear();
+            Log.FilesReplaced(_logger, string.Join(", ", files.Take(NamedMax).Select(static file => file.Name)));
+        }
+
+        _trouble =
+            left.Count > 0 ? Advise(left)
+            : needed is not null ? $"{needed.Reason}; a new snapshot replaces it when its group has a leader"
+            : _outdated.Any(static group => group.Value != LogIndex.Zero)
+                ? "an entry of the log is damaged; a new snapshot replaces it when its group has a leader"
+            : "";
+        return !isClean || left.Count > 0 || !_outdated.IsEmpty;
+    }
+
+    private bool Restart(DamagedFile file)
+    {
+        _ended.TrySetException(new RestartException($"{file.Reason}, and a start repairs that", null));
+        return false;
+    }
+
+    private void Tell(IReadOnlyList<DamagedFile> files)
+    {
+        foreach (var file in files.Where(file => !_loggedFiles.Contains(file.Name)))
+        {
+            Metrics.Found.Add(1);
+            Log.Damaged(_logger, file.Reason);
+        }
+
+        _loggedFiles = [.. files.Select(static file => file.Name)];
+    }
+
+    private void Tell(List<DamagedPayload> left)
+    {
+        foreach (var damaged in left.Where(damaged => !_loggedPayloads.Contains(damaged.Name)).Take(LoggedMax))
+        {
+            Log.PayloadLost(_logger, damaged.Name, Advise(damaged));
+        }
+
+        _loggedPayloads = [.. left.Select(static damaged => damaged.Name)];
+    }
+}

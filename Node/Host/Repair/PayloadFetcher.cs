@@ -1,0 +1,95 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Wetware.Core;
+using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Queues;
+using Wetware.Queue;
+
+namespace Wetware.Host.Repair;
+
+/// <summary>
+/// Replaces one damaged payload by the copy of any member. The replicated hash decides whether a copy is sound, so this needs no leader,
+/// and the member may have damage of its own. Safe for concurrent use.
+/// </summary>
+internal sealed class PayloadFetcher(GroupPeers peers)
+{
+    /// <summary>Members that are asked for one payload, the voters first.</summary>
+    private const int AskedMax = 9;
+
+    /// <summary>How long a member that did not answer is left out, so that not every payload waits for it.</summary>
+    private static readonly TimeSpan s_backoff = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<NodeId, long> _silent = new();
+
+    public enum Result
+    {
+        Repaired,
+
+        /// <summary>All members have answered, and none has a sound copy.</summary>
+        NoCopy,
+
+        /// <summary>A member that did not answer may have one.</summary>
+        Unanswered,
+    }
+
+    /// <exception cref="WetwareException">The node is stopping.</exception>
+    /// <exception cref="IOException">The disk fails.</exception>
+    public async Task<Result> RepairAsync(ReplicaQueues replica, DamagedPayload damaged, CancellationToken stop)
+    {
+        // A missing file may be back.
+        var own = damaged.IsInDamagedFile
+            ? await replica.CallAsync(machine => machine.Repair.Read(damaged.Queue, damaged.Offset, damaged.Key.Span)).ConfigureAwait(false)
+            : null;
+        if (await TryReplaceAsync(own).ConfigureAwait(false))
+        {
+            return Result.Repaired;
+        }
+
+        var (status, result) = (replica.Group.Status, Result.NoCopy);
+        foreach (var member in status.Voters.Shuffle().Concat(status.Learners.Shuffle()).Except([peers.Self]).Take(AskedMax))
+        {
+            var copy = await AskAsync(member, replica.Group.Id, damaged, stop).ConfigureAwait(false);
+            result = copy is null ? Result.Unanswered : result;
+            if (await TryReplaceAsync(copy).ConfigureAwait(false))
+            {
+                return Result.Repaired;
+            }
+        }
+
+        return result;
+
+        async Task<bool> TryReplaceAsync(byte[]? copy) =>
+            copy is [_, ..] && await replica.CallAsync(machine => machine.Repair.TryReplace(damaged, copy)).ConfigureAwait(false);
+    }
+
+    /// <returns>The member's copy; empty if it has none; null if it does not answer, or its release has no such call.</returns>
+    private async Task<byte[]?> AskAsync(NodeId member, GroupId group, DamagedPayload damaged, CancellationToken stop)
+    {
+        if (_silent.TryGetValue(member, out var since) && Stopwatch.GetElapsedTime(since) < s_backoff)
+        {
+            return null;
+        }
+
+        _silent.TryRemove(member, out _);
+        try
+        {
+            return await peers
+                .CallAsync(
+                    member,
+                    GroupPeers.Patience,
+                    async (remote, limit) =>
+                    {
+                        using var answer = remote.Payload(group.Value, damaged.Queue, damaged.Offset, damaged.Key.Span, limit);
+                        return (await answer.ConfigureAwait(false)).Bytes.ToArray();
+                    },
+                    stop
+                )
+                .ConfigureAwait(false);
+        }
+        catch (WetwareException)
+        {
+            _silent[member] = Stopwatch.GetTimestamp();
+            return null;
+        }
+    }
+}

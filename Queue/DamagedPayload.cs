@@ -1,0 +1,15 @@
+namespace Wetware.Queue;
+
+/// <summary>A message, a value or a block of a packed queue that one replica cannot read. All replicas know it by the same fields.</summary>
+/// <param name="Queue">The number of its queue, negative for a block; 0 for a value.</param>
+/// <param name="Offset">The offset of the message, the number of the block, or the revision of the value.</param>
+/// <param name="Key">The key of a value; otherwise empty.</param>
+/// <param name="Name">Its name for people, such as "message 7 of queue 'jobs'".</param>
+public sealed record DamagedPayload(int Queue, ulong Offset, ReadOnlyMemory<byte> Key, string Name)
+{
+    /// <summary>Whether commands cannot be applied without it. That holds only for blocks.</summary>
+    public bool IsNeededByCommands => Queue < 0;
+
+    /// <summary>Whether it keeps a damaged or missing file in use.</summary>
+    public bool IsInDamagedFile { get; init; }
+}

@@ -1,0 +1,9 @@
+namespace Wetware.Queue;
+
+/// <summary>A query needs a payload that is damaged on this replica. The machine is unchanged and can go on.</summary>
+/// <param name="payload">The payload.</param>
+public sealed class DamagedPayloadException(DamagedPayload payload) : IOException($"{payload.Name} is damaged")
+{
+    /// <summary>The payload.</summary>
+    public DamagedPayload Payload { get; } = payload;
+}

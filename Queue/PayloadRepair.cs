@@ -1,0 +1,139 @@
+using Wetware.Protocol;
+
+namespace Wetware.Queue;
+
+/// <summary>
+/// Finds and repairs the damaged payloads of one replica, record by record. Nothing here changes the replicated state. Must be used on the
+/// machine's thread. A method throws <see cref="IOException"/> if the disk fails in another way than by damage.
+/// </summary>
+public sealed class PayloadRepair
+{
+    private readonly QueueState _state;
+    private readonly DamageSearch _search;
+
+    internal PayloadRepair(QueueState state) => (_state, _search) = (state, new DamageSearch(state));
+
+    /// <summary>The number of payloads that are known to be damaged.</summary>
+    public int Count => _state.Payloads.Damaged.Count;
+
+    /// <summary>Whether a file of the indexes is damaged. A machine builds them again when it is loaded.</summary>
+    public bool IsIndexDamaged => _state.Cold.IsDamaged;
+
+    /// <summary>Whether a payload keeps a damaged or missing file in use. Then a new snapshot would fail, or refer to this file.</summary>
+    public bool UsesDamagedFile => _state.Payloads.Damaged.Any(static record => record.Health != PayloadHealth.Lost);
+
+    /// <summary>Whether a block of a packed queue is damaged. The machine stops at a command that needs it.</summary>
+    public bool LacksBlock => _state.Payloads.Damaged.Any(static record => record.Queue < 0);
+
+    /// <summary>Some of the payloads that are known to be damaged, in an order that changes only with them.</summary>
+    public IReadOnlyList<DamagedPayload> List(int skipped, int countMax) =>
+        [.. _state.Payloads.Damaged.Skip(skipped).Take(countMax).ToArray().Select(Describe)];
+
+    /// <summary>The first chunk on a disk with at least this number; null if there is none. Known damage is left out.</summary>
+    public StoredChunk? FindStored(int from)
+    {
+        var chunks = _state.Payloads.Chunks.Items;
+        foreach (var chunk in chunks[Math.Min(from, chunks.Length)..])
+        {
+            if (chunk is { IsStored: true, IsDamaged: false, Live: > 0 })
+            {
+                var (source, position) = _state.Payloads.SourceOf(chunk);
+                return new StoredChunk(chunk, source, position);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Lets the next <see cref="Search"/> look at a chunk that has failed its verification, unless it was freed since.</summary>
+    /// <returns>Whether the chunk is still in use.</returns>
+    public bool Report(StoredChunk stored)
+    {
+        ArgumentNullException.ThrowIfNull(stored);
+        var chunk = stored.Number < _state.Payloads.Chunks.Items.Length ? _state.Payloads.Chunks[stored.Number] : null;
+        if (chunk is not { IsStored: true } || !stored.IsAt(_state.Payloads.SourceOf(chunk)))
+        {
+            return false;
+        }
+
+        _state.Payloads.Suspect(chunk, isDamaged: stored.HasFailed);
+        return true;
+    }
+
+    /// <summary>Lists the damaged payloads of suspect files, and moves the others out of them. Takes a few milliseconds.</summary>
+    /// <returns>Whether another call can find more.</returns>
+    public bool Search() => _search.Step();
+
+    /// <summary>Reads all stored payloads and searches them to the end. For a machine that applies no commands meanwhile.</summary>
+    public void SearchAll()
+    {
+        var buffer = Array.Empty<byte>();
+        for (var chunk = FindStored(0); chunk is not null; chunk = FindStored(chunk.Number + 1))
+        {
+            buffer = buffer.Length < chunk.Bytes ? new byte[chunk.Bytes] : buffer;
+            if (!chunk.Verify(buffer))
+            {
+                Report(chunk);
+            }
+        }
+
+        while (Search())
+        {
+            _state.CompactIndexes();
+        }
+    }
+
+    /// <summary>Returns this replica's copy of a payload for another one; null if it has no sound copy.</summary>
+    /// <inheritdoc cref="DamagedPayload" path="/param"/>
+    public byte[]? Read(int queue, ulong offset, ReadOnlySpan<byte> key) =>
+        PayloadOwner.Find(_state, queue, offset, key) is { } owner && owner.Inspect(out var payload) == PayloadHealth.Sound
+            ? payload.ToArray()
+            : null;
+
+    /// <summary>Replaces a payload by a copy, if that has the length and the hash that all replicas know.</summary>
+    /// <returns>False if it has not. True also if the payload was removed in the meantime.</returns>
+    public bool TryReplace(DamagedPayload damaged, ReadOnlySpan<byte> copy)
+    {
+        if (Find(damaged) is not { } owner)
+        {
+            return true;
+        }
+
+        var isSound = owner.Matches(copy);
+        if (isSound)
+        {
+            owner.Move(copy, isLost: false);
+        }
+
+        return isSound;
+    }
+
+    /// <summary>
+    /// Moves the remains of a message or value to a record that is marked as lost, so that snapshots and backups do not need the damaged
+    /// file. It can still be replaced later. A missing file is awaited, and releases of level 1 cannot load such records.
+    /// </summary>
+    /// <returns>Whether it was moved.</returns>
+    public bool TryMarkLost(DamagedPayload damaged)
+    {
+        if (
+            _state.Level == ClusterLevel.First
+            || Find(damaged) is not { } owner
+            || damaged.IsNeededByCommands
+            || owner.Inspect(out var remains) != PayloadHealth.Damaged
+        )
+        {
+            return false;
+        }
+
+        owner.Move(remains, isLost: true);
+        return true;
+    }
+
+    internal DamagedPayload Describe(DamagedRecord record) => PayloadOwner.Of(_state, record).Describe(record.Health);
+
+    private PayloadOwner? Find(DamagedPayload damaged)
+    {
+        ArgumentNullException.ThrowIfNull(damaged);
+        return PayloadOwner.Find(_state, damaged.Queue, damaged.Offset, damaged.Key.Span);
+    }
+}

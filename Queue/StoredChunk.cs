@@ -1,0 +1,41 @@
+using Wetware.Core;
+
+namespace Wetware.Queue;
+
+/// <summary>A chunk of payloads on a disk, which any thread can verify while the machine goes on.</summary>
+public sealed class StoredChunk
+{
+    private readonly IStoredBytes _source;
+    private readonly long _position;
+
+    internal StoredChunk(Chunk chunk, IStoredBytes source, long position) =>
+        (Number, Bytes, _source, _position) = (chunk.Number, chunk.Used, source, position);
+
+    /// <summary>Its number in the machine.</summary>
+    public int Number { get; }
+
+    /// <summary>Its length.</summary>
+    public int Bytes { get; }
+
+    /// <summary>Whether <see cref="Verify"/> could not read it.</summary>
+    internal bool HasFailed { get; private set; }
+
+    /// <summary>Reads the chunk. Returns false if it should be passed to <see cref="PayloadRepair.Report"/>.</summary>
+    /// <param name="buffer">Room for at least <see cref="Bytes"/>.</param>
+    public bool Verify(Span<byte> buffer)
+    {
+        try
+        {
+            _source.Read(_position, buffer[..Bytes]);
+            return !PayloadRecord.HasLost(buffer[..Bytes]);
+        }
+        catch (Exception failure) when (failure is IOException or ObjectDisposedException)
+        {
+            // The machine may also have freed it in the meantime.
+            HasFailed = true;
+            return false;
+        }
+    }
+
+    internal bool IsAt((IStoredBytes Source, long Position) place) => place == (_source, _position);
+}

@@ -1,0 +1,15 @@
+using Wetware.Core;
+
+namespace Wetware.Raft.Log.Files;
+
+/// <summary>A part or a snapshot that has failed a read.</summary>
+/// <param name="Name">The name of the file.</param>
+/// <param name="Reason">What is wrong with it, for people.</param>
+public sealed record DamagedFile(string Name, string Reason)
+{
+    /// <summary>Whether no snapshot needed it when the damage was found. Then a start builds its content again.</summary>
+    public bool CanBeRebuilt { get; init; }
+
+    /// <summary>The groups whose stored snapshots need it now.</summary>
+    public IReadOnlyList<GroupId> Groups { get; init; } = [];
+}
