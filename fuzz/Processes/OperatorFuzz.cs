@@ -24,6 +24,7 @@ internal static class OperatorFuzz
             damage,
             CrawlChaos.Command(ReportAsync),
             RollingUpgrade.Command(ReportAsync),
+            RestoreStory.Command(ReportAsync),
             Story(
                 "growth",
                 7,
