@@ -1,6 +1,6 @@
 namespace Wetware.Queue;
 
-/// <summary>A message, a value or a block of a packed queue that one replica cannot read. All replicas know it by the same fields.</summary>
+/// <summary>A message, a value or a block of a packed queue that one replica cannot read. All replicas name it alike.</summary>
 /// <param name="Queue">The number of its queue, negative for a block; 0 for a value.</param>
 /// <param name="Offset">The offset of the message, the number of the block, or the revision of the value.</param>
 /// <param name="Key">The key of a value; otherwise empty.</param>

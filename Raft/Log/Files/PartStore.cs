@@ -112,7 +112,7 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>Opens the parts of the pass that are still in use and not verified, one after another. The caller disposes of each.</summary>
+    /// <summary>Opens the parts of the pass that are in use and not verified, one by one. The caller disposes of each.</summary>
     public IEnumerable<IStoredBytes> OpenUnverified()
     {
         ulong[] numbers;

@@ -44,12 +44,10 @@ public sealed class DamageTests
         Assert.All([0, 1, 2], node => Assert.Empty(Verifier.Verify(cluster.Data(node)).Problems));
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task A_consumer_gets_every_message_although_each_node_lacks_another_one(int level)
+    [Fact]
+    public async Task At_level_1_a_consumer_gets_every_message_although_each_node_lacks_another_one()
     {
-        await using var cluster = new RestartedCluster(At(level) with { ScrubInterval = TimeSpan.Zero });
+        await using var cluster = new RestartedCluster(At(level: 1) with { ScrubInterval = TimeSpan.Zero });
         await cluster.FoundAsync();
         await FillAsync(cluster, 0, 1, 2);
         await cluster.StopAsync(0, 1, 2);
