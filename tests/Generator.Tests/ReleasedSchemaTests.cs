@@ -5,7 +5,7 @@ using Wetware.Testing;
 
 namespace Wetware.Generator.Tests;
 
-/// <summary>The schemas stay compatible with those of every release: on the wire, on disk, and in the C# that is generated from them.</summary>
+/// <summary>The schemas stay compatible with those of every release: on the wire, on disk, and in the generated C#.</summary>
 public sealed class ReleasedSchemaTests
 {
     private static readonly string s_released = Path.Combine(Conformance.Root, "tests", "Released", "schemas");
