@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Core;
 

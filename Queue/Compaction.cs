@@ -1,3 +1,7 @@
+using Wetware.Queue.Keys;
+using Wetware.Queue.Repair;
+using Wetware.Queue.Storage;
+
 namespace Wetware.Queue;
 
 /// <summary>Empties chunks that have few payloads left, so that memory and disk follow the live bytes.</summary>

@@ -1,4 +1,5 @@
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Snapshots;
 
 namespace Wetware.Queue;
 

@@ -1,4 +1,8 @@
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Frontier;
+using Wetware.Queue.Messages;
+using Wetware.Queue.Snapshots;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 
@@ -20,7 +24,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>The ready messages.</summary>
     public ReadyList Line = new(messages);
 
-    public GroupLines Groups = new(messages);
+    public MessageGroups Groups = new(messages);
 
     /// <summary>Its timers. While it is in service, only the <see cref="TimerSchedule"/> changes them.</summary>
     public readonly TimerHeap Timers = new(messages);
@@ -29,9 +33,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public int TimerPlace = -1;
 
     /// <summary>What has been built for its service, between the steps that open it after a split; else null.</summary>
-    public QueueOpening? Opening;
+    public QueueIndexBuilder? Opening;
 
-    public readonly KnownKeys? Keys = options is { Dedupe: true, IsPacked: false } ? new(options.DedupeMilliseconds, cold) : null;
+    public readonly DedupeWindow? Keys = options is { Dedupe: true, IsPacked: false } ? new(options.DedupeMilliseconds, cold) : null;
 
     /// <summary>When the messages were published.</summary>
     public Timeline Timeline = new();

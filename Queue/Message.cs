@@ -1,4 +1,6 @@
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 
@@ -11,7 +13,7 @@ internal struct Message
     private const int StateShift = 29;
     private const int PriorityShift = 26;
 
-    public PayloadPlace Payload;
+    public PayloadLocation Payload;
 
     /// <summary>Its <see cref="Order"/> while it is ready or waiting. Else when its lease or delay ends.</summary>
     public ulong Turn;

@@ -1,4 +1,6 @@
 using Wetware.Protocol;
+using Wetware.Queue.Repair;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 

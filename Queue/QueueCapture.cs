@@ -1,5 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
+using Wetware.Queue.Sessions;
+using Wetware.Queue.Snapshots;
 
 namespace Wetware.Queue;
 

@@ -2,6 +2,11 @@ using System.Buffers;
 using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Machine;
+using Wetware.Queue.Repair;
+using Wetware.Queue.Sessions;
+using Wetware.Queue.Snapshots;
+using Wetware.Queue.Storage;
 using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Queue;
@@ -133,7 +138,7 @@ public sealed class QueueMachine : IDisposable
         Applied = index;
         if (TryOpen(command, out var reader) && time <= QueueLimits.TimeMillisecondsMax)
         {
-            var step = DueWork.Advance(_state, time, isTick: reader.Kind == CommandKind.Tick);
+            var step = TimerProcessor.Advance(_state, time, isTick: reader.Kind == CommandKind.Tick);
             _sessions.Expire(_state.Clock);
             Retention.ForgetKeys(_state);
             _commands.Execute(reader);

@@ -1,5 +1,9 @@
 using Wetware.Core;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Frontier;
+using Wetware.Queue.Messages;
+using Wetware.Queue.Repair;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 

@@ -1,6 +1,11 @@
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Frontier;
+using Wetware.Queue.Keys;
+using Wetware.Queue.Machine;
+using Wetware.Queue.Messages;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 
@@ -107,7 +112,7 @@ internal sealed partial class QueueState : IDisposable
         return Cold.Compact() || hasMore;
     }
 
-    /// <summary>Sets the clock, which never goes back. <see cref="DueWork"/> does what follows from it.</summary>
+    /// <summary>Sets the clock, which never goes back. <see cref="TimerProcessor"/> does what follows from it.</summary>
     public void SetClock(ulong milliseconds)
     {
         Invariant.Check(milliseconds >= Clock && milliseconds <= QueueLimits.TimeMillisecondsMax);

@@ -1,5 +1,8 @@
 using System.Text;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+using Wetware.Queue.Snapshots;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 

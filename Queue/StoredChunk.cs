@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 

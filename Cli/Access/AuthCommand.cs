@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Wetware.Cli.Connections;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;

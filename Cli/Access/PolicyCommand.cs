@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.Connections;
 using Wetware.Client;
 using Wetware.Client.Identity;
 using Wetware.Core;

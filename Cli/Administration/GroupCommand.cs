@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
@@ -44,7 +45,7 @@ internal static class GroupCommand
         var command = new Command("ls", "List the groups: leader, voters, number of queues, state. Fails if one has no leader.") { json };
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
-            var groups = await Answers.WithinAsync(timeout, client.Session.Groups.ListAsync, stop).ConfigureAwait(false);
+            var groups = await RequestTimeout.WithinAsync(timeout, client.Session.Groups.ListAsync, stop).ConfigureAwait(false);
             foreach (
                 var line in parsed.GetValue(json) ? groups.Select(static group => JsonSerializer.Serialize(Row(group))) : Table(groups)
             )
@@ -122,7 +123,7 @@ internal static class GroupCommand
         {
             if (parsed.GetValue(group) is not { } source)
             {
-                var cancelled = await Answers
+                var cancelled = await RequestTimeout
                     .WithinAsync(timeout, limit => CancelAsync(client.Session.Groups, limit), stop)
                     .ConfigureAwait(false);
                 line.Print(parsed, new { cancelled }, cancelled ? "the split is cancelled" : "no split is in progress");
@@ -197,7 +198,7 @@ internal static class GroupCommand
         });
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
-            var all = await Answers.WithinAsync(timeout, client.Session.Members.ListAsync, stop).ConfigureAwait(false);
+            var all = await RequestTimeout.WithinAsync(timeout, client.Session.Members.ListAsync, stop).ConfigureAwait(false);
             NodeId[] wanted = [.. (parsed.GetValue(members) ?? []).Select(name => MemberText.Find(all, name).Node)];
             await client.Session.Groups.MoveAsync(new GroupId(parsed.GetValue(group)), wanted, timeout, stop).ConfigureAwait(false);
             line.Print(parsed, new { group = parsed.GetValue(group), pinned = wanted.Length > 0 });

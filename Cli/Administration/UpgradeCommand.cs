@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Protocol.Members;
 
@@ -28,7 +29,7 @@ internal static class UpgradeCommand
         return ConnectOptions.Connected(new Command(name, description) { json }, async (parsed, client, timeout, stop) =>
         {
             var upgrade = client.Session.Upgrade;
-            var status = await Answers.WithinAsync(
+            var status = await RequestTimeout.WithinAsync(
                 timeout,
                 limit => finalize ? upgrade.FinalizeAsync(limit) : upgrade.StatusAsync(limit),
                 stop

@@ -159,7 +159,7 @@ internal static class AnchorCommand
     )
     {
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        return await Answers
+        return await RequestTimeout
             .WithinAsync(connector.Timeout, stop => run(client.Session.Anchors, stop), cancellationToken)
             .ConfigureAwait(false);
     }

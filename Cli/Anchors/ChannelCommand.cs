@@ -303,6 +303,6 @@ internal static class ChannelCommand
     private sealed record Node(ChannelClient Channels, TimeSpan Timeout, CancellationToken Cancellation)
     {
         public Task<T> AskAsync<T>(Func<ChannelClient, CancellationToken, Task<T>> ask) =>
-            Answers.WithinAsync(Timeout, stop => ask(Channels, stop), Cancellation);
+            RequestTimeout.WithinAsync(Timeout, stop => ask(Channels, stop), Cancellation);
     }
 }

@@ -129,7 +129,7 @@ internal static class BackupCommand
     }
 
     private static Task<RemoteBackup> OpenAsync(WetwareClient client, ulong id, CancellationToken cancellationToken) =>
-        Answers.WithinAsync(
+        RequestTimeout.WithinAsync(
             s_storing,
             limit => client.KeepRunningAsync(() => client.Session.OpenBackupAsync(id, limit), limit),
             cancellationToken
@@ -155,7 +155,7 @@ internal static class BackupCommand
                 asked += PieceBytes;
             }
 
-            var piece = await Answers
+            var piece = await RequestTimeout
                 .WithinAsync(timeout, limit => coming.Dequeue().WaitAsync(limit), cancellationToken)
                 .ConfigureAwait(false);
             if (piece.Length != Math.Min(PieceBytes, backup.Bytes - at))

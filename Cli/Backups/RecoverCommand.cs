@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Host;
 
 namespace Wetware.Cli.Backups;

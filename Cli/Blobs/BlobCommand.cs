@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core.Multiformats;
@@ -86,7 +87,7 @@ internal static class BlobCommand
         var json = SharedOptions.Json();
         return ConnectOptions.Connected(new Command("ls", "List the pinned blobs.") { json }, async (parsed, client, timeout, stop) =>
         {
-            foreach (var (cid, size, replicas) in await Answers.WithinAsync(timeout, client.Session.Blobs.ListAsync, stop))
+            foreach (var (cid, size, replicas) in await RequestTimeout.WithinAsync(timeout, client.Session.Blobs.ListAsync, stop))
             {
                 Console.WriteLine(
                     parsed.GetValue(json)

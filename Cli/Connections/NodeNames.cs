@@ -12,7 +12,7 @@ internal sealed class NodeNames(ClusterRecord[] records)
     {
         try
         {
-            return new(await Answers.WithinAsync(timeout, limit => session.QueryAsync(Query.All, limit), stop).ToArrayAsync(stop));
+            return new(await RequestTimeout.WithinAsync(timeout, limit => session.QueryAsync(Query.All, limit), stop).ToArrayAsync(stop));
         }
         catch (WetwareException denial) when (denial.Reason == FailureReason.Denied)
         {

@@ -77,7 +77,7 @@ internal sealed class CrawlCommand
         {
             // An unchanged page yields no links, so all of them must be among the earlier results.
             if (
-                await Answers.WithinAsync(connector.Timeout, stop => crawls.StatusAsync(earlier, stop), cancellationToken)
+                await RequestTimeout.WithinAsync(connector.Timeout, stop => crawls.StatusAsync(earlier, stop), cancellationToken)
                 is not { State: CrawlState.Done }
             )
             {
@@ -85,7 +85,7 @@ internal sealed class CrawlCommand
             }
 
             // They come first, because the first mention of a URL counts. Traps stay out.
-            var seeds = Answers
+            var seeds = RequestTimeout
                 .WithinAsync(connector.Timeout, stop => crawls.ResultsAsync(earlier, 0, stop), cancellationToken)
                 .Where(result =>
                     CanonicalUrl.TryParse(result.Item.Url, out _) && !result.Item.Error.StartsWith("trap:", StringComparison.Ordinal)
@@ -97,7 +97,7 @@ internal sealed class CrawlCommand
         }
 
         var start = path is null
-            ? Answers.WithinAsync(connector.Timeout, stop => crawls.StartAsync(request, stop), cancellationToken)
+            ? RequestTimeout.WithinAsync(connector.Timeout, stop => crawls.StartAsync(request, stop), cancellationToken)
             : crawls.StartWithAsync(request, UrlList.ReadAsync(lines, path, cancellationToken), cancellationToken);
         return await start.ConfigureAwait(false);
     }

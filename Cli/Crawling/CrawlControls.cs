@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.Connections;
 using Wetware.Client;
 
 namespace Wetware.Cli.Crawling;
@@ -37,7 +38,7 @@ internal static class CrawlControls
             async (parsed, client, timeout, cancellationToken) =>
             {
                 foreach (
-                    var status in await Answers
+                    var status in await RequestTimeout
                         .WithinAsync(timeout, client.Session.Crawls.ListAsync, cancellationToken)
                         .ConfigureAwait(false)
                 )
@@ -72,7 +73,7 @@ internal static class CrawlControls
                 }
 
                 await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-                var status = await Answers
+                var status = await RequestTimeout
                     .WithinAsync(connector.Timeout, stop => client.Session.Crawls.ShowAsync(id, count, stop), cancellationToken)
                     .ConfigureAwait(false);
                 Console.WriteLine(parsed.GetValue(json) ? CrawlText.Json(status) : string.Join('\n', CrawlText.Describe(status)));
@@ -91,7 +92,7 @@ internal static class CrawlControls
     {
         var number = Number();
         return ConnectOptions.Connected(new Command(name, description) { number }, (parsed, client, timeout, cancellationToken) =>
-            Answers.WithinAsync(
+            RequestTimeout.WithinAsync(
                 timeout,
                 async stop =>
                 {

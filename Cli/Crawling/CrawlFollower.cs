@@ -34,7 +34,7 @@ internal static class CrawlFollower
                 {
                     client ??= await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
                     guard.Check(client);
-                    var status = await Answers
+                    var status = await RequestTimeout
                         .WithinAsync(connector.Timeout, stop => client.Session.Crawls.ShowAsync(id, hosts, stop), cancellationToken)
                         .ConfigureAwait(false);
                     guard.Check(client);

@@ -73,7 +73,7 @@ internal sealed class ResultsCommand
         }
 
         await using var client = await connector.ConnectAsync(cancellationToken);
-        foreach (var status in await Answers.WithinAsync(connector.Timeout, client.Session.Crawls.ListAsync, cancellationToken))
+        foreach (var status in await RequestTimeout.WithinAsync(connector.Timeout, client.Session.Crawls.ListAsync, cancellationToken))
         {
             Console.WriteLine(
                 parsed.GetValue(_json)
@@ -96,7 +96,7 @@ internal sealed class ResultsCommand
     {
         var (format, fileBytes, matches, folder) = (FormatOf(parsed), FileBytesOf(parsed), _filter.Read(parsed), parsed.GetValue(_output));
         await using var client = await connector.ConnectAsync(cancellationToken);
-        var seeds = await Answers.WithinAsync(
+        var seeds = await RequestTimeout.WithinAsync(
             connector.Timeout,
             stop => FindAsync(client.Session.Crawls, id, format, stop),
             cancellationToken

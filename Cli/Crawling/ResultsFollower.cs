@@ -79,8 +79,10 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
                 var crawls = client.Session.Crawls;
                 var isLast =
                     Idle is null
-                    || (await Answers.WithinAsync(connector.Timeout, stop => crawls.StatusAsync(crawl, stop), cancellationToken)).HasEnded;
-                var results = Answers.WithinAsync(connector.Timeout, stop => source(crawls)(crawl, _next, stop), cancellationToken);
+                    || (
+                        await RequestTimeout.WithinAsync(connector.Timeout, stop => crawls.StatusAsync(crawl, stop), cancellationToken)
+                    ).HasEnded;
+                var results = RequestTimeout.WithinAsync(connector.Timeout, stop => source(crawls)(crawl, _next, stop), cancellationToken);
                 await foreach (var (offset, item) in results)
                 {
                     _guard.Check(client);

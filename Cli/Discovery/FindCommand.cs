@@ -60,7 +60,9 @@ internal static class FindCommand
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         using var search = client.Session.Services.Find(service);
         var seen = 0ul;
-        await foreach (var provider in Answers.WithinAsync(connector.Timeout, search.ReadAsync, cancellationToken).ConfigureAwait(false))
+        await foreach (
+            var provider in RequestTimeout.WithinAsync(connector.Timeout, search.ReadAsync, cancellationToken).ConfigureAwait(false)
+        )
         {
             using (provider)
             {

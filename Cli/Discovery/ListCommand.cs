@@ -61,7 +61,7 @@ internal static class ListCommand
         var members = json ? await MemberIds.ReadAsync(client.Session, connector.Timeout, cancellationToken).ConfigureAwait(false) : null;
         var isEmpty = true;
         await foreach (
-            var record in Answers
+            var record in RequestTimeout
                 .WithinAsync(connector.Timeout, stop => client.Session.QueryAsync(query, stop), cancellationToken)
                 .ConfigureAwait(false)
         )
@@ -87,7 +87,7 @@ internal static class ListCommand
     /// <summary>A mistyped label must not look like an empty result.</summary>
     private static async Task RequireLabelsAsync(WetwareSession session, Query query, TimeSpan timeout, CancellationToken stop)
     {
-        var all = Answers.WithinAsync(timeout, limit => session.QueryAsync(Query.All, limit), stop);
+        var all = RequestTimeout.WithinAsync(timeout, limit => session.QueryAsync(Query.All, limit), stop);
         var known = await all.SelectMany(static node => node.Meta)
             .Select(static label => label.Split('=')[0])
             .Distinct()

@@ -1,3 +1,4 @@
+using Wetware.Cli.Connections;
 using Wetware.Client;
 using Wetware.Core;
 
@@ -15,7 +16,7 @@ internal sealed class MemberIds(IEnumerable<NodeId> members)
     {
         try
         {
-            var groups = await Answers.WithinAsync(timeout, session.StatusAsync, stop);
+            var groups = await RequestTimeout.WithinAsync(timeout, session.StatusAsync, stop);
             return new(groups.SelectMany(static group => group.Voters.Concat(group.Learners).Append(group.Node)));
         }
         catch (WetwareException denial) when (denial.Reason == FailureReason.Denied)

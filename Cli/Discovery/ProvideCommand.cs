@@ -105,7 +105,7 @@ internal static class ProvideCommand
         async Task<int> ProvideAsync()
         {
             var closed = client.Closed;
-            using var registration = await Answers
+            using var registration = await RequestTimeout
                 .WithinAsync(connector.Timeout, stop => client.Session.Services.ProvideAsync(location, ttl, stop), cancellationToken)
                 .ConfigureAwait(false);
             await Console.Error.WriteLineAsync($"ww: providing {location.Service}").ConfigureAwait(false);

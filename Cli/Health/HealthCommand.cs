@@ -61,7 +61,7 @@ internal static class HealthCommand
         try
         {
             await using var client = await connector.ConnectAsync(stop);
-            var groups = await Answers.WithinAsync(connector.Timeout, client.Session.StatusAsync, stop);
+            var groups = await RequestTimeout.WithinAsync(connector.Timeout, client.Session.StatusAsync, stop);
             return (Readiness.WhyNot(groups) ?? Readiness.Mismatch(groups)) is { } why
                 ? (Readiness.LacksLeader(groups) ? ExitCode.NoQuorum : ExitCode.Failure, why)
                 : Ready(groups[0].Note);

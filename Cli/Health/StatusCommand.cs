@@ -24,7 +24,9 @@ internal static class StatusCommand
     private static async Task<int> RunAsync(Connector connector, bool json, CancellationToken cancellationToken)
     {
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        var groups = await Answers.WithinAsync(connector.Timeout, client.Session.StatusAsync, cancellationToken).ConfigureAwait(false);
+        var groups = await RequestTimeout
+            .WithinAsync(connector.Timeout, client.Session.StatusAsync, cancellationToken)
+            .ConfigureAwait(false);
         foreach (var group in groups)
         {
             if (json)

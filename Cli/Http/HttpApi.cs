@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Wetware.Cli.Connections;
 using Wetware.Core;
 using Wetware.Host.Sessions;
 
@@ -27,7 +28,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, NodeT
     public void Map(string method, string pattern, Func<HttpCall, CancellationToken, Task<IResult>> answer) =>
         Add(method, pattern, async (call, stop) =>
         {
-            var result = await Answers.WithinAsync(HttpLimits.ActionTimeout, limit => answer(call, limit), stop);
+            var result = await RequestTimeout.WithinAsync(HttpLimits.ActionTimeout, limit => answer(call, limit), stop);
             await result.ExecuteAsync(call.Context);
         });
 
@@ -54,7 +55,8 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, NodeT
                 await call.Context.Response.WriteAsJsonAsync(await ReadAsync(stop), stop);
             }
 
-            Task<object> ReadAsync(CancellationToken token) => Answers.WithinAsync(HttpLimits.ReadTimeout, end => read(call, end), token);
+            Task<object> ReadAsync(CancellationToken token) =>
+                RequestTimeout.WithinAsync(HttpLimits.ReadTimeout, end => read(call, end), token);
         });
 
     /// <summary>Adds a stream of server-sent events.</summary>

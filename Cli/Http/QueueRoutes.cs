@@ -1,3 +1,4 @@
+using Wetware.Cli.Queues;
 using Wetware.Client;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;

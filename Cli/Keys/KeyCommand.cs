@@ -2,7 +2,9 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Queues;
 using Wetware.Client;
 using Wetware.Core;
 
@@ -29,7 +31,7 @@ internal static class KeyCommand
         return WithKeys(command, async (parsed, keys, timeout, stop) =>
         {
             var name = parsed.GetValue(key)!;
-            var found = await Answers.WithinAsync(timeout, limit => keys.GetAsync(name, limit), stop).ConfigureAwait(false)
+            var found = await RequestTimeout.WithinAsync(timeout, limit => keys.GetAsync(name, limit), stop).ConfigureAwait(false)
                 ?? throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
             ProgramOutput.WriteLine(parsed.GetValue(json) ? Encoding.UTF8.GetBytes(Json(found)) : found.Value.Span);
         });
@@ -94,7 +96,7 @@ internal static class KeyCommand
         return WithKeys(command, async (parsed, keys, timeout, stop) =>
         {
             await foreach (
-                var key in Answers
+                var key in RequestTimeout
                     .WithinAsync(timeout, limit => keys.ListAsync(parsed.GetValue(prefix)!, limit), stop)
                     .ConfigureAwait(false)
             )

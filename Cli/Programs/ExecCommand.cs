@@ -108,7 +108,7 @@ internal static class ExecCommand
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         client.KeepNode();
         var node = "/" + path.TrimStart('/').Split('/')[0];
-        using var host = await Answers
+        using var host = await RequestTimeout
             .WithinAsync(connector.Timeout, stop => client.Session.Anchors.LoadAsync(node, stop), cancellationToken)
             .ConfigureAwait(false);
         var session = host.Session ?? throw new CommandException($"'{path}' does not start with a node; 'ww anchor ls' lists the nodes");

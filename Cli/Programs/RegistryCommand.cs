@@ -78,7 +78,7 @@ internal static class RegistryCommand
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
             var (name, within) = (parsed.GetValue(argument)!, parsed.GetValue(environment)!);
-            var found = await Answers.WithinAsync(timeout, limit => verb(client.Session.Names)(name, within, limit), stop);
+            var found = await RequestTimeout.WithinAsync(timeout, limit => verb(client.Session.Names)(name, within, limit), stop);
             var process = found
                 ?? throw new WetwareException(FailureReason.NotFound, $"there is no name '{name}' in the environment '{within}'");
             Print(name, process, await NodeNames.ReadAsync(client.Session, timeout, stop), parsed.GetValue(json));
@@ -94,7 +94,7 @@ internal static class RegistryCommand
             {
                 var nodes = await NodeNames.ReadAsync(client.Session, timeout, stop);
                 foreach (
-                    var (name, process) in await Answers.WithinAsync(
+                    var (name, process) in await RequestTimeout.WithinAsync(
                         timeout,
                         limit => client.Session.Names.ListAsync(parsed.GetValue(environment)!, limit),
                         stop

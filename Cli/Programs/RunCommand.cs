@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Wetware.Cli.Configuration;
+using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;

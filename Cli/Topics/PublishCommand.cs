@@ -81,7 +81,7 @@ internal static class PublishCommand
         byte[] message,
         CancellationToken cancellationToken
     ) =>
-        Answers.WithinAsync(
+        RequestTimeout.WithinAsync(
             connector.Timeout,
             async stop =>
             {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json;
 using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Core;
 
 namespace Wetware.Cli.Topics;
@@ -59,7 +60,7 @@ internal static class SubscribeCommand
 
         async Task<int> PrintAsync()
         {
-            using var subscription = await Answers
+            using var subscription = await RequestTimeout
                 .WithinAsync(connector.Timeout, stop => client.Session.Topics.SubscribeAsync(topic, Room, stop), cancellationToken)
                 .ConfigureAwait(false);
             await Console.Error.WriteLineAsync($"ww: subscribed to {topic}").ConfigureAwait(false);

@@ -3,7 +3,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Founding;
 using Wetware.Host.Net;
 using Wetware.Host.Storage;
@@ -68,7 +68,7 @@ internal sealed class ClusterEntry(
             founds = false;
         }
 
-        var lone = new LoneVoter(
+        var lone = new SingleVoterGuard(
             group,
             consensus.LastAtStart,
             pool,
@@ -84,7 +84,7 @@ internal sealed class ClusterEntry(
             FollowAdmissionAsync(stop),
             lone.RunAsync(consensus.Loop, membership.Known, consensus.IsFresh, stop),
             new FormerVoters(group, table, pool, membership.Gossip.AddSeed).RunAsync(stop),
-            new ReachWatch(
+            new ReachabilityProbe(
                 group,
                 () => membership.Addresses,
                 node => membership.Find(node, group.Directory),

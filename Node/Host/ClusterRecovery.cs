@@ -5,8 +5,9 @@ using Wetware.Core;
 using Wetware.Core.Files;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Placement;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Host.Storage;
 using Wetware.Raft.Log;
 

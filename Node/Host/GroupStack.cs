@@ -8,6 +8,8 @@ using Wetware.Host.Services.Digests;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Members;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
+using Wetware.Host.Services.Queues.Splits;
 using Wetware.Host.Services.Upgrades;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;

@@ -5,7 +5,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Membership;
 using Wetware.Host.Membership.Boot;
 using Wetware.Host.Net;

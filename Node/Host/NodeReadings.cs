@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
 
 namespace Wetware.Host;

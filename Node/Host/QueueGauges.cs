@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using Wetware.Core;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
 
 namespace Wetware.Host;

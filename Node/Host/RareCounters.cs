@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 
 namespace Wetware.Host;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Net;
 using Wetware.Host.Repair;
 using Wetware.Host.Sessions;

@@ -5,7 +5,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Admission;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Membership;
 using Wetware.Host.Net;
 using Wetware.Host.Services.Anchors;
@@ -18,6 +18,8 @@ using Wetware.Host.Services.Names;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Services.PubSub;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Host.Services.Registry;
 using Wetware.Host.Services.Relays;
 using Wetware.Host.Services.View;
@@ -190,7 +192,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             pool,
             node => membership.Find(node, consensus.Group.Directory),
             new GossipedHosts(membership.Gossip.Table),
-            new MemberRuns(TimeProvider.System, _logger),
+            new DuplicateMemberDetector(TimeProvider.System, _logger),
             () => consensus.Note,
             _options.RaftTick,
             _logger

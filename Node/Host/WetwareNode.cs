@@ -9,7 +9,7 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Founding;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;

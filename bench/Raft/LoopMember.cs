@@ -3,6 +3,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
@@ -13,7 +16,7 @@ namespace Wetware.Bench.Raft;
 /// A node of a cluster in this process: the host's loop, connected to the others by memory. Its log is synced on disk, or not written at
 /// all.
 /// </summary>
-internal sealed class LoopMember : IMessageCarrier, IDisposable
+internal sealed class LoopMember : IMessageTransport, IDisposable
 {
     public static readonly GroupId Group = new(1);
     private readonly Func<NodeId, LoopMember> _find;
@@ -91,13 +94,14 @@ internal sealed class LoopMember : IMessageCarrier, IDisposable
 
     public void Start() => Loop.Start(_writer, _queues);
 
-    Carriage IMessageCarrier.Carry(MessageBatch batch)
+    SendOutcome IMessageTransport.Carry(MessageBatch batch)
     {
         _ = _find(batch.To).Loop.Post(batch.Messages);
-        return Carriage.Gone;
+        return SendOutcome.Gone;
     }
 
-    void IMessageCarrier.CarrySnapshot(GroupId group, in Message message) => _ = _find(message.To).Loop.Post(RaftEvent.Of(group, message));
+    void IMessageTransport.CarrySnapshot(GroupId group, in Message message) =>
+        _ = _find(message.To).Loop.Post(RaftEvent.Of(group, message));
 
     public void Dispose()
     {

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
@@ -35,7 +35,7 @@ internal sealed class MemoryLog : ILogWriter
         then(new Snapshot(metadata, state.WrittenMemory));
     }
 
-    public bool Offer(GroupId group, Snapshot stored, LogKeep keep)
+    public bool Offer(GroupId group, Snapshot stored, LogRetention keep)
     {
         var keepFrom = keep.From(stored.Metadata.Index);
         Storage.Offer(stored);

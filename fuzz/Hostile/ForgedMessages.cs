@@ -2,7 +2,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Raft;
 using Wire = Wetware.Protocol.Wire;
 

@@ -233,47 +233,52 @@ internal static class Catalogue
         ),
         new(
             "commit-index-before-entries",
-            "Node/Host/Consensus/LogWriter.cs",
+            "Node/Host/Consensus/Storage/LogWriter.cs",
             "Commit = state.Commit > group.StoredLast ? before.Commit : state.Commit,",
             "Commit = state.Commit,",
             World.Rot
         ),
         new(
             "timeout-called-dropped",
-            "Node/Host/Consensus/PendingProposals.cs",
+            "Node/Host/Consensus/Proposals/PendingProposals.cs",
             "proposal.Complete(Outcome.Unknown(\"it was not committed in time\"));",
             "proposal.Complete(Outcome.Dropped(\"it was not committed in time\"));"
         ),
         new(
             "snapshot-of-wrong-index",
-            "Node/Host/Consensus/GroupSnapshots.cs",
+            "Node/Host/Consensus/Snapshots/GroupSnapshots.cs",
             "new SnapshotMetadata(applied, term, node.ConfState)",
             "new SnapshotMetadata(applied.Previous, term, node.ConfState)"
         ),
-        new("compacts-past-snapshot", "Node/Host/Consensus/LogWriter.cs", "log.Compact(keepFrom.Previous);", "log.Compact(log.LastIndex);"),
-        new("installed-snapshot-not-loaded", "Node/Host/Consensus/GroupSnapshots.cs", "place();\n                Log", "Log"),
+        new(
+            "compacts-past-snapshot",
+            "Node/Host/Consensus/Storage/LogWriter.cs",
+            "log.Compact(keepFrom.Previous);",
+            "log.Compact(log.LastIndex);"
+        ),
+        new("installed-snapshot-not-loaded", "Node/Host/Consensus/Snapshots/GroupSnapshots.cs", "place();\n                Log", "Log"),
         new(
             "reads-before-applied",
-            "Node/Host/Consensus/PendingReads.cs",
+            "Node/Host/Consensus/Reads/PendingReads.cs",
             "if (read.Index != LogIndex.Zero && read.Index <= applied)",
             "if (read.Index != LogIndex.Zero)"
         ),
         new(
             "read-numbers-start-over",
-            "Node/Host/Consensus/PendingReads.cs",
+            "Node/Host/Consensus/Reads/PendingReads.cs",
             "private ulong _number = from;",
             "private ulong _number = Math.Min(from, 0);",
             World.Restarts
         ),
         new(
             "outcome-by-index-alone",
-            "Node/Host/Consensus/PendingProposals.cs",
+            "Node/Host/Consensus/Proposals/PendingProposals.cs",
             "if (first.Index == index && first.Header == header)",
             "if (first.Index == index)"
         ),
         new(
             "promoted-without-entries",
-            "Node/Host/Consensus/MemberPlan.cs",
+            "Node/Host/Consensus/Membership/MembershipPlanner.cs",
             "&& progress.RecentActive\n        && progress.Match > LogIndex.Zero\n"
                 + "        && progress.Match + Limits.CaughtUpEntries >= node.LastIndex;",
             ";",
@@ -281,7 +286,7 @@ internal static class Catalogue
         ),
         new(
             "snapshot-one-entry-ahead",
-            "Node/Host/Consensus/GroupSnapshots.cs",
+            "Node/Host/Consensus/Snapshots/GroupSnapshots.cs",
             "new SnapshotMetadata(applied, term, node.ConfState)",
             "new SnapshotMetadata(applied.Next, term, node.ConfState)"
         ),
@@ -294,7 +299,7 @@ internal static class Catalogue
         // The sessions.
         new(
             "session-replies-lost-in-snapshot",
-            "Queue/QueueSnapshot.cs",
+            "Queue/Snapshots/QueueSnapshot.cs",
             "            writer.UInt32(session.Account);\n"
                 + "            for (var place = 0; place < QueueLimits.SessionWindow; place++)\n            {\n"
                 + "                writer.UInt64(session.Sequences[place]);\n"
@@ -305,13 +310,13 @@ internal static class Catalogue
         ),
         new(
             "retry-counts-twice",
-            "Queue/CommandHandler.cs",
+            "Queue/Machine/CommandHandler.cs",
             "if (session.Sequences[place] == command.Sequence)",
             "if (session.Sequences[place] == ulong.MaxValue)"
         ),
         new(
             "session-reply-evicted-early",
-            "Queue/SessionTable.cs",
+            "Queue/Sessions/SessionTable.cs",
             "        session.Sequences[place] = sequence;\n",
             "        session.Sequences[place] = sequence;\n"
                 + "        var earlier = (place + QueueLimits.SessionWindow - 1) % QueueLimits.SessionWindow;\n"

@@ -3,8 +3,8 @@ namespace Wetware.Fuzz.Mutants;
 /// <summary>Bugs in outboxes and in the moves of placement groups, which <c>fuzz groups</c> must find.</summary>
 internal static class GroupMutants
 {
-    private const string Outbox = "Node/Host/Services/Queues/Outbox.cs";
-    private const string Splitter = "Node/Host/Services/Queues/Splitter.cs";
+    private const string Outbox = "Node/Host/Services/Queues/Relay/Outbox.cs";
+    private const string Splitter = "Node/Host/Services/Queues/Splits/Splitter.cs";
     private const string Replicas = "Node/Host/Placement/Replicas.cs";
 
     public static readonly Mutant[] All =

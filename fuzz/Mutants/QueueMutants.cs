@@ -19,7 +19,7 @@ internal static class QueueMutants
         (
             new(
                 "watch-skips-a-revision",
-                "Queue/ChangeLog.cs",
+                "Queue/Keys/ChangeLog.cs",
                 "_changes[middle].Revision < revision",
                 "_changes[middle].Revision <= revision"
             ),
@@ -28,14 +28,14 @@ internal static class QueueMutants
         (
             new(
                 "key-expires-by-local-clock",
-                "Queue/KeyOperations.cs",
+                "Queue/Keys/KeyOperations.cs",
                 "state.Clock + timeToLive",
                 "(ulong)DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + timeToLive"
             ),
             Model
         ),
-        (new("expiry-without-revision", "Queue/KeyTable.cs", "Revision++; Remove(_tree", "Remove(_tree"), Model),
-        (new("swap-accepts-later-revision", "Queue/KeyOperations.cs", ".Revision == revision", ".Revision >= revision"), Model),
+        (new("expiry-without-revision", "Queue/Keys/KeyTable.cs", "Revision++; Remove(_tree", "Remove(_tree"), Model),
+        (new("swap-accepts-later-revision", "Queue/Keys/KeyOperations.cs", ".Revision == revision", ".Revision >= revision"), Model),
         (
             new(
                 "payload-freed-while-leased",
@@ -45,7 +45,7 @@ internal static class QueueMutants
             ),
             Model
         ),
-        (new("priority-lost-in-snapshot", "Queue/SavedMessage.cs", "message.Priority,", "0,"), Model),
+        (new("priority-lost-in-snapshot", "Queue/Snapshots/SavedMessage.cs", "message.Priority,", "0,"), Model),
         (
             new(
                 "group-overtakes-itself",
@@ -55,8 +55,8 @@ internal static class QueueMutants
             ),
             Model
         ),
-        (new("captured-memory-reused", "Queue/ChunkCache.cs", "&& !chunk.IsShared", ""), Disk),
-        (new("captured-file-deleted", "Queue/PayloadStore.cs", "if (IsFrozen) { _retired", "if (_isDisposed) { _retired"), Disk),
+        (new("captured-memory-reused", "Queue/Storage/ChunkCache.cs", "&& !chunk.IsShared", ""), Disk),
+        (new("captured-file-deleted", "Queue/Storage/PayloadStore.cs", "if (IsFrozen) { _retired", "if (_isDisposed) { _retired"), Disk),
         (new("part-not-synced", "Raft/Log/Files/PartStore.cs", "file.Sync();", ""), Disk),
         (new("snapshot-does-not-hold-parts", "Raft/Log/SnapshotWriter.cs", "_store.HoldFor(name, _table.Parts);", ""), Disk),
         (new("parts-outlive-their-snapshot", "Raft/Log/SnapshotStore.cs", "Parts.ReleaseFor(name);", ""), Disk),

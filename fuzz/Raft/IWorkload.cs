@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
 
 namespace Wetware.Fuzz.Raft;
 

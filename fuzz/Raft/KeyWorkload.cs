@@ -3,8 +3,8 @@ using System.Globalization;
 using System.Text;
 using Wetware.Core;
 using Wetware.Fuzz.Linearizability;
-using Wetware.Host.Consensus;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.Raft;

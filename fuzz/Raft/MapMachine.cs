@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Fuzz.Linearizability;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
 
 namespace Wetware.Fuzz.Raft;
 

@@ -1,6 +1,6 @@
 using Wetware.Core;
 using Wetware.Fuzz.Linearizability;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
 
 namespace Wetware.Fuzz.Raft;
 

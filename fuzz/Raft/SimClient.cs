@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.Reads;
 using Wetware.Protocol;
 using Wetware.Raft;
 
@@ -19,7 +21,7 @@ internal sealed class SimClient(Simulation world, int id, int group, IWorkload w
     private ClientRequest _request;
     private SimNode? _asked;
     private Proposal? _proposal;
-    private LinearRead? _read;
+    private LinearizableRead? _read;
     private ulong _visibleWhenAsked;
     private byte[] _answer = [];
     private LogIndex _answeredAt;
@@ -109,7 +111,7 @@ internal sealed class SimClient(Simulation world, int id, int group, IWorkload w
         {
             var member = world.Members(group)[node.Index];
             _visibleWhenAsked = member.Oracle.Visible;
-            _read = new LinearRead(now + PatienceMilliseconds)
+            _read = new LinearizableRead(now + PatienceMilliseconds)
             {
                 OnLoop = () => (_answer, _answeredAt) = (member.Query(_request.Payload), member.Applied),
             };

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
@@ -30,11 +31,11 @@ internal sealed class SimLog(LogWriter inner, SimMember[] members) : ILogWriter
     public void StoreSnapshot(GroupId group, in SnapshotMetadata metadata, Action<IBufferWriter<byte>> write, Action<Snapshot?> then) =>
         inner.StoreSnapshot(group, metadata, write, then);
 
-    public bool Offer(GroupId group, Snapshot stored, LogKeep keep) => inner.Offer(group, stored, keep);
+    public bool Offer(GroupId group, Snapshot stored, LogRetention keep) => inner.Offer(group, stored, keep);
 
     public LogSpace Space => inner.Space;
 
-    public DiskTrouble Trouble => inner.Trouble;
+    public DiskFault Trouble => inner.Trouble;
 
     public long BytesOf(GroupId group) => inner.BytesOf(group);
 

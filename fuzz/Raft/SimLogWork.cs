@@ -1,10 +1,11 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Storage;
 
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>The background work of a node's log. It ends after a while, or with the node.</summary>
-internal sealed class SimLogWork(Simulation world, SimNode node) : ILogWork
+internal sealed class SimLogWork(Simulation world, SimNode node) : ILogScheduler
 {
     private readonly int _life = node.Life;
 

@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 using Wetware.Raft.Consensus;
 using Wetware.Raft.Log;

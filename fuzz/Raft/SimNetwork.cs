@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 
 namespace Wetware.Fuzz.Raft;
@@ -66,12 +67,12 @@ internal sealed class SimNetwork(Simulation world)
     /// Sends a request between nodes. Some take so long that the next one has to wait. For others, the sender knows at once that they
     /// cannot arrive.
     /// </summary>
-    public Carriage Carry(SimNode from, MessageBatch batch)
+    public SendOutcome Carry(SimNode from, MessageBatch batch)
     {
         ref var random = ref world.Agenda.Random;
         if (batch.To.Value > (ulong)world.Nodes.Length || (!world.Nodes[batch.To.Value - 1].IsUp && random.Chance(NoticedChance)))
         {
-            return Carriage.Lost;
+            return SendOutcome.Lost;
         }
 
         var (copies, to) = (Copy(batch), batch.To);
@@ -87,7 +88,7 @@ internal sealed class SimNetwork(Simulation world)
 
         if (world.IsHealing || !random.Chance(SlowChance))
         {
-            return Carriage.Gone;
+            return SendOutcome.Gone;
         }
 
         var (life, hasFailed) = (from.Life, random.Chance(BrokenChance));
@@ -98,7 +99,7 @@ internal sealed class SimNetwork(Simulation world)
                 from.Turn(new RaftEvent(RaftEventKind.Carried, default) { Node = to, HasFailed = hasFailed });
             }
         });
-        return Carriage.UnderWay;
+        return SendOutcome.UnderWay;
     }
 
     /// <summary>

@@ -2,6 +2,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Fuzz.Disk;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
@@ -12,7 +15,7 @@ namespace Wetware.Fuzz.Raft;
 /// A machine with one clock and one disk. It runs the log and the Raft groups of a node with the production code, turn by turn in virtual
 /// time. A crash loses everything except the disk.
 /// </summary>
-internal sealed class SimNode : IPeerLinks, IMessageCarrier
+internal sealed class SimNode : IPeerLinks, IMessageTransport
 {
     public const int SectorBytes = 512;
 
@@ -242,9 +245,9 @@ internal sealed class SimNode : IPeerLinks, IMessageCarrier
         _queues.Send(group, message);
     }
 
-    Carriage IMessageCarrier.Carry(MessageBatch batch) => _world.Network.Carry(this, batch);
+    SendOutcome IMessageTransport.Carry(MessageBatch batch) => _world.Network.Carry(this, batch);
 
-    void IMessageCarrier.CarrySnapshot(GroupId group, in Message message) => _world.Network.SendSnapshot(this, group, message);
+    void IMessageTransport.CarrySnapshot(GroupId group, in Message message) => _world.Network.SendSnapshot(this, group, message);
 
     /// <summary>Passes an event to the node's loop, if the node is running.</summary>
     public void Hear(in RaftEvent happened)

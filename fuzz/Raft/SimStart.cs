@@ -2,6 +2,8 @@ using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Snapshots;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
@@ -12,7 +13,7 @@ internal sealed class SimTransfer
     private readonly Message _message;
     private readonly SimNode _from;
     private readonly SnapshotSource _source;
-    private SnapshotIntake? _intake;
+    private SnapshotReceiver? _intake;
     private int _life;
 
     private SimTransfer(SimNode from, GroupId group, in Message message, SnapshotSource source) =>
@@ -52,7 +53,7 @@ internal sealed class SimTransfer
         {
             if (_intake is null)
             {
-                (_intake, _life) = (new SnapshotIntake(to.Snapshots.Begin(_group, _message.Snapshot!.Metadata), _source.Bytes), to.Life);
+                (_intake, _life) = (new SnapshotReceiver(to.Snapshots.Begin(_group, _message.Snapshot!.Metadata), _source.Bytes), to.Life);
                 to.ResumedTransfers += _intake.From > 0 ? 1 : 0;
                 _source.GoOnFrom(_intake.From);
                 return true;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Wetware.Capnp;
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 using Wire = Wetware.Protocol.Wire;
 

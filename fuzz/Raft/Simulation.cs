@@ -1,4 +1,5 @@
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Raft;
 
 namespace Wetware.Fuzz.Raft;

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
 
 namespace Wetware.Fuzz.Raft;
 

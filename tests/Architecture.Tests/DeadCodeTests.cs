@@ -11,7 +11,7 @@ public partial class DeadCodeTests
     /// <summary>Entry points for tests and reflection, each with its reason. Properties that only tests read need no line here.</summary>
     private static readonly Dictionary<string, string> Seams = new(StringComparer.Ordinal)
     {
-        ["Wetware.Host.Consensus.Proposal..ctor"] = "the simulator proposes without the pool, which belongs to threads",
+        ["Wetware.Host.Consensus.Proposals.Proposal..ctor"] = "the simulator proposes without the pool, which belongs to threads",
         ["Wetware.Hosting.CapnpServer..ctor"] = "the service container creates it",
         ["Wetware.Hosting.LeakLog..ctor"] = "the service container creates it",
         ["Wetware.Membership.Gossip.Broadcast.Standings.Of"] = "tests compare what is held against a peer",

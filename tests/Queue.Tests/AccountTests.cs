@@ -1,4 +1,5 @@
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Keys;
 
 namespace Wetware.Queue.Tests;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Storage;
 using Property = Wetware.Testing.Property;
 
 namespace Wetware.Queue.Tests;

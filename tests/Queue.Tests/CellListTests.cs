@@ -1,5 +1,6 @@
 using FsCheck.Fluent;
 using Wetware.Core;
+using Wetware.Queue.Storage;
 using Property = Wetware.Testing.Property;
 
 namespace Wetware.Queue.Tests;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
 using Property = Wetware.Testing.Property;
 
 namespace Wetware.Queue.Tests;
@@ -21,7 +22,7 @@ public sealed class ColumnTests
         var copy = page.Copy(epoch: 2);
         page.SetTries(200, new(1, 1));
         copy.Thin();
-        Assert.Equal([new Tries(1, 1), new(lease, attempts), new(0, 0)], [page.TriesOf(200), copy.TriesOf(200), copy.TriesOf(199)]);
+        Assert.Equal([new DeliveryCount(1, 1), new(lease, attempts), new(0, 0)], [page.TriesOf(200), copy.TriesOf(200), copy.TriesOf(199)]);
     }
 
     [Fact]

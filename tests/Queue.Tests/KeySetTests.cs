@@ -1,4 +1,6 @@
 using Wetware.Fuzz.Raft;
+using Wetware.Queue.Frontier;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Tests;
 

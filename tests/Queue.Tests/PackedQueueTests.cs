@@ -1,6 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Frontier;
 using Wetware.Testing;
 
 namespace Wetware.Queue.Tests;

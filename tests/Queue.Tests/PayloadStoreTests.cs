@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Storage;
 using Property = Wetware.Testing.Property;
 
 namespace Wetware.Queue.Tests;

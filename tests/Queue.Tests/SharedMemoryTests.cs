@@ -1,4 +1,6 @@
 using Wetware.Core;
+using Wetware.Queue.Keys;
+using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Tests;
 

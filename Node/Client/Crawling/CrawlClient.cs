@@ -213,13 +213,13 @@ public sealed class CrawlClient
     }
 
     /// <exception cref="IncarnationException">The number is from another incarnation than the node.</exception>
-    private CrawlService.Client ServiceFor(ulong id, HeldServices node)
+    private CrawlService.Client ServiceFor(ulong id, GrantedServices node)
     {
         _known.Require(id, node.Incarnation);
         return node.Crawler;
     }
 
-    private Task<T> AskAsync<T>(Func<HeldServices, Task<T>> ask, CancellationToken cancellationToken) =>
+    private Task<T> AskAsync<T>(Func<GrantedServices, Task<T>> ask, CancellationToken cancellationToken) =>
         RpcFailures.TranslateAsync(() => _source.AskAsync(ask, cancellationToken), cancellationToken);
 
     private Task<ulong> CreateAsync(CrawlRequest request, bool isLoading, CancellationToken cancellationToken) =>

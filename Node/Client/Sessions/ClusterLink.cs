@@ -60,7 +60,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         _watching = Task.Run(WatchAsync);
     }
 
-    public HeldServices Current => _connected.Services;
+    public GrantedServices Current => _connected.Services;
 
     /// <summary>The current connection.</summary>
     public RemoteNode Remote => _connected.Remote;
@@ -72,7 +72,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <summary>Whether only the loss of its node makes the link change to another.</summary>
     public bool KeepsNode { get; set; }
 
-    public async ValueTask<bool> RenewAsync(HeldServices lost, CancellationToken cancellationToken)
+    public async ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken)
     {
         var connected = _connected;
         if (connected.Services != lost)
@@ -95,7 +95,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         }
     }
 
-    public async Task<bool> LeavesAsync(HeldServices unavailable, CancellationToken cancellationToken)
+    public async Task<bool> LeavesAsync(GrantedServices unavailable, CancellationToken cancellationToken)
     {
         var connected = _connected;
         if (!KeepsNode && connected.Services == unavailable && Others(connected.Remote).Any())
@@ -358,7 +358,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     {
         public RemoteNode Remote => remote;
 
-        public HeldServices Services { get; } = new(remote.Session, before.Learn(remote.Directions.Clusters.FirstOrDefault()));
+        public GrantedServices Services { get; } = new(remote.Session, before.Learn(remote.Directions.Clusters.FirstOrDefault()));
 
         public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -6,7 +6,7 @@ namespace Wetware.Client;
 /// <param name="held">The session. Borrowed until this object is no longer used.</param>
 internal sealed class FixedSession(HeldSession held) : ISessionSource
 {
-    public HeldServices Current { get; } = new(held, new Incarnation());
+    public GrantedServices Current { get; } = new(held, new Incarnation());
 
-    public ValueTask<bool> RenewAsync(HeldServices lost, CancellationToken cancellationToken) => ValueTask.FromResult(false);
+    public ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken) => ValueTask.FromResult(false);
 }

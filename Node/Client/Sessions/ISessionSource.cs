@@ -6,7 +6,7 @@ namespace Wetware.Client;
 internal interface ISessionSource
 {
     /// <summary>The capabilities of the current node. If that node is lost, calls fail as disconnected.</summary>
-    HeldServices Current { get; }
+    GrantedServices Current { get; }
 
     /// <summary>How long a call is repeated while no node or no leader answers.</summary>
     TimeSpan OutageMax => WetwareClientOptions.Default.OutageMax;
@@ -16,9 +16,9 @@ internal interface ISessionSource
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False if there will be no other node.</returns>
     /// <exception cref="WetwareException">No node answered in time.</exception>
-    ValueTask<bool> RenewAsync(HeldServices lost, CancellationToken cancellationToken);
+    ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken);
 
     /// <summary>Waits for a moment whether another node replaces one that is unavailable.</summary>
     /// <returns>False if the session stays with it.</returns>
-    Task<bool> LeavesAsync(HeldServices unavailable, CancellationToken cancellationToken) => Task.FromResult(false);
+    Task<bool> LeavesAsync(GrantedServices unavailable, CancellationToken cancellationToken) => Task.FromResult(false);
 }

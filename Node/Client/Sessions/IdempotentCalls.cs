@@ -12,7 +12,7 @@ internal static class IdempotentCalls
     /// <exception cref="Core.WetwareException">The node refuses the call, or there is no other node.</exception>
     public static async Task<T> AskAsync<T>(
         this ISessionSource source,
-        Func<HeldServices, Task<T>> ask,
+        Func<GrantedServices, Task<T>> ask,
         CancellationToken cancellationToken
     )
     {
@@ -50,7 +50,7 @@ internal static class IdempotentCalls
     }
 
     /// <summary>The build of the node that serves a session.</summary>
-    public static Protocol.Release ReleaseOf(HeldServices services) => Protocol.Release.Read(services.Session.Wire.Local.Release);
+    public static Protocol.Release ReleaseOf(GrantedServices services) => Protocol.Release.Read(services.Session.Wire.Local.Release);
 
     /// <summary>A call to a node in this process ends only with its handler, which can wait for a quorum. The caller need not.</summary>
     private static Task<T> UntilCanceledAsync<T>(Task<T> asking, CancellationToken cancellationToken)

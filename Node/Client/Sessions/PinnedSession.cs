@@ -10,7 +10,7 @@ internal sealed class PinnedSession(ISessionSource source) : ISessionSource
     public bool HasEnded => source.Current.Incarnation != Incarnation;
 
     /// <exception cref="IncarnationException">The incarnation has ended.</exception>
-    public HeldServices Current =>
+    public GrantedServices Current =>
         source.Current is var services && services.Incarnation == Incarnation ? services : throw Refuse(services.Incarnation);
 
     public TimeSpan OutageMax => source.OutageMax;
@@ -25,9 +25,10 @@ internal sealed class PinnedSession(ISessionSource source) : ISessionSource
         }
     }
 
-    public ValueTask<bool> RenewAsync(HeldServices lost, CancellationToken cancellationToken) => source.RenewAsync(lost, cancellationToken);
+    public ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken) =>
+        source.RenewAsync(lost, cancellationToken);
 
-    public Task<bool> LeavesAsync(HeldServices unavailable, CancellationToken cancellationToken) =>
+    public Task<bool> LeavesAsync(GrantedServices unavailable, CancellationToken cancellationToken) =>
         source.LeavesAsync(unavailable, cancellationToken);
 
     private IncarnationException Refuse(Incarnation current) =>

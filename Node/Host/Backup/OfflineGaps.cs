@@ -3,6 +3,7 @@ using System.Text;
 using Wetware.Client;
 using Wetware.Host.Services.Crawling;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Backup;

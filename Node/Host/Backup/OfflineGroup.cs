@@ -1,8 +1,11 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wetware.Raft;

@@ -3,7 +3,8 @@ using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Host.Storage;
 using Wetware.Raft.Log;
 

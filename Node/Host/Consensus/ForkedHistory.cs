@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
@@ -40,7 +42,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
     /// <returns>Whether the core has used it.</returns>
     public bool Step(in Message message)
     {
-        if (message is { Type: MessageType.MsgHeartbeatResp, Trouble: (byte)DiskTrouble.Forked })
+        if (message is { Type: MessageType.MsgHeartbeatResp, Trouble: (byte)DiskFault.Forked })
         {
             Report(message.From);
             return false;
@@ -147,7 +149,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
                     Type = MessageType.MsgHeartbeatResp,
                     From = node.Id,
                     To = message.From,
-                    Trouble = (byte)DiskTrouble.Forked,
+                    Trouble = (byte)DiskFault.Forked,
                 }
             );
         }

@@ -1,4 +1,8 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
@@ -53,7 +57,7 @@ internal sealed class Heartbeats(
                 Time = Time(now),
                 Index = applied,
                 LogTerm = term,
-                Trouble = (byte)((byte)(reserve.IsInUse ? DiskTrouble.Full : DiskTrouble.None) | (byte)Alarms),
+                Trouble = (byte)((byte)(reserve.IsInUse ? DiskFault.Full : DiskFault.None) | (byte)Alarms),
             },
             MessageType.MsgHeartbeatResp => message with { Trouble = (byte)((byte)log.Trouble | (byte)StateMemory.Alarms) },
             _ => FillVote(message),
@@ -72,7 +76,7 @@ internal sealed class Heartbeats(
     public void Hear(in Message message, long now)
     {
         _heardAt = now;
-        var (trouble, alarms) = ((DiskTrouble)(message.Trouble & ~AlarmBits), (MemoryAlarms)(message.Trouble & AlarmBits));
+        var (trouble, alarms) = ((DiskFault)(message.Trouble & ~AlarmBits), (MemoryAlarms)(message.Trouble & AlarmBits));
         if (alarms != MemoryAlarms.None)
         {
             _heardUntil.Data = alarms.HasFlag(MemoryAlarms.Data) ? now + AlarmMilliseconds : _heardUntil.Data;
@@ -84,7 +88,7 @@ internal sealed class Heartbeats(
         {
             clock.Hear(message.Time, now);
             board.Hear(message.Index);
-            reserve.IsNeeded = trouble != DiskTrouble.None;
+            reserve.IsNeeded = trouble != DiskFault.None;
         }
         else if (message.Type == MessageType.MsgHeartbeatResp)
         {

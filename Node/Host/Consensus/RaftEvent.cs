@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;

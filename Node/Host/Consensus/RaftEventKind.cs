@@ -1,3 +1,7 @@
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Reads;
+using Wetware.Host.Consensus.Transport;
+
 namespace Wetware.Host.Consensus;
 
 /// <summary>The kinds of <see cref="RaftEvent"/>.</summary>
@@ -6,10 +10,10 @@ internal enum RaftEventKind
     /// <summary>An <see cref="Envelope"/> with a message from another member.</summary>
     Message,
 
-    /// <summary>A <see cref="Consensus.Proposal"/> from this node.</summary>
+    /// <summary>A <see cref="Consensus.Proposals.Proposal"/> from this node.</summary>
     Proposal,
 
-    /// <summary>A <see cref="LinearRead"/> from this node.</summary>
+    /// <summary>A <see cref="LinearizableRead"/> from this node.</summary>
     Read,
 
     /// <summary>A <see cref="MemberInfo"/> that wants to be a member.</summary>

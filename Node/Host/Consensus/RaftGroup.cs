@@ -1,6 +1,14 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.Reads;
+using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
@@ -20,13 +28,13 @@ internal sealed class RaftGroup
     private readonly ILogWriter _log;
     private readonly GroupSettings _settings;
     private readonly PendingProposals _pending = new();
-    private readonly ArrivedProposals _arrived;
+    private readonly ProposalBatch _arrived;
     private readonly PendingReads _reads;
     private readonly Stack<AppendJob> _idleJobs = new();
     private readonly Queue<AppendJob> _durable = new();
     private readonly ArrayBufferWriter<byte> _reply = new();
     private readonly Members _members;
-    private readonly Succession _succession;
+    private readonly LeadershipTransfer _succession;
     private readonly GroupSnapshots _snapshots;
     private readonly StatusBoard _board;
     private readonly Heartbeats _heartbeats;
@@ -62,8 +70,8 @@ internal sealed class RaftGroup
         _reads = new PendingReads(node, settings.ReadRetryMilliseconds, settings.ReadsFrom);
         _members = new Members(id, node, directory, settings.Members, logger) { IsPlaced = settings.IsPlaced };
         _reserve = new DiskReserve(node.Id, machine, log, _members);
-        _arrived = new ArrivedProposals(node, _pending, _reserve);
-        _succession = new Succession(node, log, _members);
+        _arrived = new ProposalBatch(node, _pending, _reserve);
+        _succession = new LeadershipTransfer(node, log, _members);
         _snapshots = new GroupSnapshots(id, node, machine, directory, log, settings, logger);
         _board = new StatusBoard(id, node, machine, logger);
         _heartbeats = new Heartbeats(node, machine, log, _members, _reserve, _board, new CommandClock(settings.TimeAtZero));
@@ -104,7 +112,7 @@ internal sealed class RaftGroup
     /// <inheritdoc cref="StatusBoard.Leadership"/>
     public CancellationToken Leadership => _board.Leadership;
 
-    /// <inheritdoc cref="QuorumWatch.Hindrance"/>
+    /// <inheritdoc cref="QuorumMonitor.Hindrance"/>
     public string Hindrance => _members.Hindrance;
 
     /// <inheritdoc cref="Heartbeats.Alarms"/>
@@ -148,11 +156,11 @@ internal sealed class RaftGroup
                 break;
             case RaftEventKind.Read when IsWitness || Refusal.Length > 0:
                 var why = IsWitness ? "this member is a witness and holds no state" : Refusal;
-                ((LinearRead)happened.Subject!).Fail(new WetwareException(FailureReason.Unavailable, why));
+                ((LinearizableRead)happened.Subject!).Fail(new WetwareException(FailureReason.Unavailable, why));
                 break;
             case RaftEventKind.Read:
                 _idleTicks = 0;
-                _reads.Ask((LinearRead)happened.Subject!, now);
+                _reads.Ask((LinearizableRead)happened.Subject!, now);
                 break;
             case RaftEventKind.Join:
                 _members.Admit((MemberInfo)happened.Subject!);
@@ -245,7 +253,7 @@ internal sealed class RaftGroup
     /// <summary>Carries out the next step of an operator's order. Must be called on the loop.</summary>
     public Verdict Order(MemberOrder order) => _members.Order(order);
 
-    /// <inheritdoc cref="MemberSteering.Step"/>
+    /// <inheritdoc cref="VoterReconciler.Step"/>
     public (LogIndex Index, string Note) Steer(IReadOnlyList<MemberInfo> wanted) => _members.Steering.Step(wanted);
 
     /// <summary>Returns the status of the members, as this node sees it. Must be called on the loop.</summary>
@@ -255,7 +263,7 @@ internal sealed class RaftGroup
     /// <summary>The time for commands. A test cluster moves it forward with <paramref name="floor"/>.</summary>
     public ulong ReadClock(long now, ulong floor = 0) => _heartbeats.Time(now, floor);
 
-    /// <inheritdoc cref="Succession.Transfer"/>
+    /// <inheritdoc cref="LeadershipTransfer.Transfer"/>
     public void TransferLeadership() => _succession.Transfer();
 
     /// <summary>Ends the proposals in progress as unknown, because the leader has changed. Must be called on the loop.</summary>

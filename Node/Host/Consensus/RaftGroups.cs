@@ -2,6 +2,11 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.Reads;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Consensus;
@@ -145,7 +150,7 @@ internal sealed class RaftGroups
                 proposal.Complete(Outcome.Dropped(Absence(happened.Group)));
                 proposal.Release();
                 break;
-            case LinearRead read:
+            case LinearizableRead read:
                 read.Fail(new WetwareException(FailureReason.Unavailable, Absence(happened.Group)));
                 break;
             case Action call:
@@ -154,10 +159,10 @@ internal sealed class RaftGroups
         }
     }
 
-    private void Tick(long now, DiskTrouble trouble)
+    private void Tick(long now, DiskFault trouble)
     {
         // Sleeping leaders must give up their groups too if the disk fails.
-        for (var i = 0; trouble != DiskTrouble.None && i < All.Length; i++)
+        for (var i = 0; trouble != DiskFault.None && i < All.Length; i++)
         {
             Touch(_groups[All[i].Id]);
         }

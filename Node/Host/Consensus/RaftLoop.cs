@@ -2,6 +2,11 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.Reads;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Loops;
 using Wetware.Protocol;
 using Wetware.Raft.Log;
@@ -22,7 +27,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     private readonly Completions _completions = new();
     private readonly ServerId _process;
     private readonly ILogger _logger;
-    private readonly ClockWatch _clock;
+    private readonly ClockMonitor _clock;
     private ILogWriter _log = null!;
     private PeerQueues _queues = null!;
 
@@ -31,7 +36,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         _process = process;
         _logger = logger;
         _loop = new EventLoop<RaftEvent>("raft", this, tick, callerTurnsMax: Turns.Max);
-        _clock = new ClockWatch(TimeProvider.System, logger);
+        _clock = new ClockMonitor(TimeProvider.System, logger);
     }
 
     /// <summary>Completes when the loop has ended. Fails if it ended by itself.</summary>
@@ -50,7 +55,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     public ulong TimeAtZero => _groups.All is [{ TimeAtZero: { } zero }, ..] ? zero : _clock.Zero;
 
     /// <summary>Why commands cannot be written to the disk of this node now; empty if they can. Safe for concurrent use.</summary>
-    public string Trouble => DiskWatch.Describe(_log.Trouble);
+    public string Trouble => DiskMonitor.Describe(_log.Trouble);
 
     /// <summary>The status of the first group, and of the others in which this node votes. Safe for concurrent use.</summary>
     public IEnumerable<GroupStatus> Status =>
@@ -144,7 +149,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     private static async ValueTask<Outcome> WatchAsync(GroupId group, int bytes, ValueTask<Outcome> outcome)
     {
-        using var watch = ProposalWatch.Begin(group, bytes);
+        using var watch = ProposalTelemetry.Begin(group, bytes);
         return watch.End(await outcome.ConfigureAwait(false));
     }
 
@@ -157,7 +162,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     {
         ValueTask<Outcome> outcome;
         // The loop itself may be waiting for a disk that hangs.
-        if (_log.Trouble == DiskTrouble.Stalled && Trouble is { Length: > 0 } trouble)
+        if (_log.Trouble == DiskFault.Stalled && Trouble is { Length: > 0 } trouble)
         {
             arrived = null;
             outcome = ValueTask.FromResult(Outcome.Refused($"member {_groups.Find(group)?.Status.Node} refuses commands: {trouble}"));
@@ -178,7 +183,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
             outcome = proposal.WaitAsync();
         }
 
-        return ProposalWatch.IsWanted ? WatchAsync(group, command.Length, outcome) : outcome;
+        return ProposalTelemetry.IsWanted ? WatchAsync(group, command.Length, outcome) : outcome;
     }
 
     /// <summary>Why a command cannot be proposed now; null if it can. Then it counts, and has a number.</summary>
@@ -196,7 +201,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <exception cref="WetwareException">No leader confirmed it in time.</exception>
     public Task<LogIndex> ReadAsync(GroupId group, TimeSpan timeout, Action? onLoop)
     {
-        var read = new LinearRead(Now + (long)timeout.TotalMilliseconds) { OnLoop = onLoop };
+        var read = new LinearizableRead(Now + (long)timeout.TotalMilliseconds) { OnLoop = onLoop };
         if (!Post(new RaftEvent(RaftEventKind.Read, group) { Subject = read }))
         {
             read.Fail(new WetwareException(FailureReason.Unavailable, "the node is stopping"));
@@ -316,7 +321,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         foreach (ref readonly var happened in CollectionsMarshal.AsSpan(rest))
         {
             (happened.Subject as Proposal)?.Complete(Outcome.Dropped(reason));
-            (happened.Subject as LinearRead)?.Fail(new WetwareException(FailureReason.Unavailable, reason));
+            (happened.Subject as LinearizableRead)?.Fail(new WetwareException(FailureReason.Unavailable, reason));
         }
 
         _completions.Flush();

@@ -1,6 +1,6 @@
 using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Membership.Routing;
 using Wetware.Protocol;
 

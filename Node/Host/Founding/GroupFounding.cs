@@ -1,7 +1,9 @@
 using System.Buffers;
 using Wetware.Core;
-using Wetware.Host.Consensus;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
 using Wetware.Raft;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;

@@ -1,9 +1,10 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Migration.Format2;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;

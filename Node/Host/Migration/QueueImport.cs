@@ -3,6 +3,7 @@ using System.Text;
 using Wetware.Core;
 using Wetware.Host.Migration.Format2;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 

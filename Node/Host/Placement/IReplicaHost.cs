@@ -1,4 +1,5 @@
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Raft;
 
 namespace Wetware.Host.Placement;

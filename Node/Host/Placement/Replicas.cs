@@ -1,6 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;

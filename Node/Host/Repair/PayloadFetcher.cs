@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Wetware.Core;
 using Wetware.Host.Services.Groups;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Queue;
 
 namespace Wetware.Host.Repair;

@@ -4,7 +4,7 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Groups;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 

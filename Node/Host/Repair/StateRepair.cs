@@ -4,6 +4,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Net;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;

@@ -2,8 +2,11 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Host.Consensus;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
@@ -146,7 +149,7 @@ internal sealed class SuspectSnapshot(WriteAheadLog log, GroupLog group, NodeId 
         }
 
         RequireSameHistory(metadata.Index, new TermHistory([]).With(metadata.Index, metadata.Term));
-        using var intake = new SnapshotIntake(log.Snapshots.Begin(group.Id, metadata), size);
+        using var intake = new SnapshotReceiver(log.Snapshots.Begin(group.Id, metadata), size);
         for (var at = intake.From; at < size; at += PieceBytes)
         {
             limit.CancelAfter(s_patience);

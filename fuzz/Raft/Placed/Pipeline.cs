@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.Raft.Placed;

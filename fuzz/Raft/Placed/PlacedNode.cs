@@ -2,8 +2,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Fuzz.Disk;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.Reads;
+using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Placement;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
 using Wetware.Queue;
 using Wetware.Raft;
@@ -14,7 +19,7 @@ namespace Wetware.Fuzz.Raft.Placed;
 /// <summary>
 /// One run of a node with replicas of placement groups: the real loop, log and machines, on a simulated disk and network.
 /// </summary>
-internal sealed class PlacedNode : ILogWork, IMessageCarrier, IDisposable
+internal sealed class PlacedNode : ILogScheduler, IMessageTransport, IDisposable
 {
     private const long TickMicros = 50_000;
 
@@ -73,7 +78,7 @@ internal sealed class PlacedNode : ILogWork, IMessageCarrier, IDisposable
         Turn([
             new(RaftEventKind.Read, group)
             {
-                Subject = new LinearRead((Agenda.Now / 1000) + 1000) { OnLoop = () => then(_machines[group]!) },
+                Subject = new LinearizableRead((Agenda.Now / 1000) + 1000) { OnLoop = () => then(_machines[group]!) },
             },
         ]);
 
@@ -94,11 +99,11 @@ internal sealed class PlacedNode : ILogWork, IMessageCarrier, IDisposable
 
     public void Store(GroupId group, Func<Action> run) => Later(4 * _world.Slowness, () => Call(group, run()));
 
-    public Carriage Carry(MessageBatch batch)
+    public SendOutcome Carry(MessageBatch batch)
     {
         RaftEvent[] messages = [.. batch.Messages];
         _world.Transmit(Id, batch.To, node => node.Turn([.. messages]));
-        return Carriage.Gone;
+        return SendOutcome.Gone;
     }
 
     public void CarrySnapshot(GroupId group, in Message message)
@@ -126,7 +131,7 @@ internal sealed class PlacedNode : ILogWork, IMessageCarrier, IDisposable
 
         try
         {
-            using var intake = new SnapshotIntake(_log.Snapshots.Begin(group, message.Snapshot.Metadata), bytes.Length);
+            using var intake = new SnapshotReceiver(_log.Snapshots.Begin(group, message.Snapshot.Metadata), bytes.Length);
             _ = intake.Take(bytes.AsSpan((int)Math.Min(intake.From, bytes.Length)));
             if (intake.End(Crc32C.Append(0, bytes), out var stored) is null)
             {

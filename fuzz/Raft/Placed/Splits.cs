@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.Raft.Placed;

@@ -1,4 +1,5 @@
 using System.Text;
+using Wetware.Cli.Queues;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Tests.BadInput;

@@ -1,7 +1,7 @@
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Raft;
 using Wetware.Rpc;
 

@@ -1,4 +1,4 @@
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Proposals;
 
 namespace Wetware.Host.Tests.Consensus;
 
@@ -100,7 +100,7 @@ public class CommandClockTests
     public void Setting_the_clock_of_a_running_node_is_logged_once(int hours, string expected)
     {
         var (clock, log) = (new SetClock(), new LogLines());
-        var watch = new ClockWatch(clock, log);
+        var watch = new ClockMonitor(clock, log);
         // A slow drift is not a jump.
         for (var now = 0L; now < 1_000_000; now += 1_000)
         {
@@ -120,7 +120,7 @@ public class CommandClockTests
     public void A_difference_to_the_time_of_the_cluster_is_logged_once()
     {
         var log = new LogLines();
-        var watch = new ClockWatch(new SetClock(), log);
+        var watch = new ClockMonitor(new SetClock(), log);
         watch.Compare(watch.Zero + 1_000);
         watch.Compare(watch.Zero - (9 * Hour));
         watch.Compare(watch.Zero - (9 * Hour) + 1);

@@ -1,4 +1,5 @@
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.Snapshots;
 using Wetware.Protocol.Queues;
 using Wetware.Raft.Log;
 using ConsensusLimits = Wetware.Host.Consensus.Limits;

@@ -3,6 +3,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 
 namespace Wetware.Host.Tests.Consensus;
@@ -64,7 +66,7 @@ internal sealed class LockstepCluster
         }
     }
 
-    private sealed class Node : IMessageCarrier
+    private sealed class Node : IMessageTransport
     {
         private readonly LockstepCluster _cluster;
         private readonly RaftGroups _groups = new();
@@ -119,14 +121,14 @@ internal sealed class LockstepCluster
 
         public void Turn(List<RaftEvent> arrived, bool isTick) => _groups.Turn(_logs, _queues, arrived, isTick, now: 0);
 
-        Carriage IMessageCarrier.Carry(MessageBatch batch)
+        SendOutcome IMessageTransport.Carry(MessageBatch batch)
         {
             _cluster.Requests++;
             _cluster.Messages += batch.Count;
             _cluster._nodes[batch.To.Value - 1].Arrived.Enqueue([.. batch.Messages]);
-            return Carriage.Gone;
+            return SendOutcome.Gone;
         }
 
-        void IMessageCarrier.CarrySnapshot(GroupId group, in Message message) => Assert.Fail("no member needs a snapshot");
+        void IMessageTransport.CarrySnapshot(GroupId group, in Message message) => Assert.Fail("no member needs a snapshot");
     }
 }

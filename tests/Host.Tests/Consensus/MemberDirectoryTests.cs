@@ -1,7 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Raft;
 
 namespace Wetware.Host.Tests.Consensus;

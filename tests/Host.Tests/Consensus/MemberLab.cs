@@ -5,6 +5,10 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Fuzz.Raft;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
@@ -64,7 +68,7 @@ internal sealed class MemberLab
     public void Return(NodeId node) => Find(node).IsUp = true;
 
     /// <summary>Changes whether the disk of a machine can be written.</summary>
-    public void SetDisk(NodeId node, DiskTrouble trouble) => Find(node).Trouble = trouble;
+    public void SetDisk(NodeId node, DiskFault trouble) => Find(node).Trouble = trouble;
 
     /// <summary>Proposes a command to the leader.</summary>
     /// <returns>Why it refused the command; null if it took it.</returns>
@@ -184,7 +188,7 @@ internal sealed class MemberLab
         }
     }
 
-    internal sealed class Machine : IMessageCarrier
+    internal sealed class Machine : IMessageTransport
     {
         private readonly MemberLab _lab;
         private readonly RaftGroups _groups = new();
@@ -228,7 +232,7 @@ internal sealed class MemberLab
 
         public bool IsUp { get; set; } = true;
 
-        public DiskTrouble Trouble
+        public DiskFault Trouble
         {
             set => _logs.Trouble = value;
         }
@@ -243,18 +247,18 @@ internal sealed class MemberLab
 
         public void Turn(List<RaftEvent> arrived, bool isTick) => _groups.Turn(_logs, _queues, arrived, isTick, _lab.Now);
 
-        Carriage IMessageCarrier.Carry(MessageBatch batch)
+        SendOutcome IMessageTransport.Carry(MessageBatch batch)
         {
             if (_lab._machines.Find(machine => machine.Id == batch.To) is not { IsUp: true } to)
             {
-                return Carriage.Lost;
+                return SendOutcome.Lost;
             }
 
             to.Arrived.Enqueue([.. batch.Messages]);
-            return Carriage.Gone;
+            return SendOutcome.Gone;
         }
 
-        void IMessageCarrier.CarrySnapshot(GroupId group, in Message message)
+        void IMessageTransport.CarrySnapshot(GroupId group, in Message message)
         {
             var to = message.To;
             var other = _lab._machines.Find(machine => machine.Id == to);

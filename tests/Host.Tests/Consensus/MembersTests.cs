@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
 using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Tests.Consensus;
@@ -61,17 +61,17 @@ public class MembersTests
     {
         var lab = Grown(5);
         var others = lab.Voters.Where(voter => voter != lab.Leader.Id).ToArray();
-        lab.SetDisk(others[0], DiskTrouble.Full);
+        lab.SetDisk(others[0], DiskFault.Full);
         lab.Stop(others[1]);
         lab.Write();
-        lab.SetDisk(others[2], DiskTrouble.Stalled);
+        lab.SetDisk(others[2], DiskFault.Stalled);
         lab.Until(() => lab.WhyRefused() is not null, "a refusal");
         var why = lab.WhyRefused();
         Assert.Contains($"member {others[0]}: no space is left on its disk", why, StringComparison.Ordinal);
         Assert.Contains($"member {others[1]}: it does not answer", why, StringComparison.Ordinal);
         Assert.Contains($"member {others[2]}: its disk does not finish a write", why, StringComparison.Ordinal);
 
-        lab.SetDisk(others[0], DiskTrouble.None);
+        lab.SetDisk(others[0], DiskFault.None);
         lab.Until(() => lab.WhyRefused() is null, "a majority");
         Assert.Equal("", lab.Leader.Group.Hindrance);
     }

@@ -4,6 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol;
 using Wetware.Raft;
 
@@ -86,7 +88,7 @@ internal sealed class MemoryCluster : IDisposable
     private Member? Reach(NodeId from, NodeId to) =>
         !_cut.ContainsKey(from) && !_cut.ContainsKey(to) ? _members.GetValueOrDefault(to) : null;
 
-    internal sealed class Member : IMessageCarrier
+    internal sealed class Member : IMessageTransport
     {
         private readonly MemoryCluster _cluster;
 
@@ -143,13 +145,13 @@ internal sealed class MemoryCluster : IDisposable
         /// <summary>Starts an election without an election timeout.</summary>
         public Action Campaign { get; }
 
-        Carriage IMessageCarrier.Carry(MessageBatch batch)
+        SendOutcome IMessageTransport.Carry(MessageBatch batch)
         {
             _ = _cluster.Reach(Id, batch.To)?.Loop.Post(batch.Messages);
-            return Carriage.Gone;
+            return SendOutcome.Gone;
         }
 
-        void IMessageCarrier.CarrySnapshot(GroupId group, in Message message) =>
+        void IMessageTransport.CarrySnapshot(GroupId group, in Message message) =>
             _ = _cluster.Reach(Id, message.To)?.Loop.Post(RaftEvent.Of(group, message));
     }
 }

@@ -1,7 +1,8 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
@@ -50,7 +51,7 @@ internal sealed class MemoryLogs : ILogWriter
         then(new Snapshot(metadata, state.WrittenMemory));
     }
 
-    public bool Offer(GroupId group, Snapshot stored, LogKeep keep)
+    public bool Offer(GroupId group, Snapshot stored, LogRetention keep)
     {
         var keepFrom = keep.From(stored.Metadata.Index);
         var storage = _storages[group];
@@ -65,7 +66,7 @@ internal sealed class MemoryLogs : ILogWriter
 
     public LogSpace Space => LogSpace.Enough;
 
-    public DiskTrouble Trouble { get; set; }
+    public DiskFault Trouble { get; set; }
 
     public long BytesOf(GroupId group) => 0;
 

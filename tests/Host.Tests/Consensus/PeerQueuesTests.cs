@@ -1,6 +1,7 @@
 using FsCheck.Fluent;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 
 namespace Wetware.Host.Tests.Consensus;
@@ -24,7 +25,7 @@ public sealed class PeerQueuesTests
             from to in Gen.Choose(1, Peers)
             from isMany in chance.Select(drawn => drawn < 2)
             from hasFailed in chance.Select(drawn => drawn < 30)
-            from fate in Gen.Elements(Enum.GetValues<Carriage>())
+            from fate in Gen.Elements(Enum.GetValues<SendOutcome>())
             select new Move(kind, (ulong)to, kind == MoveKind.Send && isMany ? 1500 : 1, hasFailed, fate);
         Testing.Property.Check(moves, steps => new Run().Go(steps), cases: 200, steps: 400);
     }
@@ -32,7 +33,7 @@ public sealed class PeerQueuesTests
     [Fact]
     public void A_blocked_peer_costs_bounded_memory_and_does_not_delay_others()
     {
-        var carrier = new Carrier(_ => Carriage.UnderWay);
+        var carrier = new Carrier(_ => SendOutcome.UnderWay);
         var queues = new PeerQueues(carrier);
         var payload = new byte[64 << 10];
         queues.Send(new GroupId(1), Heartbeat(to: 1, number: 0));
@@ -72,7 +73,7 @@ public sealed class PeerQueuesTests
     [Fact]
     public void The_leader_learns_whether_a_witness_received_its_snapshot()
     {
-        foreach (var (fate, hasFailed) in new[] { (Carriage.Gone, false), (Carriage.Lost, true) })
+        foreach (var (fate, hasFailed) in new[] { (SendOutcome.Gone, false), (SendOutcome.Lost, true) })
         {
             var queues = new PeerQueues(new Carrier(_ => fate));
             var metadata = new SnapshotMetadata(new LogIndex(5), new Term(1), ConfState.OfVoters(new NodeId(1)));
@@ -102,11 +103,11 @@ public sealed class PeerQueuesTests
             Context = number,
         };
 
-    private sealed class Carrier(Func<NodeId, Carriage> fate) : IMessageCarrier
+    private sealed class Carrier(Func<NodeId, SendOutcome> fate) : IMessageTransport
     {
-        public List<(NodeId To, (GroupId Group, ulong Number)[] Messages, Carriage Fate)> Carried { get; } = [];
+        public List<(NodeId To, (GroupId Group, ulong Number)[] Messages, SendOutcome Fate)> Carried { get; } = [];
 
-        public Carriage Carry(MessageBatch batch)
+        public SendOutcome Carry(MessageBatch batch)
         {
             var messages = new (GroupId, ulong)[batch.Count];
             for (var i = 0; i < messages.Length; i++)
@@ -115,7 +116,7 @@ public sealed class PeerQueuesTests
             }
 
             Carried.Add((batch.To, messages, fate(batch.To)));
-            if (Carried[^1].Fate != Carriage.Lost)
+            if (Carried[^1].Fate != SendOutcome.Lost)
             {
                 batch.ReturnEnvelopes();
             }
@@ -134,7 +135,7 @@ public sealed class PeerQueuesTests
     }
 
     /// <summary>What happens next, how a request on its way ends, and what becomes of the next ones.</summary>
-    private sealed record Move(MoveKind Kind, ulong To, int Count, bool HasFailed, Carriage Fate);
+    private sealed record Move(MoveKind Kind, ulong To, int Count, bool HasFailed, SendOutcome Fate);
 
     private sealed class Run
     {
@@ -143,14 +144,14 @@ public sealed class PeerQueuesTests
         private readonly HashSet<ulong> _underWay = [];
         private readonly Carrier _carrier;
         private readonly PeerQueues _queues;
-        private Carriage _fate = Carriage.Gone;
+        private SendOutcome _fate = SendOutcome.Gone;
 
         public Run()
         {
             _carrier = new Carrier(to =>
             {
                 Assert.DoesNotContain(to.Value, _underWay);
-                if (_fate == Carriage.UnderWay)
+                if (_fate == SendOutcome.UnderWay)
                 {
                     _underWay.Add(to.Value);
                 }
@@ -181,7 +182,7 @@ public sealed class PeerQueuesTests
                 Hear();
             }
 
-            _fate = Carriage.Gone;
+            _fate = SendOutcome.Gone;
             while (_underWay.Count > 0)
             {
                 Land(hasFailed: false);
@@ -229,7 +230,7 @@ public sealed class PeerQueuesTests
         private void Check()
         {
             var left = _carrier
-                .Carried.Where(request => request.Fate != Carriage.Lost)
+                .Carried.Where(request => request.Fate != SendOutcome.Lost)
                 .SelectMany(request =>
                     request.Messages.Select(message => (To: request.To.Value, Group: message.Group.Value, message.Number))
                 )

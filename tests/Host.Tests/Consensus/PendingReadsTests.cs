@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Reads;
 using Wetware.Raft;
 
 namespace Wetware.Host.Tests.Consensus;
@@ -34,7 +34,7 @@ public sealed class PendingReadsTests
         Assert.True(read.Done.IsCompletedSuccessfully);
     }
 
-    private static (PendingReads Reads, LinearRead Read) Ask(ulong readsFrom)
+    private static (PendingReads Reads, LinearizableRead Read) Ask(ulong readsFrom)
     {
         var logs = new MemoryLogs();
         var snapshot = new Snapshot(
@@ -50,7 +50,7 @@ public sealed class PendingReadsTests
                 Applied = new LogIndex(1),
             }
         );
-        var (reads, read) = (new PendingReads(node, RetryMilliseconds, readsFrom), new LinearRead(deadline: long.MaxValue));
+        var (reads, read) = (new PendingReads(node, RetryMilliseconds, readsFrom), new LinearizableRead(deadline: long.MaxValue));
         reads.Ask(read, now: 0);
         return (reads, read);
     }

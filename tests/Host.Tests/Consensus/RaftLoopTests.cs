@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Reads;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Tests.Consensus;
@@ -73,7 +74,7 @@ public class RaftLoopTests
     public async Task A_turn_that_fails_ends_the_events_that_it_has_not_reached()
     {
         using var cluster = new MemoryCluster(1);
-        var (loop, read) = ((await cluster.LeaderAsync()).Loop, new LinearRead(long.MaxValue));
+        var (loop, read) = ((await cluster.LeaderAsync()).Loop, new LinearizableRead(long.MaxValue));
         loop.Post([
             new RaftEvent(RaftEventKind.Call, MemoryCluster.Group) { Subject = (Action)(static () => throw new IOException("lost")) },
             new RaftEvent(RaftEventKind.Read, MemoryCluster.Group) { Subject = read },

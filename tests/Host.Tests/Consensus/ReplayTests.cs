@@ -3,14 +3,18 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
 using Wetware.Host.Consensus;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wetware.Raft;
 
 namespace Wetware.Host.Tests.Consensus;
 
-public sealed class ReplayTests : IMessageCarrier
+public sealed class ReplayTests : IMessageTransport
 {
     private const ulong Entries = 100_000;
 
@@ -64,17 +68,17 @@ public sealed class ReplayTests : IMessageCarrier
         Assert.Equal(group.Status.Commit, group.Status.Applied);
     }
 
-    Carriage IMessageCarrier.Carry(MessageBatch batch)
+    SendOutcome IMessageTransport.Carry(MessageBatch batch)
     {
         foreach (ref readonly var happened in batch.Messages)
         {
             _sent.Add(((Envelope)happened.Subject!).Message.Type);
         }
 
-        return Carriage.Gone;
+        return SendOutcome.Gone;
     }
 
-    void IMessageCarrier.CarrySnapshot(GroupId group, in Message message) => Assert.Fail("no member needs a snapshot");
+    void IMessageTransport.CarrySnapshot(GroupId group, in Message message) => Assert.Fail("no member needs a snapshot");
 
     private static RaftEvent Heartbeat() =>
         RaftEvent.Of(

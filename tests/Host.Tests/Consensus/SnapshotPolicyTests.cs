@@ -1,4 +1,4 @@
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Snapshots;
 
 namespace Wetware.Host.Tests.Consensus;
 

@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Snapshots;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
@@ -137,7 +137,7 @@ public sealed class SnapshotTransferTests : IDisposable
         return new SnapshotSource(_sender.Snapshots.Open(s_group, writer.Complete()), new SnapshotRate(1 << 30), pieceBytes);
     }
 
-    private SnapshotIntake Intake(long size) => new(_receiver.Snapshots.Begin(s_group, s_metadata), size);
+    private SnapshotReceiver Intake(long size) => new(_receiver.Snapshots.Begin(s_group, s_metadata), size);
 
     private byte[] Read(Snapshot snapshot)
     {

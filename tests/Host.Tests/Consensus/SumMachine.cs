@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
 
 namespace Wetware.Host.Tests.Consensus;
 

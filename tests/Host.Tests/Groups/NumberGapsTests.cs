@@ -1,5 +1,6 @@
 using Wetware.Host.Backup;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 

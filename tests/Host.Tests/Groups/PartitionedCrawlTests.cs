@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Host.Tests.Stories;
 using Wetware.Protocol.Crawls;
 

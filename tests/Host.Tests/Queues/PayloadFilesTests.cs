@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
 

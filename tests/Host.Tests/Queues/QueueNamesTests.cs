@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Access;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Queues;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Fuzz.Disk;
 using Wetware.Fuzz.Raft;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wetware.Raft;

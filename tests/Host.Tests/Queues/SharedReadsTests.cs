@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Wetware.Core;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Replication;
 
 namespace Wetware.Host.Tests.Queues;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Wetware.Core;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Quotas;
 
 namespace Wetware.Host.Tests.Queues;
 

@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Services.Digests;
 using Wetware.Protocol;
 

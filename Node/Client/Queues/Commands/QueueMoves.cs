@@ -124,7 +124,7 @@ internal sealed class QueueMoves(ISessionSource source)
             CancellationToken.None
         );
 
-    private async Task<bool> ReadAsync(HeldServices services, GroupId group)
+    private async Task<bool> ReadAsync(GrantedServices services, GroupId group)
     {
         try
         {

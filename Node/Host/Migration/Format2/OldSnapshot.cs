@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Protocol.Queues;
 using Wetware.Raft.Log;
 

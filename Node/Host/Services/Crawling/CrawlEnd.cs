@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Access;
 
 namespace Wetware.Host.Services.Crawling;
 

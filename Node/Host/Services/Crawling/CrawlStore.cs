@@ -2,6 +2,7 @@ using System.Text;
 using Wetware.Core;
 using Wetware.Crawler.Fetch;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Crawling;

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Services.Groups;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;

@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Groups;

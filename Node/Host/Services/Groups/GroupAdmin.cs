@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Wetware.Core;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 

@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Access;
+using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Queue;

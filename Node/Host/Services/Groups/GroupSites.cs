@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Placement;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;

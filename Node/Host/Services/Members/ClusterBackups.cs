@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Wetware.Core;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;

@@ -7,6 +7,9 @@ using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Services.Digests;
 using Wetware.Host.Services.Upgrades;
 using Wetware.Protocol;
@@ -136,7 +139,7 @@ internal sealed class ConsensusServer(
         }
 
         var writer = await loop.CallAsync(group, () => snapshots.Begin(group, metadata)).ConfigureAwait(false);
-        var intake = new SnapshotIntake(writer, (long)size);
+        var intake = new SnapshotReceiver(writer, (long)size);
         using var client = Wire.Consensus.Sink.Client.Serve(new SnapshotSink(loop, snapshots, group, message, intake));
         call.Results.SetSink(client);
         call.Results.From = (ulong)intake.From;

@@ -1,5 +1,6 @@
 using Wetware.Capnp;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Members;

@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Upgrades;
 using Wetware.Protocol;

@@ -3,6 +3,8 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Net;
 using Wetware.Protocol.Members;
 using Wetware.Rpc;
@@ -26,7 +28,7 @@ internal sealed class MemberDesk(
     PeerPool pool,
     Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find,
     IMemberHosts hosts,
-    MemberRuns runs,
+    DuplicateMemberDetector runs,
     Func<string> note,
     TimeSpan tick,
     ILogger logger
@@ -41,7 +43,7 @@ internal sealed class MemberDesk(
     public Func<NodeId, string?> WhyNeeded { get; set; } = static _ => null;
 
     /// <summary>The processes of the members.</summary>
-    public MemberRuns Runs => runs;
+    public DuplicateMemberDetector Runs => runs;
 
     /// <summary>What an operator should know about this node and the members that it hears; empty if there is nothing.</summary>
     public string Note =>

@@ -1,5 +1,5 @@
 using Wetware.Capnp;
-using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;

@@ -1,4 +1,7 @@
 using Wetware.Core;
+using Wetware.Host.Services.Queues.Access;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Host.Services.Queues.Splits;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;

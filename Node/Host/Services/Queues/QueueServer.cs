@@ -1,6 +1,8 @@
 using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Services.Queues.Access;
+using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;

@@ -1,8 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;

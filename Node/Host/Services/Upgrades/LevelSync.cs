@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Loops;
 
 namespace Wetware.Host.Services.Upgrades;

@@ -1,0 +1,76 @@
+using System.CommandLine;
+using System.Runtime.CompilerServices;
+using Wetware.Cli.Configuration;
+using Wetware.Client;
+
+namespace Wetware.Cli.Connections;
+
+/// <summary>
+/// The options of every command that connects to a node: its address, the key to log in with, the transport and the timeout.
+/// </summary>
+internal sealed class ConnectOptions
+{
+    private static readonly ConditionalWeakTable<Command, ConnectOptions> s_added = [];
+
+    private readonly Option<string[]> _join = SharedOptions.Join();
+    private readonly Option<string[]> _discover = SharedOptions.Discover("Search for a node to connect to, instead of --join.");
+    private readonly Option<string> _namespace = SharedOptions.Namespace();
+    private readonly Option<string?> _identity = SharedOptions.Identity();
+    private readonly Option<bool> _insecure = SharedOptions.Insecure();
+    private readonly Option<double> _timeout = SharedOptions.Timeout();
+
+    private ConnectOptions() { }
+
+    private IEnumerable<Option> All => [_join, _discover, _namespace, _identity, _insecure, _timeout, Contexts.Option];
+
+    /// <summary>The options of a command; null if it connects to no node.</summary>
+    public static ConnectOptions? Of(Command command) => s_added.TryGetValue(command, out var options) ? options : null;
+
+    /// <summary>Adds the options to a command.</summary>
+    public static ConnectOptions AddTo(Command command)
+    {
+        var options = new ConnectOptions();
+        foreach (var option in options.All)
+        {
+            command.Add(option);
+        }
+
+        s_added.Add(command, options);
+        return options;
+    }
+
+    /// <summary>Adds the options to a command that needs one connection.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="run">Its work. The duration limits each answer of the node.</param>
+    public static Command Connected(Command command, Func<ParseResult, WetwareClient, TimeSpan, CancellationToken, Task> run)
+    {
+        var connect = AddTo(command);
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                var connector = connect.Read(parsed);
+                await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+                await run(parsed, client, connector.Timeout, cancellationToken).ConfigureAwait(false);
+                return ExitCode.Success;
+            }
+        );
+        return command;
+    }
+
+    /// <summary>Reads the options from a command line.</summary>
+    public Connector Read(ParseResult parsed) =>
+        new(
+            parsed.GetValue(_join)!,
+            parsed.GetValue(_discover)!,
+            WetwareClientOptions.Default with
+            {
+                Namespace = parsed.GetValue(_namespace)!,
+                IdentityFile = parsed.GetValue(_identity),
+                Insecure = parsed.GetValue(_insecure),
+                Timeout = TimeSpan.FromSeconds(parsed.GetValue(_timeout)),
+                OutageMax = parsed.GetResult(_timeout) is { Implicit: false }
+                    ? TimeSpan.FromSeconds(parsed.GetValue(_timeout))
+                    : WetwareClientOptions.Default.OutageMax,
+            }
+        );
+}

@@ -1,0 +1,74 @@
+using System.Runtime.CompilerServices;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Core;
+
+namespace Wetware.Cli.Connections;
+
+/// <summary>Applies the command's timeout to a request, because a connected node may hang or have no quorum.</summary>
+internal static class RequestTimeout
+{
+    /// <exception cref="WetwareException">The node did not answer in time, or refused the call.</exception>
+    public static async Task<T> WithinAsync<T>(TimeSpan timeout, Func<CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var notice = WaitNotice.Begin("the node to answer", timeout);
+        limit.CancelAfter(timeout);
+        try
+        {
+            return await ask(limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (limit.IsCancellationRequested && failure is WetwareException or OperationCanceledException)
+        {
+            throw Late(timeout, failure, cancellationToken);
+        }
+        catch (TimeoutException failure)
+        {
+            throw Late(timeout, failure, cancellationToken);
+        }
+    }
+
+    /// <summary>For answers in several parts. The timeout applies to each part.</summary>
+    /// <exception cref="WetwareException">The node did not answer in time, or refused the call.</exception>
+    public static async IAsyncEnumerable<T> WithinAsync<T>(
+        TimeSpan timeout,
+        Func<CancellationToken, IAsyncEnumerable<T>> ask,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var items = ask(limit.Token).GetAsyncEnumerator(limit.Token);
+        await using (items.ConfigureAwait(false))
+        {
+            while (true)
+            {
+                limit.CancelAfter(timeout);
+                try
+                {
+                    using var notice = WaitNotice.Begin("the node to answer", timeout);
+                    if (!await items.MoveNextAsync().ConfigureAwait(false))
+                    {
+                        yield break;
+                    }
+                }
+                catch (Exception failure) when (limit.IsCancellationRequested && failure is WetwareException or OperationCanceledException)
+                {
+                    throw Late(timeout, failure, cancellationToken);
+                }
+
+                // The timeout does not include the processing of a part.
+                limit.CancelAfter(Timeout.InfiniteTimeSpan);
+                yield return items.Current;
+            }
+        }
+    }
+
+    private static WetwareException Late(TimeSpan timeout, Exception failure, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return new WetwareException(
+            FailureReason.OutcomeUnknown,
+            $"the node did not answer within {timeout.TotalSeconds:0.###} s; it cannot without a majority of its voters (see 'ww status')",
+            failure
+        );
+    }
+}

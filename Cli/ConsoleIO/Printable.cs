@@ -1,0 +1,16 @@
+using System.Text;
+
+namespace Wetware.Cli.ConsoleIO;
+
+/// <summary>
+/// Makes what other clients have stored safe for a list. A line break could forge a row, and an escape sequence could control the terminal.
+/// </summary>
+internal static class Printable
+{
+    /// <summary>The text, with escapes such as <c>\x0a</c> for its control characters.</summary>
+    public static string Of(string text) =>
+        text.Any(char.IsControl) ? string.Concat(text.Select(static one => char.IsControl(one) ? $"\\x{(int)one:x2}" : $"{one}")) : text;
+
+    /// <summary>The same for UTF-8.</summary>
+    public static string Of(ReadOnlySpan<byte> text) => Of(Encoding.UTF8.GetString(text));
+}

@@ -1,0 +1,99 @@
+using System.Globalization;
+using System.Text.Json;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Cli.Queues;
+
+/// <summary>Describes a queue with its options and counts.</summary>
+internal static class QueueText
+{
+    /// <summary>One line for each option and count.</summary>
+    public static string Describe(QueueInfo queue)
+    {
+        var (options, stats) = (queue.Options, queue.Stats);
+        return $"""
+            queue         {Printable.Of(queue.Name)}
+            group         {queue.Id.Group}
+            keys          {Keys(options)}
+            attempts      {Limit(options.AttemptsMax)}
+            dead letters  {(options.DeadLetters.Length == 0 ? "stay" : $"move to '{Printable.Of(options.DeadLetters)}'")}
+            retention     {(options.RetentionMilliseconds == 0 ? "no limit" : $"{Time(options.RetentionMilliseconds)}")}
+            when full     {(options.DropsOldest ? "the oldest messages are dropped" : "new messages are refused")}
+            accepted      {stats.Accepted}, limit: {Limit(options.AcceptedMax)}
+            bytes         {stats.Bytes}, limit: {Limit(options.BytesMax)}
+            messages      {stats.Open + stats.Dead}, limit: {Limit(options.MessagesMax)}
+              ready       {stats.Ready}
+              delayed     {stats.Delayed}
+              leased      {stats.Leased}
+              waiting     {stats.Waiting}
+              dead        {stats.Dead}
+            oldest        {Oldest(stats)}
+            acked         {stats.Acked}
+            dropped       {stats.Dropped}
+            duplicates    {stats.Duplicates}
+            refused       {stats.Refused}
+            expired       {stats.Expired}
+            nacked        {stats.Nacked}
+            """;
+    }
+
+    /// <summary>A JSON object with the same content.</summary>
+    public static string Json(QueueInfo queue) =>
+        JsonSerializer.Serialize(
+            new
+            {
+                queue = queue.Name,
+                group = queue.Id.Group.Value,
+                dedupe = queue.Options.Dedupe,
+                dedupeMilliseconds = queue.Options.DedupeMilliseconds,
+                attemptsMax = queue.Options.AttemptsMax,
+                acceptedMax = queue.Options.AcceptedMax,
+                messagesMax = queue.Options.MessagesMax,
+                bytesMax = queue.Options.BytesMax,
+                dropsOldest = queue.Options.DropsOldest,
+                retentionMilliseconds = queue.Options.RetentionMilliseconds,
+                deadLetters = queue.Options.DeadLetters,
+                ready = queue.Stats.Ready,
+                delayed = queue.Stats.Delayed,
+                leased = queue.Stats.Leased,
+                waiting = queue.Stats.Waiting,
+                dead = queue.Stats.Dead,
+                bytes = queue.Stats.Bytes,
+                oldest = queue.Stats.Oldest,
+                accepted = queue.Stats.Accepted,
+                acked = queue.Stats.Acked,
+                dropped = queue.Stats.Dropped,
+                duplicates = queue.Stats.Duplicates,
+                refused = queue.Stats.Refused,
+                expired = queue.Stats.Expired,
+                nacked = queue.Stats.Nacked,
+            }
+        );
+
+    private static string Keys(in QueueOptions options) =>
+        !options.Dedupe ? "none"
+        : options.DedupeMilliseconds == 0 ? "every message has a key, and each key is accepted once"
+        : $"every message has a key, and each key is accepted once in {Time(options.DedupeMilliseconds)}";
+
+    /// <summary>How long ago the oldest message was published.</summary>
+    public static string Oldest(in QueueStats stats)
+    {
+        var now = (ulong)DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        return stats.Oldest == 0 ? "-" : $"{Time(now > stats.Oldest ? now - stats.Oldest : 0)}";
+    }
+
+    /// <summary>A time with its largest unit, such as "3 h".</summary>
+    private static string Time(ulong milliseconds)
+    {
+        var time = TimeSpan.FromMilliseconds(milliseconds);
+        var (count, unit) =
+            time.TotalDays >= 2 ? (time.TotalDays, "d")
+            : time.TotalHours >= 2 ? (time.TotalHours, "h")
+            : time.TotalMinutes >= 2 ? (time.TotalMinutes, "min")
+            : (time.TotalSeconds, "s");
+        return string.Create(CultureInfo.InvariantCulture, $"{count:0.#} {unit}");
+    }
+
+    private static string Limit(ulong limit) => limit == 0 ? "none" : $"{limit}";
+}

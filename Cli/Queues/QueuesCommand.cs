@@ -1,0 +1,213 @@
+using System.CommandLine;
+using System.Globalization;
+using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.Cli.Queues;
+
+/// <summary><c>ww queue</c>: the replicated queues and their messages.</summary>
+internal static class QueuesCommand
+{
+    public static Command Create() =>
+        new(
+            "queue",
+            "Use the replicated queues. A message survives the loss of a minority of the nodes, and is delivered until it is acked."
+        )
+        {
+            New(),
+            List(),
+            Info(),
+            QueuePublishCommand.Create(),
+            QueueConsumeCommand.Create(),
+            QueuePeekCommand.Create(),
+            QueueDropCommand.Create(),
+            Purge(),
+            Remove(),
+            DeadCommand.Create(),
+        };
+
+    internal static Argument<string> Queue() => new("queue") { Description = "The name of the queue. 'ww queue ls' lists them." };
+
+    /// <summary>The only partition of a queue, for work with offsets.</summary>
+    /// <exception cref="CommandException">It has several.</exception>
+    internal static MessageQueue Only(PartitionedQueue queue) =>
+        queue.Partitions is [var only]
+            ? only
+            : throw new CommandException($"queue '{queue.Name}' has partitions; name one of them, such as '{queue.Partitions[0].Name}'");
+
+    /// <summary>Adds the options for a connection, and runs a command with the queue that its argument names.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="queue">The argument with the name of the queue.</param>
+    /// <param name="run">Its work. The duration limits each answer of the node.</param>
+    internal static Command WithPartitions(
+        Command command,
+        Argument<string> queue,
+        Func<ParseResult, QueueClient, PartitionedQueue, TimeSpan, CancellationToken, Task> run
+    ) => WithQueues(command, async (parsed, queues, timeout, stop) =>
+        {
+            var name = parsed.GetValue(queue)!;
+            var found = await RequestTimeout
+                .WithinAsync(timeout, limit => queues.FindPartitionedAsync(name, limit), stop)
+                .ConfigureAwait(false);
+            await run(parsed, queues, found, timeout, stop).ConfigureAwait(false);
+        });
+
+    private static Command WithQueues(Command command, Func<ParseResult, QueueClient, TimeSpan, CancellationToken, Task> run) =>
+        ConnectOptions.Connected(command, (parsed, client, timeout, stop) => run(parsed, client.Session.Queues, timeout, stop));
+
+    private static Command New()
+    {
+        var queue = new Argument<string>("queue") { Description = "Its name: 1 to 255 bytes of UTF-8." };
+        var command = new Command("create", "Create a queue. If it exists with the same options, nothing happens.") { queue };
+        var settings = new QueueSettings(command);
+        var partitions = new Option<int>("--partitions")
+        {
+            Description = "Divide it into this many queues, which its consumers share. Messages of a group stay together.",
+            HelpName = "number",
+            DefaultValueFactory = static _ => 1,
+        };
+        var group = new Option<string?>("--group")
+        {
+            Description = "Its placement group; 'any' lets the cluster choose. [default: 1, and 'any' for partitions]",
+            HelpName = "number|any",
+        };
+        command.Add(partitions);
+        command.Add(group);
+        var result = new ResultLine(command);
+        return WithQueues(command, async (parsed, queues, timeout, stop) =>
+        {
+            var name = parsed.GetValue(queue)!;
+            queues = (parsed.GetValue(group) ?? (parsed.GetValue(partitions) > 1 ? "any" : null)) is { } wanted
+                ? queues.Placed(Placement(wanted))
+                : queues;
+            var opened = parsed.GetValue(partitions) is > 0 and <= PartitionedQueue.PartitionsMax and var count
+                ? await RequestTimeout
+                    .WithinAsync(timeout, limit => queues.OpenPartitionedAsync(name, count, settings.Read(parsed), limit), stop)
+                    .ConfigureAwait(false)
+                : throw new CommandException($"--partitions must be between 1 and {PartitionedQueue.PartitionsMax}");
+            foreach (var partition in opened.Partitions)
+            {
+                result.Print(parsed, new { queue = partition.Name, group = partition.Group.Value });
+            }
+        });
+    }
+
+    private static QueuePlacement Placement(string text) =>
+        text == "any" ? QueuePlacement.Spread
+        : ulong.TryParse(text, CultureInfo.InvariantCulture, out var number) && number > 0 ? QueuePlacement.In(new GroupId(number))
+        : throw new CommandException($"--group must be 'any' or a number from 'ww group ls', not '{text}'");
+
+    private static Command List()
+    {
+        var json = SharedOptions.Json();
+        var command = new Command("ls", "List the queues with their numbers of messages.") { json };
+        return WithQueues(command, async (parsed, queues, timeout, stop) =>
+        {
+            var all = await RequestTimeout.WithinAsync(timeout, queues.ListAsync, stop).ConfigureAwait(false);
+            if (parsed.GetValue(json))
+            {
+                foreach (var queue in all)
+                {
+                    Console.WriteLine(QueueText.Json(queue));
+                }
+
+                return;
+            }
+
+            var hasGroups = all.Any(static queue => queue.Id.Group.Value > 1);
+            var hasWaiting = all.Any(static queue => queue.Stats.Waiting > 0);
+            Console.WriteLine(
+                $"{"READY", 9}{Waiting("WAITING")} {"DELAYED", 9} {"LEASED", 9} {"DEAD", 9} {"OLDEST", 9}"
+                    + $"{(hasGroups ? "  GROUP" : "")}  QUEUE"
+            );
+            // The partitions of a queue are listed together, in the order of their numbers.
+            var families = all.GroupBy(static queue => queue.Name.Split('#')[0], StringComparer.Ordinal);
+            foreach (var queue in families.SelectMany(static family => family.OrderBy(static one => (one.Name.Length, one.Name))))
+            {
+                var (stats, name) = (queue.Stats, Printable.Of(hasGroups ? $"{queue.Id.Group.Value, 5}  {queue.Name}" : queue.Name));
+                Console.WriteLine(
+                    $"{stats.Ready, 9}{Waiting($"{stats.Waiting}")} {stats.Delayed, 9} {stats.Leased, 9} {stats.Dead, 9} "
+                        + $"{QueueText.Oldest(stats), 9}  {name}"
+                );
+            }
+
+            string Waiting(string text) => hasWaiting ? $" {text, 9}" : "";
+        });
+    }
+
+    private static Command Info()
+    {
+        var (queue, json) = (Queue(), SharedOptions.Json());
+        var command = new Command("info", "Show the options and counts of a queue.") { queue, json };
+        return WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
+        {
+            foreach (var partition in found.Partitions)
+            {
+                var info = await RequestTimeout
+                    .WithinAsync(timeout, limit => queues.DescribeAsync(partition.Name, limit), stop)
+                    .ConfigureAwait(false);
+                Console.WriteLine(parsed.GetValue(json) ? QueueText.Json(info) : QueueText.Describe(info));
+            }
+        });
+    }
+
+    private static Command Purge()
+    {
+        var (queue, yes) = (Queue(), Yes());
+        var command = new Command("purge", "Remove all messages that were published until now. Known keys stay known.") { queue, yes };
+        var result = new ResultLine(command);
+        return WithPartitions(command, queue, async (parsed, _, found, timeout, stop) =>
+        {
+            long[] counts;
+            using (var progress = await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false))
+            {
+                counts = await Task.WhenAll(found.Partitions.Select(part => part.PurgeAsync(progress.Add, stop))).ConfigureAwait(false);
+            }
+
+            result.Print(parsed, new { queue = found.Name, removed = counts.Sum() }, $"removed {counts.Sum()} messages");
+        });
+    }
+
+    private static Command Remove()
+    {
+        var (queue, yes) = (Queue(), Yes());
+        var command = new Command("rm", "Delete a queue with its messages and keys.") { queue, yes };
+        var result = new ResultLine(command);
+        return WithQueues(command, async (parsed, queues, timeout, stop) =>
+        {
+            var name = parsed.GetValue(queue)!;
+            var found = await RequestTimeout
+                .WithinAsync(timeout, limit => queues.FindRemainsAsync(name, limit), stop)
+                .ConfigureAwait(false);
+            using (var progress = await ConfirmAsync(found, parsed.GetValue(yes), timeout, stop).ConfigureAwait(false))
+            {
+                await Task.WhenAll(found.Partitions.Select(part => queues.DeleteAsync(part.Name, progress.Add, stop)))
+                    .ConfigureAwait(false);
+            }
+
+            result.Print(parsed, new { queue = name, deleted = true });
+        });
+    }
+
+    private static Option<bool> Yes() => new("--yes", "-y") { Description = "Do it even if there are messages." };
+
+    /// <exception cref="CommandException">Messages would be lost, and the user has not confirmed that.</exception>
+    private static async Task<RemovalProgress> ConfirmAsync(
+        PartitionedQueue queue,
+        bool isConfirmed,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        var asked = queue.Partitions.Select(partition => RequestTimeout.WithinAsync(timeout, partition.StatsAsync, cancellationToken));
+        var messages = (await Task.WhenAll(asked).ConfigureAwait(false)).Sum(static stats => (long)(stats.Open + stats.Dead));
+        if (messages > 0 && !isConfirmed)
+        {
+            throw new CommandException($"queue '{queue.Name}' has {messages} messages, which would be lost; repeat the command with --yes");
+        }
+
+        return new RemovalProgress(messages);
+    }
+}

@@ -1,0 +1,29 @@
+using System.Diagnostics;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Cli.Queues;
+
+/// <summary>The progress of a removal of more messages than one command removes. Safe for concurrent use.</summary>
+/// <param name="total">The messages at the start.</param>
+internal sealed class RemovalProgress(long total) : IDisposable
+{
+    private readonly ProgressLine _line = new();
+    private readonly Lock _lock = new();
+    private readonly long _start = Stopwatch.GetTimestamp();
+    private long _removed;
+
+    public void Add(long removed)
+    {
+        lock (_lock)
+        {
+            _removed += removed;
+            if (total > QueueLimits.PurgeCountMax)
+            {
+                _line.Show($"{_removed} of {Math.Max(total, _removed)} messages removed", Stopwatch.GetElapsedTime(_start));
+            }
+        }
+    }
+
+    public void Dispose() => _line.Dispose();
+}

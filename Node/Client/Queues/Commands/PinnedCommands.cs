@@ -1,0 +1,325 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Rpc;
+using Outcome = Wetware.Protocol.Outcome;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// The commands and queries of the queue machine in one incarnation of the cluster, with its command sessions and the moves of its queues.
+/// After that incarnation, each fails with an <see cref="IncarnationException"/>, or an unknown outcome. Safe for concurrent use.
+/// </summary>
+internal sealed class PinnedCommands : IQueueCommands
+{
+    private readonly PinnedSession _source;
+
+    // Each placement group has its own command sessions.
+    private readonly ConcurrentDictionary<GroupId, CommandSender> _senders = new();
+    private readonly StrongBox<int> _inProgress = new();
+
+    public PinnedCommands(PinnedSession source) => (_source, Moves) = (source, new(source));
+
+    public PinnedSession Session => _source;
+
+    public QueueMoves Moves { get; }
+
+    /// <inheritdoc cref="QueueCommands.ExecuteAsync"/>
+    public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return command.Kind == CommandKind.Lease ? LeaseAsync(command, cancellationToken) : SendAsync(command, cancellationToken);
+    }
+
+    /// <inheritdoc cref="QueueCommands.QueryAsync"/>
+    public async Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        var bytes = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(query, bytes);
+        for (var since = TimeProvider.System.GetTimestamp(); ; )
+        {
+            var queue = Moves.Follow(query.Queue);
+            var answer = await RpcFailures
+                .TranslateAsync(() => QueryAsync(queue.Group, query.IsStale, bytes.WrittenMemory, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
+            if (
+                answer.Status is not (QueueStatus.QueueMoving or QueueStatus.QueueUnknown)
+                || !await Moves.LearnAsync(answer.Status, [queue], since, cancellationToken).ConfigureAwait(false)
+            )
+            {
+                return answer;
+            }
+        }
+    }
+
+    /// <summary>Waits until a queue may have a message to lease, or until the time is over. Writes nothing to the log.</summary>
+    /// <exception cref="WetwareException">The session does not include the queues, or all nodes are lost.</exception>
+    public Task<bool> AwaitReadyAsync(QueueId queue, TimeSpan time, CancellationToken cancellationToken) =>
+        RpcFailures.TranslateAsync(
+            () =>
+                _source.AskAsync(
+                    async services =>
+                    {
+                        using var answer = services.Queue.AwaitReady(
+                            queue.Value,
+                            (uint)time.TotalMilliseconds,
+                            queue.Group.Value,
+                            cancellationToken
+                        );
+                        return (await answer.ConfigureAwait(false)).Ready;
+                    },
+                    cancellationToken
+                ),
+            cancellationToken
+        );
+
+    /// <summary>Waits until a queue has had a message at an offset, or until the time is over. Writes nothing to the log.</summary>
+    /// <exception cref="WetwareException">The session does not include the queues, or all nodes are lost.</exception>
+    public Task<bool> AwaitOffsetAsync(QueueId queue, ulong offset, TimeSpan time, CancellationToken cancellationToken) =>
+        RpcFailures.TranslateAsync(
+            () =>
+                _source.AskAsync(
+                    async services =>
+                    {
+                        var milliseconds = (uint)time.TotalMilliseconds;
+                        using var answer = services.Queue.AwaitOffset(
+                            queue.Value,
+                            offset,
+                            milliseconds,
+                            queue.Group.Value,
+                            cancellationToken
+                        );
+                        return (await answer.ConfigureAwait(false)).Reached;
+                    },
+                    cancellationToken
+                ),
+            cancellationToken
+        );
+
+    /// <summary>Answers a query for changes of keys, once there are some or the time is over.</summary>
+    /// <exception cref="WetwareException">The session does not include the queues, or all nodes are lost.</exception>
+    public Task<QueueAnswer> AwaitChangesAsync(QueueQuery query, TimeSpan time, CancellationToken cancellationToken)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(query, bytes);
+        return RpcFailures.TranslateAsync(
+            () =>
+                _source.AskAsync(
+                    async services =>
+                    {
+                        var milliseconds = (uint)time.TotalMilliseconds;
+                        using var answer = services.Queue.AwaitChanges(
+                            bytes.WrittenSpan,
+                            milliseconds,
+                            query.Queue.Group.Value,
+                            cancellationToken
+                        );
+                        return QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray());
+                    },
+                    cancellationToken
+                ),
+            cancellationToken
+        );
+    }
+
+    /// <summary>Creates a queue in a placement group, or finds it in the group where it is.</summary>
+    public Task<QueueReply> CreateAsync(QueueCommand command, QueuePlacement placement, CancellationToken cancellationToken)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(command, 0, 0, bytes);
+        return RpcFailures.TranslateAsync(() => _source.AskAsync(AskAsync, cancellationToken), cancellationToken);
+
+        async Task<QueueReply> AskAsync(GrantedServices services)
+        {
+            using var answer = services.Queue.Create(bytes.WrittenSpan, placement.Group.Value, placement.IsSpread, cancellationToken);
+            var results = await answer.ConfigureAwait(false);
+            var reply = QueueCodec.DecodeReply(results.Reply.ToArray());
+            return reply with { Queue = reply.Queue with { Group = new GroupId(results.Group) } };
+        }
+    }
+
+    /// <summary>The queues outside the first group whose names have a prefix, the oldest first.</summary>
+    public Task<List<(string Name, QueueId Id)>> LocateAsync(string prefix, CancellationToken cancellationToken)
+    {
+        return RpcFailures.TranslateAsync(() => _source.AskAsync(AskAsync, cancellationToken), cancellationToken);
+
+        async Task<List<(string Name, QueueId Id)>> AskAsync(GrantedServices services)
+        {
+            var homes = new List<(string Name, QueueId Id)>();
+            try
+            {
+                using var answer = services.Queue.Locate(prefix, cancellationToken);
+                foreach (var home in (await answer.ConfigureAwait(false)).Homes)
+                {
+                    homes.Add((home.Name.ToString(), new QueueId(home.Queue) { Group = new(home.Group) }));
+                }
+            }
+            catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
+            {
+                // Nodes of earlier versions have only one group.
+            }
+
+            return homes;
+        }
+    }
+
+    /// <summary>Finds a queue by its name, in any placement group.</summary>
+    /// <exception cref="WetwareException">There is no such queue, or no quorum answered.</exception>
+    public async Task<QueueInfo> DescribeAsync(string name, CancellationToken cancellationToken)
+    {
+        var answer = await QueryAsync(QueueQuery.Find(name), cancellationToken).ConfigureAwait(false);
+        // A split can move the queue between two questions.
+        var asked = GroupInfo.First;
+        while (
+            answer.Status == QueueStatus.QueueUnknown
+            && (await LocateAsync(name, cancellationToken).ConfigureAwait(false)).Find(home => home.Name == name)
+                is (not null, { Group: var group })
+            && group != asked
+        )
+        {
+            asked = group;
+            answer = await QueryAsync(QueueQuery.Find(name).In(group), cancellationToken).ConfigureAwait(false);
+        }
+
+        QueueFailures.ThrowUnlessOk(answer.Status, name);
+        return answer.Queue ?? throw new WetwareException($"the node's answer about queue '{name}' is incomplete");
+    }
+
+    /// <summary>Adds the group to the numbers of queues. A machine does not know its group.</summary>
+    private static QueueAnswer In(GroupId group, QueueAnswer answer)
+    {
+        return group == GroupInfo.First
+            ? answer
+            : answer with
+            {
+                Queue = answer.Queue is { } one ? Place(one) : null,
+                Queues = [.. answer.Queues.Select(Place)],
+            };
+
+        QueueInfo Place(QueueInfo queue) => queue with { Id = queue.Id with { Group = group } };
+    }
+
+    private CommandSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
+
+    private CommandSender NewSender(GroupId group) =>
+        new((command, stop) => ProposeAsync(group, command, stop), TimeProvider.System)
+        {
+            OutageMax = _source.OutageMax,
+            AllInProgress = _inProgress,
+        };
+
+    private async ValueTask<QueueReply> SendAsync(QueueCommand given, CancellationToken cancellationToken)
+    {
+        for (var since = TimeProvider.System.GetTimestamp(); ; )
+        {
+            var command = Moves.Follow(given);
+            command = command.IsAcross ? await Moves.GatherAsync(given, cancellationToken).ConfigureAwait(false) : command;
+            var reply = await SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+            if (
+                reply.Status is not (QueueStatus.QueueMoving or QueueStatus.QueueUnknown)
+                || !await Moves
+                    .LearnAsync(
+                        reply.Status,
+                        [command.Queue, .. command.Operations.Select(static one => one.Queue)],
+                        since,
+                        cancellationToken
+                    )
+                    .ConfigureAwait(false)
+            )
+            {
+                return command.IsAcross ? reply with { Across = command } : reply;
+            }
+        }
+    }
+
+    /// <summary>Leases messages, and reads those that are too large for the reply, or damaged on the leader.</summary>
+    private async ValueTask<QueueReply> LeaseAsync(QueueCommand command, CancellationToken cancellationToken)
+    {
+        var reply = await SendAsync(command, cancellationToken).ConfigureAwait(false);
+        if (!reply.Messages.Any(static message => message.IsLeftOut))
+        {
+            return reply;
+        }
+
+        var (messages, damaged) = (new List<LeasedMessage>(), new List<WetwareException>());
+        foreach (var message in reply.Messages)
+        {
+            if (!message.IsLeftOut)
+            {
+                messages.Add(message);
+                continue;
+            }
+
+            try
+            {
+                // If the message was removed in the meantime, its lease is lost.
+                var scan = QueueQuery.Scan(command.Queue, message.Token.Offset, 1);
+                if (
+                    (await QueryAsync(scan, cancellationToken).ConfigureAwait(false)).Entries is [var found]
+                    && found.Offset == message.Token.Offset
+                )
+                {
+                    messages.Add(message with { Payload = found.Payload, Headers = found.Headers, IsLeftOut = false });
+                }
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.Storage)
+            {
+                // Its lease expires, and counts as an attempt. The other messages are delivered.
+                damaged.Add(failure);
+            }
+        }
+
+        return reply with
+        {
+            Messages = messages,
+            Damaged = damaged,
+        };
+    }
+
+    private Task<QueueAnswer> QueryAsync(GroupId group, bool isStale, ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>
+        _source.AskAsync(
+            async services =>
+            {
+                using var answer = services.Queue.Query(query.Span, group.Value, isStale, cancellationToken);
+                return In(group, QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray()));
+            },
+            cancellationToken
+        );
+
+    private Task<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
+        RpcFailures.TranslateAsync(() => TryProposeAsync(group, command, cancellationToken), cancellationToken);
+
+    /// <summary>
+    /// Sends a command once. If its node is lost, the outcome is unknown, and the caller sends the command again to the next node.
+    /// </summary>
+    private async Task<Outcome> TryProposeAsync(GroupId group, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    {
+        var services = _source.Current;
+        var wasLost = services.IsLost;
+        try
+        {
+            using var answer = services.Queue.Propose(command.Span, group.Value, cancellationToken);
+            return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
+        }
+        catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
+        {
+            try
+            {
+                return !await _source.RenewAsync(services, cancellationToken).ConfigureAwait(false)
+                        ? throw new WetwareException(FailureReason.OutcomeUnknown, lost.Message, lost)
+                    : wasLost && _source.HasEnded ? Outcome.Dropped(lost.Message)
+                    : Outcome.Unknown(lost.Message);
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
+            {
+                // There is no other node, but the lost one may have carried out the command.
+                throw new WetwareException(FailureReason.OutcomeUnknown, failure.Message, failure);
+            }
+        }
+    }
+}

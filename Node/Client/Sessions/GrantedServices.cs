@@ -1,0 +1,79 @@
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Protocol.Wire;
+using Wetware.Rpc;
+
+namespace Wetware.Client;
+
+/// <summary>The capabilities of a session, borrowed from it. Reading one that was not granted throws.</summary>
+/// <param name="held">The session.</param>
+/// <param name="incarnation">The incarnation of the node's cluster.</param>
+internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
+{
+    private readonly View.Client _view = held.Wire.View;
+    private readonly QueueService.Client _queue = held.Wire.Queue;
+    private readonly CrawlService.Client _crawler = held.Wire.Crawler;
+    private readonly Executor.Client _executor = held.Wire.Executor;
+    private readonly Router.Client _pubSub = held.Wire.PubSub;
+    private readonly Anchor.Client _anchor = held.Wire.Anchor;
+    private readonly Protocol.Wire.Channels.Client _channels = held.Wire.Channels;
+    private readonly Registry.Client _registry = held.Wire.Registry;
+    private readonly ProcessNames.Client _names = held.Wire.Names;
+    private readonly BlobStore.Client _blobs = held.Wire.Blobs;
+    private readonly MemberAdmin.Client _members = held.Wire.Members;
+    private volatile bool _isLost;
+
+    public HeldSession Session { get; } = held;
+
+    public Incarnation Incarnation => incarnation;
+
+    /// <summary>Whether the connection is known to be closed, so that further calls do not reach the node.</summary>
+    public bool IsLost
+    {
+        get => _isLost;
+        set => _isLost = value;
+    }
+
+    /// <summary>The node that serves the session.</summary>
+    public PeerId Peer { get; } = PeerId.TryFromBytes(held.Wire.Local.Peer.Utf8, out var peer) ? peer : PeerId.None;
+
+    /// <summary>The run of the node's process.</summary>
+    public ServerId Server { get; } = new(held.Wire.Local.Server);
+
+    public View.Client View => Require(_view, ServiceNames.View);
+
+    public QueueService.Client Queue => Require(_queue, ServiceNames.Queues);
+
+    public CrawlService.Client Crawler => Require(_crawler, ServiceNames.Crawls);
+
+    public Executor.Client Executor => Require(_executor, ServiceNames.Processes);
+
+    public Router.Client PubSub => Require(_pubSub, ServiceNames.PubSub);
+
+    public Anchor.Client Anchor => Require(_anchor, ServiceNames.Anchors);
+
+    public Protocol.Wire.Channels.Client Channels => Require(_channels, ServiceNames.Channels);
+
+    public Registry.Client Registry => Require(_registry, ServiceNames.Registry);
+
+    public ProcessNames.Client Names => Require(_names, ServiceNames.Names);
+
+    public BlobStore.Client Blobs => Require(_blobs, ServiceNames.Blobs);
+
+    public MemberAdmin.Client Members => Require(_members, ServiceNames.MemberAdmin);
+
+    /// <exception cref="WetwareException">The capability was not granted.</exception>
+    private T Require<T>(T client, string service)
+        where T : struct, ICapabilityClient<T> => client.Capability is null or { IsNull: true } ? throw Denied(service) : client;
+
+    private WetwareException Denied(string service)
+    {
+        var account = AccountInfo.Read(Session.Wire);
+        return new WetwareException(
+            FailureReason.Denied,
+            account.Peer.IsNone
+                ? $"the node does not grant '{service}' to this session"
+                : $"'{service}' is not granted to peer {account.Peer} by {account.Rule}"
+        );
+    }
+}

@@ -1,0 +1,16 @@
+namespace Wetware.Host.Consensus.Alarms;
+
+/// <summary>Why a node cannot write commands to its disk. Members tell their leader, so the values must stay the same.</summary>
+internal enum DiskFault : byte
+{
+    None = 0,
+
+    /// <summary>There is no more space, except for a reserve.</summary>
+    Full = 1,
+
+    /// <summary>A write takes too long.</summary>
+    Stalled = 2,
+
+    /// <summary>It contains committed entries that the leader lacks.</summary>
+    Forked = 3,
+}

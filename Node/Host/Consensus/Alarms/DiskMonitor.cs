@@ -1,0 +1,79 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Consensus.Alarms;
+
+/// <summary>Detects that the log's disk is full or that a write hangs. Used by the loop, except for its properties.</summary>
+internal sealed class DiskMonitor(ILogger logger)
+{
+    /// <summary>Ticks that a write may take: two seconds at the default tick. Slow disks take less, and elections too.</summary>
+    public const int StalledTicks = 40;
+
+    private volatile DiskFault _trouble;
+    private volatile LogSpace _space;
+    private int _writingTicks;
+
+    /// <inheritdoc cref="IDiskState.Trouble"/>
+    public DiskFault Trouble => _trouble;
+
+    /// <inheritdoc cref="IDiskState.Space"/>
+    public LogSpace Space => _space;
+
+    /// <summary>Describes the trouble of a node; empty if there is none.</summary>
+    public static string Describe(DiskFault trouble) =>
+        trouble switch
+        {
+            DiskFault.None => "",
+            DiskFault.Full => "no space is left on its disk",
+            DiskFault.Stalled => "its disk does not finish a write",
+            // A later version may know more.
+            _ => "its disk cannot be written",
+        };
+
+    /// <summary>Called at each tick.</summary>
+    /// <param name="isWriting">Whether a write is in progress.</param>
+    public void Tick(bool isWriting)
+    {
+        _writingTicks = isWriting ? _writingTicks + 1 : 0;
+        if (_writingTicks == StalledTicks)
+        {
+            Log.DiskStalled(logger);
+            Update();
+        }
+    }
+
+    /// <summary>Called when a write has ended.</summary>
+    public void Written()
+    {
+        var wasStalled = _writingTicks >= StalledTicks;
+        _writingTicks = 0;
+        if (wasStalled)
+        {
+            Log.DiskAnswers(logger);
+            Update();
+        }
+    }
+
+    /// <summary>Called when the free space of the disk was checked.</summary>
+    public void Look(LogSpace space)
+    {
+        var before = _space;
+        _space = space;
+        if (before == LogSpace.Enough && space != LogSpace.Enough)
+        {
+            Log.NoSpace(logger);
+        }
+        else if (before != LogSpace.Enough && space == LogSpace.Enough)
+        {
+            Log.SpaceAgain(logger);
+        }
+
+        Update();
+    }
+
+    private void Update() =>
+        _trouble =
+            _writingTicks >= StalledTicks ? DiskFault.Stalled
+            : _space != LogSpace.Enough ? DiskFault.Full
+            : DiskFault.None;
+}

@@ -1,0 +1,19 @@
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Consensus.Alarms;
+
+/// <summary>Whether the disk of the log can be written.</summary>
+internal interface IDiskState
+{
+    /// <summary>Whether there is disk space for more commands. Safe for concurrent use.</summary>
+    LogSpace Space { get; }
+
+    /// <summary>Why commands cannot be written to the disk now. Safe for concurrent use.</summary>
+    DiskFault Trouble => DiskFault.None;
+
+    /// <summary>Bytes that can still be written if the disk is full.</summary>
+    long ReserveBytes => 0;
+
+    /// <summary>The room on the disk. Safe for concurrent use.</summary>
+    long FreeBytes => long.MaxValue;
+}

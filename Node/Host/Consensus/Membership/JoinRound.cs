@@ -1,0 +1,36 @@
+using Wetware.Client.Net;
+using Wetware.Core;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>The result of asking every known node once whether this one can become a member.</summary>
+/// <param name="IsHeard">Whether a node answered.</param>
+/// <param name="IsWorthWaiting">Whether a node that did not answer may do so later.</param>
+/// <param name="Why">Why no node answered, or why the node that answered does not admit this one; empty if it does.</param>
+internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, string Why)
+{
+    /// <summary>The result before any node was asked.</summary>
+    public static JoinRound Empty => new(false, false, "there is no node to ask");
+
+    /// <summary>Whether a node answered but does not admit this one.</summary>
+    public bool IsRefused => IsHeard && Why.Length > 0;
+
+    /// <summary>Whether nodes answered, but none of them knows a leader.</summary>
+    public bool IsUnled { get; init; }
+
+    /// <summary>Whether another node answered than the one that an address names.</summary>
+    public bool HasMetOther { get; init; }
+
+    /// <summary>Adds an answer.</summary>
+    /// <param name="why">Why this node is not admitted; empty if it is.</param>
+    public JoinRound Heard(string why) => this with { IsHeard = true, Why = why };
+
+    /// <summary>Adds a failed question.</summary>
+    public JoinRound Failed(WetwareException failure) =>
+        this with
+        {
+            IsWorthWaiting = IsWorthWaiting || failure is UnansweredException,
+            HasMetOther = HasMetOther || failure is OtherPeerException,
+            Why = IsHeard ? Why : failure.Message,
+        };
+}

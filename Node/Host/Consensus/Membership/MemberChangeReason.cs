@@ -1,0 +1,17 @@
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>Why a leader changes the members automatically.</summary>
+internal enum MemberChangeReason
+{
+    /// <summary>There are enough learners for more voters.</summary>
+    Growth,
+
+    /// <summary>A member has been silent for too long.</summary>
+    Dead,
+
+    /// <summary>A machine returned with another data folder.</summary>
+    NewDisk,
+
+    /// <summary>A learner is in a zone with too few voters.</summary>
+    Zones,
+}

@@ -1,0 +1,255 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>
+/// The members that configuration changes have named. Replicated together with the state machine. Changed only by the loop, in log order.
+/// Reading is safe for concurrent use.
+/// </summary>
+internal sealed class MemberDirectory
+{
+    private readonly ConcurrentDictionary<NodeId, MemberInfo> _members = new();
+
+    /// <summary>In the order of their removal.</summary>
+    private volatile NodeId[] _retired = [];
+    private volatile ulong[] _histories = [];
+    private volatile Multiaddr[] _places = [];
+
+    /// <summary>The directory of a new group with a history of its own and one member.</summary>
+    /// <param name="self">The member.</param>
+    /// <param name="former">The directory of the group that the new one continues; null if there is none.</param>
+    public static MemberDirectory Found(MemberInfo self, MemberDirectory? former = null)
+    {
+        var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
+        former ??= new MemberDirectory();
+        var next = new MemberDirectory { Histories = [id, .. former.Histories.Take(Lineage.IdsMax - 1)], _places = former._places };
+        foreach (var other in former.Members.Where(member => member.Peer != self.Peer).OrderBy(static member => member.Node))
+        {
+            next.RememberPlaces(other);
+        }
+
+        next.Set(self);
+        return next;
+    }
+
+    public IEnumerable<MemberInfo> Members => _members.Values;
+
+    /// <summary>
+    /// Identifies the founding or recovery of the group from which all replicated data descends. Logs of two histories must never be mixed,
+    /// because an entry that is committed in one may have another content in the other. Zero for a node without a log.
+    /// </summary>
+    public ulong History => Histories is [var latest, ..] ? latest : 0;
+
+    /// <summary>The history, then those from which the group was recovered, the latest first. Empty for a node without a log.</summary>
+    public ImmutableArray<ulong> Histories
+    {
+        get => ImmutableCollectionsMarshal.AsImmutableArray(_histories);
+        init => _histories = [.. value];
+    }
+
+    /// <summary>
+    /// The addresses of voters that have left without an order, the latest last. A machine that lost its disk may listen there again, and
+    /// not know its cluster any more.
+    /// </summary>
+    public IReadOnlyList<Multiaddr> Places => _places;
+
+    /// <summary>The terms of the applied entries. Must be used on the loop.</summary>
+    public TermHistory Terms { get; set; } = new([]);
+
+    public MemberInfo? Find(NodeId node) => _members.GetValueOrDefault(node);
+
+    public void Set(MemberInfo member) => _members[member.Node] = member;
+
+    /// <summary>Whether an operator has removed the member, so that it must not be admitted automatically.</summary>
+    public bool IsRetired(NodeId node) => Array.IndexOf(_retired, node) >= 0;
+
+    /// <summary>Records that an operator has removed a member. If there are too many, the oldest is forgotten.</summary>
+    public void Retire(NodeId node)
+    {
+        _retired = [.. _retired.Where(other => other != node).TakeLast(Limits.RetiredMax - 1), node];
+        Invariant.Check(IsRetired(node) && _retired.Length <= Limits.RetiredMax);
+    }
+
+    /// <summary>Allows a removed member to return.</summary>
+    public void Readmit(NodeId node)
+    {
+        _retired = IsRetired(node) ? [.. _retired.Where(other => other != node)] : _retired;
+        Invariant.Check(!IsRetired(node));
+    }
+
+    /// <summary>Removes the members that the configuration does not contain. The voters of its outgoing half remain.</summary>
+    public void KeepOnly(ConfState members)
+    {
+        foreach (var node in _members.Keys.Order())
+        {
+            if (!members.Contains(node) && _members.TryRemove(node, out var left) && !IsRetired(node))
+            {
+                RememberPlaces(left);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Writes the history, all members in the order of their numbers, the removed members, the earlier histories, the places and the terms,
+    /// each list with its length first.
+    /// </summary>
+    public void Save(IBufferWriter<byte> output)
+    {
+        var (all, body) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        BinaryPrimitives.WriteUInt64LittleEndian(all.GetSpan(sizeof(ulong)), History);
+        all.Advance(sizeof(ulong));
+        foreach (var member in _members.Values.OrderBy(member => member.Node))
+        {
+            WriteBlock(body, member.Encode());
+        }
+
+        WriteBlock(all, body.WrittenSpan);
+        WriteNumbers(all, _retired.Select(static node => node.Value));
+        WriteNumbers(all, _histories.Skip(1));
+        body.ResetWrittenCount();
+        foreach (var place in _places)
+        {
+            WriteBlock(body, place.Bytes);
+        }
+
+        WriteBlock(all, body.WrittenSpan);
+        WriteNumbers(all, Terms.Numbers);
+        WriteBlock(output, all.WrittenSpan);
+    }
+
+    /// <summary>Replaces all members by the output of <see cref="Save"/>.</summary>
+    /// <exception cref="InvalidDataException">The bytes are not the output of <see cref="Save"/>.</exception>
+    public void Load(ReadOnlySpan<byte> bytes)
+    {
+        var all = ReadBlock(ref bytes);
+        if (!BinaryPrimitives.TryReadUInt64LittleEndian(all, out var history))
+        {
+            throw new InvalidDataException("the snapshot does not contain its history");
+        }
+
+        all = all[sizeof(ulong)..];
+        var body = ReadBlock(ref all);
+        var retired = ReadNumbers(ref all);
+        // Earlier versions wrote no more than that.
+        var former = all.IsEmpty ? [] : ReadNumbers(ref all);
+        var sites = all.IsEmpty ? default : ReadBlock(ref all);
+        var terms = all.IsEmpty ? [] : ReadNumbers(ref all);
+        var (loaded, places) = (new List<MemberInfo>(), new List<Multiaddr>());
+        while (body.Length > 0)
+        {
+            loaded.Add(MemberInfo.Decode(ReadBlock(ref body)) ?? throw new InvalidDataException("the snapshot contains an invalid member"));
+        }
+
+        while (sites.Length > 0)
+        {
+            places.Add(
+                Multiaddr.TryFromBytes(ReadBlock(ref sites), out var place)
+                    ? place
+                    : throw new InvalidDataException("the snapshot contains an invalid address")
+            );
+        }
+
+        _members.Clear();
+        loaded.ForEach(Set);
+        _retired = [.. retired.Select(static number => new NodeId(number))];
+        _histories = history == 0 ? [] : [history, .. former];
+        _places = [.. places];
+        Terms = new(terms);
+    }
+
+    /// <summary>The number of bytes that <see cref="Save"/> wrote, from the first of them.</summary>
+    /// <exception cref="InvalidDataException">They are cut short.</exception>
+    public static long SavedBytes(ReadOnlySpan<byte> start) =>
+        BinaryPrimitives.TryReadUInt32LittleEndian(start, out var length)
+            ? sizeof(int) + (long)length
+            : throw new InvalidDataException("the snapshot's list of members is truncated");
+
+    /// <summary>Reads the output of <see cref="Save"/> from the start of a snapshot.</summary>
+    /// <param name="bytes">The snapshot.</param>
+    /// <param name="rest">The bytes after it, to be disposed of instead of <paramref name="bytes"/>.</param>
+    /// <exception cref="InvalidDataException">The bytes are truncated.</exception>
+    public static byte[] Cut(IStoredBytes bytes, out IStoredBytes rest)
+    {
+        Span<byte> length = stackalloc byte[(int)Math.Min(sizeof(int), bytes.Length)];
+        bytes.Read(0, length);
+        var total = SavedBytes(length);
+        if (total > bytes.Length)
+        {
+            throw new InvalidDataException("the snapshot's list of members is truncated");
+        }
+
+        var members = new byte[total];
+        bytes.Read(0, members);
+        rest = new StoredTail(bytes, total);
+        return members;
+    }
+
+    private static void WriteBlock(IBufferWriter<byte> output, ReadOnlySpan<byte> block)
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(output.GetSpan(sizeof(int)), block.Length);
+        output.Advance(sizeof(int));
+        output.Write(block);
+    }
+
+    private void RememberPlaces(MemberInfo former)
+    {
+        if (!former.Votes)
+        {
+            return;
+        }
+
+        var places = former
+            .Addresses.Select(address => Endpoints.ToPeer(address, former.Peer))
+            .Where(static place => !place.Peer.IsNone)
+            .ToArray();
+        _places = [.. _places.Except(places).Concat(places).TakeLast(Limits.PlacesMax)];
+        Invariant.Check(_places.Length <= Limits.PlacesMax);
+    }
+
+    private static void WriteNumbers(IBufferWriter<byte> output, IEnumerable<ulong> numbers)
+    {
+        var block = new ArrayBufferWriter<byte>();
+        foreach (var number in numbers)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(block.GetSpan(sizeof(ulong)), number);
+            block.Advance(sizeof(ulong));
+        }
+
+        WriteBlock(output, block.WrittenSpan);
+    }
+
+    private static ulong[] ReadNumbers(ref ReadOnlySpan<byte> bytes)
+    {
+        var block = ReadBlock(ref bytes);
+        var numbers = new ulong[block.Length / sizeof(ulong)];
+        for (var i = 0; i < numbers.Length; i++)
+        {
+            numbers[i] = BinaryPrimitives.ReadUInt64LittleEndian(block[(i * sizeof(ulong))..]);
+        }
+
+        return block.Length % sizeof(ulong) == 0 ? numbers : throw new InvalidDataException("the snapshot's list of numbers is truncated");
+    }
+
+    private static ReadOnlySpan<byte> ReadBlock(ref ReadOnlySpan<byte> bytes)
+    {
+        if (!BinaryPrimitives.TryReadInt32LittleEndian(bytes, out var length) || (uint)length > bytes.Length - sizeof(int))
+        {
+            throw new InvalidDataException("the snapshot's list of members is truncated");
+        }
+
+        var total = sizeof(int) + length;
+        var block = bytes[sizeof(int)..total];
+        bytes = bytes[total..];
+        return block;
+    }
+}

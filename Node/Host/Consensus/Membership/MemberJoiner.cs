@@ -1,0 +1,334 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Net;
+using Wetware.Protocol.Members;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>
+/// Asks the cluster to make this node a member whenever it is not one, and logs why it is not admitted. A member without a leader also
+/// asks, because it may have been replaced while it was away.
+/// </summary>
+/// <param name="group">The group.</param>
+/// <param name="self">This node.</param>
+/// <param name="dialer">Opens connections to other nodes.</param>
+/// <param name="learn">Learns from a node what this one must know before it is a member.</param>
+/// <param name="note">Receives the reason why this node is not a member or has no leader; empty when it is a member with a leader.</param>
+/// <param name="isExplained">Whether the node already tells an operator why it is not a member or has no leader.</param>
+/// <param name="logger">The log.</param>
+internal sealed class MemberJoiner(
+    RaftGroup group,
+    MemberInfo self,
+    Dialer dialer,
+    Func<RemoteNode, CancellationToken, Task> learn,
+    Action<string> note,
+    Func<bool> isExplained,
+    ILogger logger
+)
+{
+    private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(3);
+
+    /// <summary>
+    /// The longest pause after an answer with a reason why this node is not admitted, because an operator must act first.
+    /// </summary>
+    private static readonly TimeSpan s_refusedPauseMax = TimeSpan.FromSeconds(15);
+
+    /// <summary>
+    /// The number of rounds in which all answers come from nodes without a leader, before this is logged. A cluster elects one sooner.
+    /// </summary>
+    private const int UnledRoundsMax = 5;
+
+    private const string Unfounded =
+        "the nodes that answer have no leader. If there is no cluster yet, one of them must start without --join, or all with --discover";
+
+    /// <summary>How long a member is without a leader before it asks others: longer than elections take.</summary>
+    private static readonly TimeSpan s_leaderless = TimeSpan.FromSeconds(5);
+
+    /// <summary>The interval at which the same reason is logged again.</summary>
+    private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(1);
+
+    /// <summary>The shortest timeout of an attempt. The pause before it may have ended late, when no time was left.</summary>
+    private static readonly TimeSpan s_patienceMin = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>The peers that answered at addresses without a peer id, so that each is logged once.</summary>
+    private readonly ConcurrentDictionary<Multiaddr, PeerId> _unpinned = new();
+
+    /// <summary>Two reasons can alternate in every round, such as a timeout and a failed relay.</summary>
+    private readonly LogPace _reasons = new(linesAtOnce: 5, secondsEach: 60, TimeProvider.System);
+    private bool _isVoteTold;
+
+    /// <summary>
+    /// Asks until a node answers. If there is no answer, it tries again with a longer timeout. If connections are refused, it gives up.
+    /// </summary>
+    /// <param name="addresses">The addresses to ask.</param>
+    /// <param name="find">Where a member is.</param>
+    /// <param name="isExpected">
+    /// Returns whether members have found this node by themselves. Then it needs none of the addresses. The argument says whether the node
+    /// gives up otherwise.
+    /// </param>
+    /// <param name="timeout">The longest time to wait.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="WetwareException">No node answered. The message contains the reason for the last one.</exception>
+    public async Task MeetAsync(
+        IReadOnlyList<Multiaddr> addresses,
+        Func<NodeId, IReadOnlyList<Multiaddr>> find,
+        Func<bool, Task<bool>> isExpected,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        var (patience, pause) = (dialer.Timeout, s_pauseMin);
+        for (var rounds = 1; ; rounds++)
+        {
+            var left = timeout - TimeProvider.System.GetElapsedTime(started);
+            left = left > s_patienceMin ? left : s_patienceMin;
+            var round = await AskAsync(addresses, find, patience < left ? patience : left, cancellationToken).ConfigureAwait(false);
+            if (round.IsHeard)
+            {
+                return;
+            }
+
+            left = timeout - TimeProvider.System.GetElapsedTime(started);
+            var wait = Jittered(pause);
+            var isLast = !round.IsWorthWaiting || left <= wait;
+            // The gossip also meets a node that is not the one that an address names. This node must not join through it.
+            if (!round.HasMetOther && await isExpected(isLast).ConfigureAwait(false))
+            {
+                return;
+            }
+
+            if (isLast)
+            {
+                throw new WetwareException(
+                    $"cannot join: {round.Why}{(rounds > 1 ? $" (round {rounds} of asking, {timeout.TotalSeconds:0.#} s in all)" : "")}"
+                );
+            }
+
+            Log.JoinUnanswered(logger, round.Why, (int)left.TotalSeconds);
+            await Task.Delay(wait, cancellationToken).ConfigureAwait(false);
+            // With a constant timeout of five seconds, an answer that takes ten would never arrive.
+            (patience, pause) = (patience * 2, Longer(pause, s_pauseMax));
+        }
+    }
+
+    /// <summary>Asks whenever the node is not a member, or may no longer be one.</summary>
+    /// <param name="addresses">Returns the addresses to ask.</param>
+    /// <param name="find">Where a member is.</param>
+    /// <param name="ended">Completes when consensus has ended on this node. Then there is nothing to join for.</param>
+    /// <param name="cancellationToken">Ends the work.</param>
+    public async Task RunAsync(
+        Func<IEnumerable<Multiaddr>> addresses,
+        Func<NodeId, IReadOnlyList<Multiaddr>> find,
+        Task ended,
+        CancellationToken cancellationToken
+    )
+    {
+        var (pause, said, saidAt, unled) = (s_pauseMin, "", 0L, 0);
+        while (true)
+        {
+            if (IsMember)
+            {
+                pause = s_pauseMin;
+                said = group.Status.Leader != NodeId.None ? "" : said;
+                await UntilLeaderlessAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            var round = await AskAsync(addresses(), find, dialer.Timeout, cancellationToken).ConfigureAwait(false);
+            if (ended.IsCompleted)
+            {
+                return;
+            }
+
+            unled = round.IsUnled ? unled + 1 : 0;
+            var reason =
+                isExplained() ? ""
+                : !IsMember && round.IsUnled && unled >= UnledRoundsMax ? Unfounded
+                : round.IsRefused || !IsMember ? round.Why
+                : group.Status.Leader == NodeId.None ? QuorumAdvice.WithoutLeader(group.Status.Voters.Length)
+                : "";
+            note(reason.Length == 0 || (IsMember && !round.IsRefused) ? reason : $"not a member of the cluster: {reason}");
+            if (reason.Length > 0 && (reason != said || TimeProvider.System.GetElapsedTime(saidAt) >= s_repeat) && _reasons.TryTake(out _))
+            {
+                (said, saidAt) = (reason, TimeProvider.System.GetTimestamp());
+                Tell(reason, round.IsRefused);
+            }
+
+            await WaitAsync(Task.Delay(Jittered(pause), cancellationToken)).ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+            pause = Longer(pause, round.IsRefused ? s_refusedPauseMax : s_pauseMax);
+        }
+    }
+
+    private void Tell(string reason, bool isRefused)
+    {
+        if (isRefused)
+        {
+            Log.NotAdmitted(logger, reason);
+        }
+        else if (IsMember)
+        {
+            Log.Leaderless(logger, reason);
+        }
+        else
+        {
+            Log.JoinFailed(logger, reason);
+        }
+    }
+
+    /// <summary>Waits until this member has been without a leader for a while, or is no longer a member.</summary>
+    private async Task UntilLeaderlessAsync(CancellationToken cancellationToken)
+    {
+        while (IsMember)
+        {
+            var changed = group.MembersChanged;
+            if (group.Status.Leader != NodeId.None)
+            {
+                note("");
+                if (
+                    !self.Votes
+                    && group.Status.Voters.Length > 1
+                    && group.Status.Voters.Contains(self.Node)
+                    && !Interlocked.Exchange(ref _isVoteTold, true)
+                )
+                {
+                    Log.StillVotes(logger);
+                }
+
+                await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            limit.CancelAfter(s_leaderless);
+            while (IsMember && group.Status.Leader == NodeId.None && !limit.IsCancellationRequested)
+            {
+                await changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                changed = group.MembersChanged;
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            if (group.Status.Leader == NodeId.None)
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>Asks once. A node that does not lead returns the leader, which is then asked too.</summary>
+    private async Task<JoinRound> AskAsync(
+        IEnumerable<Multiaddr> addresses,
+        Func<NodeId, IReadOnlyList<Multiaddr>> find,
+        TimeSpan patience,
+        CancellationToken cancellationToken
+    )
+    {
+        var patient = dialer with { Timeout = patience };
+        var round = JoinRound.Empty;
+        foreach (var address in addresses)
+        {
+            try
+            {
+                var (leader, note) = await AskAtAsync(patient, address, cancellationToken).ConfigureAwait(false);
+                if (leader == NodeId.None)
+                {
+                    // The node can be reached, and may know more when it is asked again. Another one may know why there is no leader.
+                    round = note.Length > 0 || !round.IsHeard ? round.Heard(note) : round;
+                    round = round with { IsUnled = round.Why.Length == 0 };
+                    continue;
+                }
+
+                round = round.Heard(note) with { IsUnled = false };
+                foreach (var other in find(leader))
+                {
+                    (_, note) = await AskAtAsync(patient, other, cancellationToken).ConfigureAwait(false);
+                    return round.Heard(note);
+                }
+
+                return round;
+            }
+            catch (WetwareException failure)
+            {
+                round = round.Failed(failure);
+            }
+        }
+
+        return round;
+    }
+
+    private static TimeSpan Longer(TimeSpan pause, TimeSpan max) => pause * 2 < max ? pause * 2 : max;
+
+    /// <summary>Varies a pause, so that nodes that were started together do not ask at the same time.</summary>
+    private static TimeSpan Jittered(TimeSpan pause) => pause * (0.5 + Random.Shared.NextDouble());
+
+    /// <summary>Waits until a pause has ended, or until this node may have become a member.</summary>
+    private async Task WaitAsync(Task pause)
+    {
+        var changed = group.MembersChanged;
+        while (!IsMember && await Task.WhenAny(changed, pause).ConfigureAwait(false) == changed && !pause.IsCompleted)
+        {
+            changed = group.MembersChanged;
+        }
+    }
+
+    private bool IsMember => group.Status is var status && (status.Voters.Contains(self.Node) || status.Learners.Contains(self.Node));
+
+    private async Task<(NodeId Leader, string Note)> AskAtAsync(Dialer dialer, Multiaddr address, CancellationToken cancellationToken)
+    {
+        var remote = await dialer.DialAsync(address, PeerId.None, cancellationToken).ConfigureAwait(false);
+        await using (remote.ConfigureAwait(false))
+        {
+            if (remote.Peer == self.Peer)
+            {
+                throw new WetwareException($"{address} is the address of this node itself");
+            }
+
+            var canBePinned = address.Peer.IsNone && !address.TryFind(MultiaddrProtocol.Unix, out _);
+            if (canBePinned && !(_unpinned.TryGetValue(address, out var known) && known == remote.Peer))
+            {
+                _unpinned[address] = remote.Peer;
+                Log.Unpinned(logger, address.ToString(), remote.Peer.ToString());
+            }
+
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            limit.CancelAfter(dialer.Timeout);
+            try
+            {
+                await learn(remote, limit.Token).ConfigureAwait(false);
+                return await AskToJoinAsync(remote, limit.Token).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException failure) when (limit.IsCancellationRequested)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                throw new UnansweredException($"{address} did not answer within {dialer.Timeout.TotalSeconds:0.#} s", failure);
+            }
+            catch (RpcException failure)
+            {
+                throw new WetwareException($"{address}: {failure.Message}", failure);
+            }
+        }
+    }
+
+    private async Task<(NodeId Leader, string Note)> AskToJoinAsync(RemoteNode remote, CancellationToken limit)
+    {
+        var request = remote.Consensus.JoinRequest();
+        request.Params.SetPeer(self.Peer.Bytes);
+        request.Params.Votes = self.Votes;
+        request.Params.Node = self.Node.Value;
+        request.Params.History = group.Directory.History;
+        var wire = request.Params.InitAddrs(self.Addresses.Length);
+        for (var i = 0; i < self.Addresses.Length; i++)
+        {
+            wire.SetData(i, self.Addresses[i].Bytes);
+        }
+
+        using var answer = request.Send(limit);
+        var results = await answer.ConfigureAwait(false);
+        return (new NodeId(results.Leader), results.Note.ToString());
+    }
+}

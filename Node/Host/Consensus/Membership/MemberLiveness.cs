@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>
+/// Tracks how long each member has been silent, in ticks, and which members have lost acknowledged entries. Used on the leader. A new
+/// leader starts from zero. Owned by the loop.
+/// </summary>
+internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger)
+{
+    private readonly HashSet<NodeId> _repairing = [];
+    private readonly Dictionary<NodeId, int> _silent = [];
+
+    /// <summary>The number of ticks since the member's last message; zero for this node itself.</summary>
+    public int SilentTicks(NodeId member) => _silent.GetValueOrDefault(member);
+
+    /// <summary>The number of ticks since this node became the leader.</summary>
+    public int LeadingTicks { get; private set; }
+
+    /// <summary>Counts a tick.</summary>
+    public void Tick()
+    {
+        if (node.SoftState.Role != Role.Leader)
+        {
+            _silent.Clear();
+            LeadingTicks = 0;
+            return;
+        }
+
+        LeadingTicks++;
+
+        var config = node.ConfState;
+        Count(config.Voters);
+        Count(config.VotersOutgoing);
+        Count(config.Learners);
+        if (_silent.Count > config.Voters.Length + config.VotersOutgoing.Length + config.Learners.Length)
+        {
+            Forget(config);
+        }
+    }
+
+    private void Count(ImmutableArray<NodeId> members)
+    {
+        foreach (var member in members)
+        {
+            if (member == node.Id || !node.TryProgress(member, out var progress))
+            {
+                continue;
+            }
+
+            _silent[member] = progress.RecentActive ? 0 : _silent.GetValueOrDefault(member) + 1;
+            if (progress.RepairsUpTo == LogIndex.Zero)
+            {
+                _repairing.Remove(member);
+            }
+            else if (_repairing.Add(member))
+            {
+                Log.MemberIsOld(logger, group.Value, member.ToString(), progress.RepairsUpTo.Value);
+                Metrics.Repairs.Add(1);
+            }
+        }
+    }
+
+    private void Forget(ConfState config)
+    {
+        foreach (var member in _silent.Keys)
+        {
+            if (!config.Contains(member))
+            {
+                _silent.Remove(member);
+            }
+        }
+    }
+}

@@ -1,0 +1,183 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Protocol.Members;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>
+/// The members of a group: admits new nodes as learners, proposes the planned changes, carries out an operator's orders, and keeps the
+/// directory equal to the configuration. Owned by the loop.
+/// </summary>
+internal sealed class Members
+{
+    private readonly GroupId _group;
+    private readonly RawNode _node;
+    private readonly MemberDirectory _directory;
+    private readonly MemberLiveness _watch;
+    private readonly MembershipPlanner _plan;
+    private readonly OperatorChanges _orders;
+    private readonly QuorumMonitor _quorum;
+    private readonly ILogger _logger;
+    private readonly Dictionary<NodeId, MemberInfo> _asking = [];
+
+    public Members(GroupId group, RawNode node, MemberDirectory directory, MemberPolicy policy, ILogger logger)
+    {
+        (_group, _node, _directory, _logger) = (group, node, directory, logger);
+        _watch = new MemberLiveness(group, node, logger);
+        _plan = new MembershipPlanner(node, directory, _watch, policy);
+        _orders = new OperatorChanges(node, directory, _plan);
+        _quorum = new QuorumMonitor(group, node, _watch, policy.GoneTicks, logger);
+        Steering = new VoterReconciler(node, _plan, _quorum);
+    }
+
+    /// <inheritdoc cref="GroupSettings.IsPlaced"/>
+    public bool IsPlaced { get; init; }
+
+    public VoterReconciler Steering { get; }
+
+    /// <inheritdoc cref="QuorumMonitor.Hindrance"/>
+    public string Hindrance => _quorum.Hindrance;
+
+    /// <inheritdoc cref="QuorumMonitor.CanDrain"/>
+    public bool CanDrain => _quorum.CanDrain;
+
+    /// <inheritdoc cref="QuorumMonitor.Hear"/>
+    public void Hear(NodeId member, DiskFault trouble) => _quorum.Hear(member, trouble);
+
+    /// <summary>Handles a request to become a member. Only the leader uses it, and proposes it at the next tick.</summary>
+    public void Admit(MemberInfo member)
+    {
+        if (_node.SoftState.Role == Role.Leader && _asking.Count < Limits.JoinersMax && !_directory.IsRetired(member.Node))
+        {
+            _asking[member.Node] = member;
+        }
+    }
+
+    /// <summary>Proposes the next planned change, if no change is in progress.</summary>
+    public void Tick()
+    {
+        _watch.Tick();
+        _quorum.Tick();
+        if (_node.SoftState.Role != Role.Leader)
+        {
+            _asking.Clear();
+            return;
+        }
+
+        if (IsPlaced || _node.IsChangingMembers || AdmitOne())
+        {
+            return;
+        }
+
+        if (_plan.Next() is { } planned)
+        {
+            Tell(planned);
+            _ = _node.ProposeConfChange(planned.Change);
+        }
+    }
+
+    /// <summary>Carries out the next step of an operator's order.</summary>
+    public Verdict Order(MemberOrder order) => _orders.Judge(order);
+
+    /// <summary>Returns the status of the members, as this node sees it.</summary>
+    /// <param name="tick">How long a tick is.</param>
+    public IReadOnlyList<MemberStatus> Describe(TimeSpan tick)
+    {
+        var config = _node.ConfState;
+        return [.. config.Voters.Union(config.VotersOutgoing).Union(config.Learners).Order().Select(id => Describe(id, tick))];
+    }
+
+    /// <summary>Applies a committed configuration change, and its data about the member.</summary>
+    public void Apply(in Entry entry)
+    {
+        if (!ConfChangeV2.TryDecode(entry, out var change) || _node.ApplyConfChange(change) is not null)
+        {
+            return;
+        }
+
+        var named = MemberInfo.Decode(change.Context.Span);
+        foreach (var single in change.Changes)
+        {
+            if (single.Type != ConfChangeType.RemoveNode)
+            {
+                _directory.Readmit(single.NodeId);
+                if (named?.Node == single.NodeId)
+                {
+                    _directory.Set(named);
+                }
+            }
+            else if (named?.Node == single.NodeId)
+            {
+                // Only an operator's removal names the removed member.
+                _directory.Retire(single.NodeId);
+            }
+        }
+
+        _directory.KeepOnly(_node.ConfState);
+    }
+
+    private MemberStatus Describe(NodeId id, TimeSpan tick)
+    {
+        var config = _node.ConfState;
+        var isLed = _node.TryProgress(id, out var progress);
+        var match = id == _node.Id && isLed ? _node.LastIndex : progress.Match;
+        return new MemberStatus
+        {
+            Node = id,
+            Peer = _directory.Find(id)?.Peer ?? PeerId.None,
+            Role =
+                config.Witnesses.Contains(id) ? MemberRole.Witness
+                : config.Learners.Contains(id) ? MemberRole.Learner
+                : MemberRole.Voter,
+            IsLeader = _node.SoftState.Leader == id,
+            IsLive = isLed && _plan.IsUp(id),
+            Silent = tick * _watch.SilentTicks(id),
+            Match = match,
+            RepairsUpTo = progress.RepairsUpTo,
+            Behind = isLed && match < _node.LastIndex ? _node.LastIndex - match : 0,
+        };
+    }
+
+    private bool AdmitOne()
+    {
+        foreach (var (id, member) in _asking)
+        {
+            _asking.Remove(id);
+            if (!_node.ConfState.Contains(id))
+            {
+                _ = _node.ProposeConfChange(MembershipPlanner.Change(ConfChangeType.AddLearnerNode, id, member));
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    public static void Count(MemberChangeReason reason, int changes) =>
+        Metrics.MemberChanges.Add(changes, new KeyValuePair<string, object?>("wetware.raft.member_change.reason", SpanErrors.Word(reason)));
+
+    private void Tell(PlannedChange planned)
+    {
+        Count(planned.Reason, 1);
+        switch (planned.Reason)
+        {
+            case MemberChangeReason.Growth:
+                Log.MembersGrow(_logger, _group.Value, string.Join(" and ", planned.Change.Changes.Select(change => change.NodeId)));
+                break;
+            case MemberChangeReason.Zones:
+                Log.VoteMoves(_logger, _group.Value, planned.Comes.ToString(), planned.Leaves.ToString());
+                break;
+            case MemberChangeReason.NewDisk:
+                Log.MemberReturns(_logger, _group.Value, planned.Comes.ToString(), planned.Leaves.ToString());
+                break;
+            case MemberChangeReason.Dead when planned.Comes == NodeId.None:
+                Log.LearnerForgotten(_logger, _group.Value, planned.Leaves.ToString());
+                break;
+            default:
+                Log.VoterReplaced(_logger, _group.Value, planned.Leaves.ToString(), planned.Comes.ToString());
+                break;
+        }
+    }
+}

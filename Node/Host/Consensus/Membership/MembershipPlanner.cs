@@ -1,0 +1,233 @@
+using System.Collections.Immutable;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>
+/// Determines the next change of the members, on the leader. Changes are made one at a time. They use a joint configuration if a voter
+/// leaves, and never leave fewer running voters than a majority. Owned by the loop.
+/// </summary>
+internal sealed class MembershipPlanner(RawNode node, MemberDirectory directory, MemberLiveness watch, MemberPolicy policy)
+{
+    /// <summary>The next change and its reason; null if there is nothing to change.</summary>
+    public PlannedChange? Next() => TakePlaces() ?? ReplaceDead() ?? Grow() ?? Spread() ?? ForgetDead();
+
+    /// <summary>
+    /// Finds a learner that can replace a voter now: preferably in the zone with the fewest other voters, then in the voter's own zone.
+    /// </summary>
+    /// <returns>Null if there is none.</returns>
+    public MemberInfo? FindSubstitute(NodeId voter)
+    {
+        var zones = node.ConfState.Voters.Where(id => id != voter).Select(ZoneOf).ToArray();
+        return Fit()
+            .OrderBy(learner => zones.Count(zone => zone == policy.ZoneOf(learner)))
+            .ThenBy(learner => policy.ZoneOf(learner) == ZoneOf(voter) ? 0 : 1)
+            .ThenBy(learner => learner.Node)
+            .FirstOrDefault();
+    }
+
+    /// <summary>
+    /// Whether a learner has nearly all of the leader's entries and is running. It must have acknowledged one, however short the log is.
+    /// Otherwise, a young cluster could lose its quorum to a node that has nothing.
+    /// </summary>
+    public bool IsCaughtUp(NodeId learner) =>
+        node.TryProgress(learner, out var progress)
+        && progress.RecentActive
+        && progress.Match > LogIndex.Zero
+        && progress.Match + Limits.CaughtUpEntries >= node.LastIndex;
+
+    /// <summary>Whether a majority of these voters is running.</summary>
+    public bool HasMajorityUp(IReadOnlyCollection<NodeId> voters) => voters.Count(IsUp) > voters.Count / 2;
+
+    /// <summary>
+    /// Whether a member was heard of lately, and by this leader: a new one must not take a member that its predecessor had lost for one
+    /// that is up.
+    /// </summary>
+    public bool IsUp(NodeId member) =>
+        member == node.Id
+        || (watch.SilentTicks(member) < policy.GoneTicks && node.TryProgress(member, out var progress) && progress.Match > LogIndex.Zero);
+
+    /// <summary>
+    /// Whether this leader knows which members are running: it has heard from all of them, or has led for long enough to miss the others.
+    /// </summary>
+    public bool KnowsWhoIsUp =>
+        watch.LeadingTicks >= policy.GoneTicks || (node.ConfState.Voters.All(IsUp) && node.ConfState.Learners.All(IsUp));
+
+    /// <summary>Finds a running learner that can replace a voter once it has caught up. Returns null if there is none.</summary>
+    public MemberInfo? FindComing()
+    {
+        foreach (var learner in node.ConfState.Learners)
+        {
+            if (directory.Find(learner) is { Votes: true } member && watch.SilentTicks(learner) < policy.GoneTicks)
+            {
+                Invariant.Check(!node.ConfState.Voters.Contains(learner));
+                return member;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Creates a change in which a learner becomes a voter and a voter leaves.</summary>
+    public static ConfChangeV2 Swap(NodeId voter, MemberInfo learner)
+    {
+        Invariant.Check(voter != learner.Node && voter != NodeId.None);
+        return new(
+            ConfChangeTransition.Auto,
+            [new ConfChangeSingle(ConfChangeType.AddNode, learner.Node), new ConfChangeSingle(ConfChangeType.RemoveNode, voter)],
+            (learner with { Votes = true }).Encode()
+        );
+    }
+
+    /// <summary>Creates a change of one member, with its data.</summary>
+    public static ConfChangeV2 Change(ConfChangeType type, NodeId member, MemberInfo? info = null) =>
+        new(ConfChangeTransition.Auto, [new ConfChangeSingle(type, member)], info?.Encode() ?? default);
+
+    /// <summary>Replaces the old member of a machine that lost its disk.</summary>
+    private PlannedChange? TakePlaces()
+    {
+        foreach (var learner in node.ConfState.Learners)
+        {
+            if (directory.Find(learner) is not { } member || FormerSelf(member) is not { } former)
+            {
+                continue;
+            }
+
+            if (!node.ConfState.Voters.Contains(former.Node))
+            {
+                return new(MemberChangeReason.NewDisk, Change(ConfChangeType.RemoveNode, former.Node), former.Node, learner);
+            }
+
+            if (member.Votes && IsCaughtUp(learner))
+            {
+                return new(MemberChangeReason.NewDisk, Swap(former.Node, member), former.Node, learner);
+            }
+        }
+
+        return null;
+    }
+
+    private PlannedChange? ReplaceDead()
+    {
+        foreach (var voter in node.ConfState.Voters)
+        {
+            if (watch.SilentTicks(voter) >= policy.DeadTicks && FindSubstitute(voter) is { } learner)
+            {
+                return new(MemberChangeReason.Dead, Swap(voter, learner), voter, learner.Node);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Makes learners voters. An even number of voters tolerates no more losses than one voter less. So from three on, voters are added in
+    /// pairs, and a remaining learner is the first replacement. Two nodes are two voters: acknowledged data is on both disks.
+    /// </summary>
+    private PlannedChange? Grow()
+    {
+        var voters = node.ConfState.Voters.Length;
+        var needed = voters < 3 || voters % 2 == 0 ? 1 : 2;
+        // While a voter is down, learners are reserved to replace it.
+        if (voters + needed > Limits.VotersMax || !node.ConfState.Voters.All(IsUp))
+        {
+            return null;
+        }
+
+        // A node whose old member still votes waits for that place. Otherwise, there would be an additional dead voter.
+        var chosen = Fit()
+            .Where(learner => !directory.Members.Any(other => node.ConfState.Voters.Contains(other.Node) && IsSameMachine(other, learner)))
+            .OrderBy(learner => node.ConfState.Voters.Count(voter => ZoneOf(voter) == policy.ZoneOf(learner)))
+            .Take(needed);
+        ImmutableArray<ConfChangeSingle> changes =
+        [
+            .. chosen.Select(learner => new ConfChangeSingle(ConfChangeType.AddNode, learner.Node)),
+        ];
+        Invariant.Check(voters + changes.Length <= Limits.VotersMax);
+        return changes.Length == needed
+            ? new(MemberChangeReason.Growth, new(ConfChangeTransition.Auto, changes, default), default, changes[0].NodeId)
+            : null;
+    }
+
+    /// <summary>Moves a vote to a zone with at least two voters less. The former voter stays as a learner.</summary>
+    private PlannedChange? Spread()
+    {
+        var voters = node.ConfState.Voters;
+        if (node.ConfState.Learners.IsEmpty || !voters.All(voter => IsUp(voter) && ZoneOf(voter).Length > 0))
+        {
+            return null;
+        }
+
+        var zones = voters.ToLookup(ZoneOf, StringComparer.Ordinal);
+        var crowded = zones.MaxBy(static zone => zone.Count())!;
+        var learner = Fit().Where(one => policy.ZoneOf(one).Length > 0).MinBy(one => zones[policy.ZoneOf(one)].Count());
+        if (learner is null || zones[policy.ZoneOf(learner)].Count() + 2 > crowded.Count())
+        {
+            return null;
+        }
+
+        var leaves = crowded.First(voter => voter != node.Id);
+        Invariant.Check(leaves != learner.Node);
+        ImmutableArray<ConfChangeSingle> changes = [new(ConfChangeType.AddNode, learner.Node), new(ConfChangeType.AddLearnerNode, leaves)];
+        return new(MemberChangeReason.Zones, new(ConfChangeTransition.Auto, changes, default), leaves, learner.Node);
+    }
+
+    /// <summary>Removes dead learners, so that others can take their places. A learner that returns asks to be admitted again.</summary>
+    private PlannedChange? ForgetDead()
+    {
+        foreach (var learner in node.ConfState.Learners)
+        {
+            if (watch.SilentTicks(learner) >= policy.DeadTicks)
+            {
+                return new(MemberChangeReason.Dead, Change(ConfChangeType.RemoveNode, learner), learner, default);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The learners that can become voters at once.</summary>
+    private IEnumerable<MemberInfo> Fit()
+    {
+        foreach (var learner in node.ConfState.Learners)
+        {
+            if (directory.Find(learner) is { Votes: true } member && IsCaughtUp(learner))
+            {
+                yield return member;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Finds the member that a new node was before it lost its data folder. A member that is still active is not an old one, but another
+    /// process.
+    /// </summary>
+    private MemberInfo? FormerSelf(MemberInfo member)
+    {
+        foreach (var other in directory.Members)
+        {
+            if (
+                other.Node != node.Id
+                && watch.SilentTicks(other.Node) >= policy.GoneTicks
+                && node.ConfState.Contains(other.Node)
+                && IsSameMachine(other, member)
+            )
+            {
+                return other;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Whether two members are the same peer, or have exactly the same addresses, where two processes cannot listen. Some common addresses
+    /// prove nothing, because many machines have the same addresses in virtual networks.
+    /// </summary>
+    private static bool IsSameMachine(MemberInfo one, MemberInfo other) =>
+        one.Node != other.Node && (one.Peer == other.Peer || Endpoints.AreSame(one.Addresses, other.Addresses));
+
+    private string ZoneOf(NodeId member) => directory.Find(member) is { } info ? policy.ZoneOf(info) : "";
+}

@@ -1,0 +1,185 @@
+using Wetware.Core;
+using Wetware.Protocol.Members;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>
+/// Performs the membership changes that an operator requests, on the leader. A request describes the desired state, not a step: the leader
+/// compares it with the current state, takes the next step, and is asked again. Owned by the loop.
+/// </summary>
+internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, MembershipPlanner plan)
+{
+    public Verdict Judge(MemberOrder order)
+    {
+        if (node.SoftState.Role != Role.Leader)
+        {
+            return Verdict.Waits("the leader has changed");
+        }
+
+        if (node.IsChangingMembers)
+        {
+            return Verdict.Waits("another change of the members is in progress");
+        }
+
+        var verdict = order.Kind switch
+        {
+            MemberOrderKind.Add => Add(order),
+            MemberOrderKind.Remove => Remove(order.Node),
+            MemberOrderKind.Replace => Replace(order.Node, order.With),
+            MemberOrderKind.Promote => Promote(order.Node),
+            MemberOrderKind.Transfer => Transfer(order.Node),
+            _ => Verdict.Refused("the leader does not know this order"),
+        };
+        // A refusal is final, so it must not come from a leader that has not heard from the others yet.
+        return verdict.Kind == VerdictKind.Refused && !plan.KnowsWhoIsUp
+            ? Verdict.Waits("the leader has changed, and does not know yet which members are running")
+            : verdict;
+    }
+
+    private Verdict Add(MemberOrder order)
+    {
+        if (node.ConfState.Contains(order.Node))
+        {
+            return Verdict.Done;
+        }
+
+        var member = new MemberInfo(order.Node, order.Peer, order.Addresses, Votes: true);
+        return Propose(MembershipPlanner.Change(ConfChangeType.AddLearnerNode, member.Node, member));
+    }
+
+    private Verdict Remove(NodeId member)
+    {
+        if (!node.ConfState.Contains(member))
+        {
+            return Verdict.Done;
+        }
+
+        if (node.ConfState.Voters.Contains(member))
+        {
+            var others = node.ConfState.Voters.Remove(member);
+            if (others.IsEmpty)
+            {
+                return Verdict.Refused($"member {member} is the only voter; first add another node, and wait until it votes");
+            }
+
+            if (!plan.HasMajorityUp(others))
+            {
+                return Verdict.Refused(
+                    $"without member {member}, only {others.Count(plan.IsUp)} of {others.Length} voters would be running, and none could "
+                        + "lead; bring the others back or replace them first"
+                );
+            }
+
+            if (member == node.Id)
+            {
+                return TransferAway();
+            }
+        }
+
+        // The change names the removed member, so that the node is not admitted automatically again.
+        var named = directory.Find(member) ?? new MemberInfo(member, PeerId.None, [], Votes: false);
+        return Propose(MembershipPlanner.Change(ConfChangeType.RemoveNode, member, named));
+    }
+
+    private Verdict Replace(NodeId voter, NodeId with)
+    {
+        if (!node.ConfState.Voters.Contains(voter))
+        {
+            // A member that is still running returns as a learner, maybe before the order is repeated.
+            return Verdict.Done;
+        }
+
+        if (with != NodeId.None && !node.ConfState.Learners.Contains(with))
+        {
+            return Verdict.Refused($"member {with} cannot replace a voter: it is not a learner");
+        }
+
+        if (with != NodeId.None && !plan.IsCaughtUp(with))
+        {
+            return Verdict.Waits(Lacks(with));
+        }
+
+        var substitute = with == NodeId.None ? plan.FindSubstitute(voter) : directory.Find(with);
+        if (substitute is null && plan.FindComing() is { } coming)
+        {
+            return Verdict.Waits(Lacks(coming.Node));
+        }
+
+        if (substitute is null)
+        {
+            return Verdict.Refused(
+                $"no running node can replace member {voter}: start another one with --join and an empty data folder, or, if there is "
+                    + "none, remove the member"
+            );
+        }
+
+        return voter == node.Id ? TransferAway() : Propose(MembershipPlanner.Swap(voter, substitute));
+    }
+
+    private Verdict Promote(NodeId learner)
+    {
+        if (node.ConfState.Voters.Contains(learner))
+        {
+            return Verdict.Done;
+        }
+
+        if (directory.Find(learner) is not { } member)
+        {
+            return Verdict.Refused($"there is no member {learner}; add it first");
+        }
+
+        return plan.IsCaughtUp(learner)
+            ? Propose(MembershipPlanner.Change(ConfChangeType.AddNode, learner, member with { Votes = true }))
+            : Verdict.Waits(Lacks(learner));
+    }
+
+    private Verdict Transfer(NodeId voter)
+    {
+        if (voter == node.Id)
+        {
+            return Verdict.Done;
+        }
+
+        if (!node.ConfState.Voters.Contains(voter) || node.ConfState.Witnesses.Contains(voter))
+        {
+            return Verdict.Refused($"member {voter} cannot lead: it is not a voter with data");
+        }
+
+        if (!plan.IsUp(voter))
+        {
+            return Verdict.Refused($"member {voter} cannot lead: it is silent");
+        }
+
+        node.TransferLeader(voter);
+        return Verdict.Waits($"member {voter} has been asked to lead");
+    }
+
+    private Verdict TransferAway()
+    {
+        var next = node.ConfState.Voters.Where(voter => voter != node.Id && plan.IsUp(voter)).OrderByDescending(MatchOf).FirstOrDefault();
+        if (next == NodeId.None)
+        {
+            return Verdict.Refused($"member {node.Id} leads, and no other voter is running");
+        }
+
+        node.TransferLeader(next);
+        return Verdict.Waits($"the leader, member {node.Id}, transfers its leadership to member {next} first");
+    }
+
+    private LogIndex MatchOf(NodeId member) => node.TryProgress(member, out var progress) ? progress.Match : default;
+
+    private string Lacks(NodeId learner) =>
+        node.TryProgress(learner, out var progress) && progress.RecentActive
+            ? $"member {learner} still lacks {node.LastIndex - progress.Match} entries"
+            : $"member {learner} is silent";
+
+    private Verdict Propose(ConfChangeV2 change)
+    {
+        // Only the leader changes the members, one change at a time.
+        Invariant.Check(node.SoftState.Role == Role.Leader && !node.IsChangingMembers);
+        return node.ProposeConfChange(change) == StepResult.Ok
+            ? Verdict.Waits("the change is being replicated")
+            : Verdict.Waits("the leader does not accept proposals now");
+    }
+}

@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>
+/// Knows on the leader why it cannot commit, although most voters answer: their disks are full or hang, as they say in their answers to
+/// heartbeats. Owned by the loop, except for <see cref="Hindrance"/>.
+/// </summary>
+/// <param name="group">The group.</param>
+/// <param name="node">The core.</param>
+/// <param name="watch">Knows which members are silent.</param>
+/// <param name="goneTicks">The number of ticks after which a silent member does not count.</param>
+/// <param name="logger">The log.</param>
+internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness watch, int goneTicks, ILogger logger)
+{
+    private readonly Dictionary<NodeId, DiskFault> _troubles = [];
+    private volatile string _hindrance = "";
+
+    /// <summary>Why no majority of the voters can store commands; empty if one can, or on a follower. Safe for concurrent use.</summary>
+    public string Hindrance => _hindrance;
+
+    /// <summary>Whether a majority can store commands with the reserves of full disks.</summary>
+    public bool CanDrain => node.ConfState.Voters.Count(HasReserve) > node.ConfState.Voters.Length / 2;
+
+    /// <summary>Handles what a member says about its disk.</summary>
+    public void Hear(NodeId member, DiskFault trouble)
+    {
+        if (trouble == DiskFault.None || !node.ConfState.Contains(member))
+        {
+            _troubles.Remove(member);
+        }
+        else
+        {
+            _troubles[member] = trouble;
+        }
+    }
+
+    /// <summary>Judges the voters.</summary>
+    public void Tick()
+    {
+        if (node.SoftState.Role != Role.Leader)
+        {
+            _troubles.Clear();
+        }
+
+        var config = node.ConfState;
+        var isHindered = _troubles.Count > 0 && (IsShort(config.Voters) || IsShort(config.VotersOutgoing));
+        if (isHindered == (_hindrance.Length > 0))
+        {
+            return;
+        }
+
+        _hindrance = isHindered
+            ? string.Join("; ", config.Voters.Union(config.VotersOutgoing).Where(voter => !CanStore(voter)).Order().Select(Describe))
+            : "";
+        Invariant.Check(isHindered == (_hindrance.Length > 0));
+        if (isHindered)
+        {
+            Invariant.Check(node.SoftState.Role == Role.Leader);
+            Log.QuorumHindered(logger, group.Value, _hindrance);
+        }
+        else
+        {
+            Log.QuorumStoresAgain(logger, group.Value);
+        }
+    }
+
+    private bool IsShort(ImmutableArray<NodeId> voters) => voters.Length > 0 && voters.Count(CanStore) <= voters.Length / 2;
+
+    private bool HasReserve(NodeId voter) =>
+        _troubles.GetValueOrDefault(voter) is DiskFault.None or DiskFault.Full && watch.SilentTicks(voter) < goneTicks;
+
+    /// <summary>Whether a voter answers, and its disk works.</summary>
+    public bool CanStore(NodeId voter) => !_troubles.ContainsKey(voter) && watch.SilentTicks(voter) < goneTicks;
+
+    private string Describe(NodeId voter) =>
+        $"member {voter}: {(_troubles.TryGetValue(voter, out var trouble) ? DiskMonitor.Describe(trouble) : "it does not answer")}";
+}

@@ -1,0 +1,117 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Net;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>
+/// Delays the election of a node whose data folder says that it is the only voter, because the folder may be a copy from before others
+/// joined. The node first asks the peers that it knows whether they continue the same group. If the folder was not in use until now, it
+/// also gives the leader of such a group time to reach it.
+/// </summary>
+/// <param name="group">The group.</param>
+/// <param name="last">The last entry in the folder when the node started.</param>
+/// <param name="pool">The connections to other nodes.</param>
+/// <param name="lastAlone">How long ago a process last recorded in the folder that it was the only voter.</param>
+/// <param name="recordAlone">Records that now.</param>
+/// <param name="logger">The log.</param>
+internal sealed class SingleVoterGuard(
+    RaftGroup group,
+    LogIndex last,
+    PeerPool pool,
+    Func<TimeSpan> lastAlone,
+    Action recordAlone,
+    ILogger logger
+)
+{
+    private const int AskedMax = 16;
+
+    /// <summary>How long the peers have time to answer. A node whose peers are gone must still start.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
+
+    /// <summary>How long a leader has time to reach this node. It dials a silent member every three seconds.</summary>
+    private static readonly TimeSpan s_listening = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
+
+    /// <summary>A folder that was in use so recently is not an older copy: others could hardly join since then.</summary>
+    private static readonly TimeSpan s_recent = s_interval * 3;
+
+    private bool IsAlone => group.Status.Voters is [var only] && only == group.Status.Node;
+
+    /// <summary>Decides whether the group may lead alone, and then records from time to time that it does.</summary>
+    /// <param name="loop">The loop of the group.</param>
+    /// <param name="known">The addresses of other nodes.</param>
+    /// <param name="isFresh">Whether this node has just founded the group or joined it. Then its folder cannot be a copy.</param>
+    /// <param name="stop">Ends the work.</param>
+    public async Task RunAsync(RaftLoop loop, IEnumerable<Multiaddr> known, bool isFresh, CancellationToken stop)
+    {
+        if (!isFresh && !await MayLeadAsync(known, stop).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        _ = loop.Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = (Action)group.LeadAlone });
+        while (true)
+        {
+            if (IsAlone)
+            {
+                recordAlone();
+            }
+
+            await Task.Delay(s_interval, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<bool> MayLeadAsync(IEnumerable<Multiaddr> known, CancellationToken stop)
+    {
+        // A leader that reaches this node changes its voters at any moment.
+        var wasAlone = IsAlone;
+        var isOld = await IsContinuedAsync(known, stop).ConfigureAwait(false);
+        if (!isOld && IsAlone && lastAlone() > s_recent)
+        {
+            Log.ListensForLeader(logger, s_listening.TotalSeconds);
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            limit.CancelAfter(s_listening);
+            while (IsAlone && group.Status.Leader == NodeId.None && !limit.IsCancellationRequested)
+            {
+                await group.Changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            stop.ThrowIfCancellationRequested();
+            isOld = group.Status.Leader != NodeId.None;
+        }
+
+        if (isOld && wasAlone)
+        {
+            Log.FolderIsFromAlone(logger);
+        }
+
+        return !isOld;
+    }
+
+    private async Task<bool> IsContinuedAsync(IEnumerable<Multiaddr> known, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(s_patience);
+        var asked = known.Distinct().Take(AskedMax).Select(address => ContinuesAsync(address, limit.Token)).ToArray();
+        await foreach (var answer in Task.WhenEach(asked).ConfigureAwait(false))
+        {
+            if (await answer.ConfigureAwait(false))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Whether a node has committed something in the same group that this one lacks, with other voters. A removed member may still know
+    /// other voters, but has nothing new.
+    /// </summary>
+    private async Task<bool> ContinuesAsync(Multiaddr address, CancellationToken limit) =>
+        (await PeerStatus.AskAsync(pool, address, limit).ConfigureAwait(false)).Exists(status =>
+            status.History == group.Directory.History && status.Commit > last && status.Voters.Any(voter => voter != group.Status.Node)
+        );
+}

@@ -1,0 +1,84 @@
+using Wetware.Core;
+using Wetware.Protocol.Members;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Membership;
+
+/// <summary>
+/// Moves a placed group to its wanted voters, on the leader. A new member catches up as a learner before an old one leaves. Every step is
+/// safe by itself, so the wanted voters and the leader can change at any time. Owned by the loop.
+/// </summary>
+internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, QuorumMonitor quorum)
+{
+    // A learner must have the entry that added it. Then its node knows that it must keep the replica.
+    private (ConfState? Members, LogIndex Applied) _seen;
+
+    /// <summary>Takes the next step towards some voters, the first of which is to lead. Must be called on the loop.</summary>
+    /// <returns>The applied index once they are the only members. Otherwise, zero and what the leader waits for.</returns>
+    public (LogIndex Index, string Note) Step(IReadOnlyList<MemberInfo> wanted) =>
+        Judge(wanted) is { Kind: VerdictKind.Waits } verdict ? (LogIndex.Zero, verdict.Reason) : (node.Applied, "");
+
+    private Verdict Judge(IReadOnlyList<MemberInfo> wanted)
+    {
+        Invariant.Check(wanted.Count > 0);
+        var members = node.ConfState;
+        if (node.SoftState.Role != Role.Leader || node.IsChangingMembers)
+        {
+            return Verdict.Waits("its leader or its members are changing");
+        }
+
+        node.Wake();
+        _seen = ReferenceEquals(_seen.Members, members) ? _seen : (members, node.Applied);
+        NodeId[] ids = [.. wanted.Select(static member => member.Node)];
+        if (members.Learners.Except(ids).FirstOrDefault() is var stray && stray != NodeId.None)
+        {
+            return Propose(MembershipPlanner.Change(ConfChangeType.RemoveNode, stray));
+        }
+
+        if (wanted.FirstOrDefault(member => !members.Contains(member.Node)) is { } missing)
+        {
+            // The mark of a deleted replica takes the index after the last move. The new state must come after it.
+            return node.Propose(ReadOnlyMemory<byte>.Empty) == StepResult.Ok
+                ? Propose(MembershipPlanner.Change(ConfChangeType.AddLearnerNode, missing.Node, missing))
+                : Verdict.Waits("its leader does not accept proposals now");
+        }
+
+        var leaves = members.Voters.Except([.. ids, node.Id]).OrderBy(plan.IsUp).FirstOrDefault();
+        if (!members.Learners.IsEmpty)
+        {
+            return wanted.FirstOrDefault(member => members.Learners.Contains(member.Node) && IsCurrent(member.Node)) is { } learner
+                ? Propose(
+                    leaves == NodeId.None
+                        ? MembershipPlanner.Change(ConfChangeType.AddNode, learner.Node, learner)
+                        : MembershipPlanner.Swap(leaves, learner)
+                )
+                : Verdict.Waits($"member {members.Learners[0]} has not caught up");
+        }
+
+        return leaves == NodeId.None ? HandOver(ids)
+            : plan.HasMajorityUp(members.Voters.Remove(leaves)) ? Propose(MembershipPlanner.Change(ConfChangeType.RemoveNode, leaves))
+            : Verdict.Waits($"no majority would be running without member {leaves}");
+    }
+
+    private Verdict HandOver(NodeId[] wanted)
+    {
+        var stays = wanted.Contains(node.Id);
+        var next = wanted.Take(stays ? 1 : wanted.Length).FirstOrDefault(one => one != node.Id && IsCurrent(one) && quorum.CanStore(one));
+        if (next != NodeId.None)
+        {
+            node.TransferLeader(next);
+        }
+
+        Invariant.Check(node.ConfState.Voters.Length == wanted.Length + (stays ? 0 : 1));
+        return stays ? Verdict.Done : Verdict.Waits($"member {node.Id} must transfer its leadership first");
+    }
+
+    private bool IsCurrent(NodeId member) =>
+        plan.IsCaughtUp(member) && node.TryProgress(member, out var progress) && progress.Match >= _seen.Applied;
+
+    private Verdict Propose(ConfChangeV2 change)
+    {
+        _ = node.ProposeConfChange(change);
+        return Verdict.Waits("a change of its members is being replicated");
+    }
+}

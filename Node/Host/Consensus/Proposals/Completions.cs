@@ -1,0 +1,123 @@
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
+using Wetware.Host.Loops;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Consensus.Proposals;
+
+/// <summary>
+/// The completed proposals of one turn. Their waiters continue on the thread pool in batches, because a thousand single work items would
+/// cost more than the proposals. Filled by the loop.
+/// </summary>
+internal sealed class Completions
+{
+    /// <summary>The size of a batch: small enough that a slow waiter delays few others.</summary>
+    private const int BatchMax = 32;
+
+    private static readonly ConcurrentQueue<Batch> s_idle = new();
+
+    private Batch? _open;
+    private long _endedInTurn;
+    private int _queued;
+    private Padded _begun;
+    private Padded _ended;
+
+    /// <summary>The number of batches that wait for the pool. Their waiters may propose again soon.</summary>
+    public int Queued => Volatile.Read(ref _queued);
+
+    /// <summary>Counts another proposal. Returns false if there are too many. Safe for concurrent use.</summary>
+    /// <param name="number">A number that no other proposal of this loop has.</param>
+    public bool TryBegin(out ulong number)
+    {
+        var begun = Interlocked.Increment(ref _begun.Value);
+        number = (ulong)begun;
+        if (begun - Volatile.Read(ref _ended.Value) <= Limits.ProposalsPendingMax)
+        {
+            return true;
+        }
+
+        Interlocked.Increment(ref _ended.Value);
+        return false;
+    }
+
+    /// <summary>
+    /// Called when a proposal has its outcome. It counts until the end of the turn, so that the shared counter is written less often.
+    /// </summary>
+    public void Ended() => _endedInTurn++;
+
+    public void Add(Proposal proposal)
+    {
+        _open ??= s_idle.TryDequeue(out var idle) ? idle : new Batch();
+        if (_open.Add(proposal))
+        {
+            Resume();
+        }
+    }
+
+    /// <summary>The turn is over.</summary>
+    public void Flush()
+    {
+        if (_endedInTurn > 0)
+        {
+            Interlocked.Add(ref _ended.Value, _endedInTurn);
+            _endedInTurn = 0;
+        }
+
+        Resume();
+    }
+
+    private void Resume()
+    {
+        if (_open is { } full)
+        {
+            _open = null;
+            full.Of = this;
+            Interlocked.Increment(ref _queued);
+            ThreadPool.UnsafeQueueUserWorkItem(full, preferLocal: false);
+        }
+    }
+
+    /// <summary>A counter with its own cache line, because all proposing threads use it.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 2 * CacheLine)]
+    private struct Padded
+    {
+        private const int CacheLine = 64;
+
+        [FieldOffset(CacheLine)]
+        public long Value;
+    }
+
+    private sealed class Batch : IThreadPoolWorkItem
+    {
+        private readonly Proposal[] _proposals = new Proposal[BatchMax];
+        private int _count;
+
+        /// <summary>The owner of the batch while it waits for the pool.</summary>
+        public Completions? Of { get; set; }
+
+        public bool Add(Proposal proposal)
+        {
+            _proposals[_count++] = proposal;
+            return _count == BatchMax;
+        }
+
+        public void Execute()
+        {
+            Interlocked.Decrement(ref Of!._queued);
+            Of = null;
+            Turns.Leave();
+            using (AnswerBatch.Begin())
+            {
+                foreach (var proposal in _proposals.AsSpan(0, _count))
+                {
+                    proposal.Resume();
+                }
+            }
+
+            Turns.Return();
+            Array.Clear(_proposals);
+            _count = 0;
+            s_idle.Enqueue(this);
+        }
+    }
+}

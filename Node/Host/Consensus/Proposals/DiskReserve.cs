@@ -1,0 +1,60 @@
+using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Consensus.Proposals;
+
+/// <summary>
+/// Decides what is still written to full disks. The rest of the current segment is a reserve for commands that remove data. Without them,
+/// the disks would stay full. Owned by the loop.
+/// </summary>
+internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState log, Members members)
+{
+    /// <summary>Bytes that stay free for votes and terms.</summary>
+    private const long VoteBytes = 256 << 10;
+
+    /// <summary>Bytes that acks leave, so that a queue can still be purged.</summary>
+    private const long ClearBytes = 2 << 20;
+
+    /// <summary>Whether the leader takes no command that adds data. Then its followers can use their reserves.</summary>
+    public bool IsNeeded { get; set; }
+
+    /// <summary>Whether any command may be refused.</summary>
+    public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance.Length > 0 || StateMemory.IsFull;
+
+    /// <summary>Why a command is refused while the reserve is in use; null if it is not.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="bytes">Its size, with that of the commands before it in its batch.</param>
+    public string? WhyNot(ReadOnlyMemory<byte> command, long bytes)
+    {
+        Invariant.Check(bytes >= command.Length);
+        var effect = machine.EffectOf(command);
+        var fits = effect != SpaceEffect.Fills && log.ReserveBytes - bytes > (effect == SpaceEffect.Clears ? VoteBytes : ClearBytes);
+        return log.Trouble != DiskFault.None && !(log.Trouble == DiskFault.Full && fits)
+                ? $"member {self} refuses commands: {DiskMonitor.Describe(log.Trouble)}"
+            : members.Hindrance.Length > 0 && (effect == SpaceEffect.Fills || !members.CanDrain)
+                ? $"no majority can store commands: {members.Hindrance}"
+            : effect == SpaceEffect.Fills && StateMemory.IsFull ? StateMemory.Refusal
+            : null;
+    }
+
+    /// <summary>Whether a follower has room for the entries of a message.</summary>
+    public bool HasRoomFor(in Message message)
+    {
+        if (log.Space != LogSpace.Full || message is not { Type: MessageType.MsgApp, Entries.IsEmpty: false })
+        {
+            return true;
+        }
+
+        var left = log.ReserveBytes;
+        foreach (ref readonly var entry in message.Entries.Span)
+        {
+            left -= entry.Data.Length;
+        }
+
+        return IsNeeded && left > VoteBytes;
+    }
+}

@@ -1,0 +1,39 @@
+using System.Buffers.Binary;
+
+namespace Wetware.Host.Consensus.Proposals;
+
+/// <summary>
+/// The first 24 bytes of an entry's payload, before the command: the server id of the proposing process, the number of the proposal, and
+/// the leader's time in Unix milliseconds. All are little-endian. The proposer recognizes its own entries by the first two.
+/// </summary>
+/// <param name="Process">The server id of the proposing process.</param>
+/// <param name="Number">Its number there.</param>
+internal readonly record struct EntryHeader(ulong Process, ulong Number)
+{
+    public const int Bytes = 24;
+
+    public static bool TryRead(ReadOnlySpan<byte> payload, out EntryHeader header)
+    {
+        if (payload.Length < Bytes)
+        {
+            header = default;
+            return false;
+        }
+
+        header = new EntryHeader(BinaryPrimitives.ReadUInt64LittleEndian(payload), BinaryPrimitives.ReadUInt64LittleEndian(payload[8..]));
+        return true;
+    }
+
+    /// <summary>Returns the time at which the leader accepted the command.</summary>
+    public static ulong TimeOf(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadUInt64LittleEndian(payload[16..]);
+
+    /// <summary>Writes the time into a payload, which is complete then.</summary>
+    public static void Stamp(Span<byte> payload, ulong time) => BinaryPrimitives.WriteUInt64LittleEndian(payload[16..], time);
+
+    /// <summary>Writes all but the time.</summary>
+    public void Write(Span<byte> payload)
+    {
+        BinaryPrimitives.WriteUInt64LittleEndian(payload, Process);
+        BinaryPrimitives.WriteUInt64LittleEndian(payload[8..], Number);
+    }
+}

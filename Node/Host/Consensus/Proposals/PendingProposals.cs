@@ -1,0 +1,121 @@
+using Wetware.Core;
+using Wetware.Protocol;
+
+namespace Wetware.Host.Consensus.Proposals;
+
+/// <summary>
+/// The proposals of this node that are in its log but have not been applied, by index. Owned by the loop. This node appended them, so the
+/// committed entry at their index decides: either it is the proposal, or the proposal is lost. Invariant: indexes ascend.
+/// </summary>
+internal sealed class PendingProposals
+{
+    private readonly Queue<Proposal> _waiting = new();
+    private LogIndex _last;
+    private long _nextDeadline = long.MaxValue;
+
+    /// <summary>Adds a proposal that was just appended. A new leader may start at a lower index than an old one reached.</summary>
+    public void Add(Proposal proposal)
+    {
+        if (proposal.Index <= _last)
+        {
+            // The log was truncated below earlier proposals, so they have been overwritten.
+            DropFrom(proposal.Index);
+        }
+
+        _waiting.Enqueue(proposal);
+        _last = proposal.Index;
+        _nextDeadline = Math.Min(_nextDeadline, proposal.Deadline);
+    }
+
+    /// <summary>
+    /// Called before an entry is applied. Returns its proposal if this node made it. The caller must complete and release the proposal.
+    /// </summary>
+    public Proposal? Applied(LogIndex index, EntryHeader header)
+    {
+        while (_waiting.TryPeek(out var first) && first.Index <= index)
+        {
+            _waiting.Dequeue();
+            if (first.Index == index && first.Header == header)
+            {
+                return first;
+            }
+
+            End(first, Outcome.Dropped("another leader's entry took its place in the log"));
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Called when a snapshot has replaced everything up to an index. It is unknown whether these proposals were applied.
+    /// </summary>
+    public void Skipped(LogIndex index)
+    {
+        while (_waiting.TryPeek(out var first) && first.Index <= index)
+        {
+            _waiting.Dequeue();
+            End(first, Outcome.Unknown("a snapshot took the place of its part of the log"));
+        }
+    }
+
+    /// <summary>Completes proposals whose time is over as unknown. They leave the queue when their index is applied.</summary>
+    public void Expire(long now)
+    {
+        if (now < _nextDeadline)
+        {
+            return;
+        }
+
+        // Later proposals may have shorter timeouts.
+        _nextDeadline = long.MaxValue;
+        foreach (var proposal in _waiting)
+        {
+            if (proposal.Deadline > now)
+            {
+                _nextDeadline = Math.Min(_nextDeadline, proposal.Deadline);
+                continue;
+            }
+
+            proposal.Complete(Outcome.Unknown("it was not committed in time"));
+        }
+    }
+
+    /// <summary>Completes all proposals as unknown. They leave the queue when their index is applied.</summary>
+    public void Abandon(string reason)
+    {
+        foreach (var proposal in _waiting)
+        {
+            proposal.Complete(Outcome.Unknown(reason));
+        }
+    }
+
+    public void FailAll(string reason)
+    {
+        while (_waiting.TryDequeue(out var proposal))
+        {
+            End(proposal, Outcome.Unknown(reason));
+        }
+    }
+
+    private void DropFrom(LogIndex index)
+    {
+        for (var count = _waiting.Count; count > 0; count--)
+        {
+            var proposal = _waiting.Dequeue();
+            if (proposal.Index < index)
+            {
+                _waiting.Enqueue(proposal);
+            }
+            else
+            {
+                End(proposal, Outcome.Dropped("another leader's entry took its place in the log"));
+            }
+        }
+    }
+
+    private static void End(Proposal proposal, in Outcome outcome)
+    {
+        proposal.Complete(outcome);
+        proposal.Release();
+    }
+}

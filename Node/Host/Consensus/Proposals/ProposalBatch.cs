@@ -1,0 +1,108 @@
+using Wetware.Protocol;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Proposals;
+
+/// <summary>The proposals that arrived in one iteration of the loop. They are appended to the log together, or not at all.</summary>
+internal sealed class ProposalBatch(RawNode node, PendingProposals pending, DiskReserve reserve)
+{
+    private readonly List<Proposal> _arrived = [];
+    private Entry[] _batch = [];
+
+    public bool IsEmpty => _arrived.Count == 0;
+
+    public void Add(Proposal proposal) => _arrived.Add(proposal);
+
+    /// <summary>Proposes them. Those that are not accepted are dropped, and never applied.</summary>
+    /// <param name="time">What all of them are stamped with.</param>
+    /// <param name="refusal">Why this member serves no client; empty if it does.</param>
+    public void Propose(ulong time, string refusal)
+    {
+        if (refusal.Length > 0)
+        {
+            End(Outcome.Refused(refusal));
+        }
+        else if (reserve.IsInUse)
+        {
+            RefuseWithoutRoom();
+        }
+
+        if (IsEmpty)
+        {
+            return;
+        }
+
+        // The group may have lost its leader while it slept.
+        node.Wake();
+        var batch = Fill(time);
+        var isTaken = node.SoftState.Role == Role.Leader && node.Propose(batch) == StepResult.Ok;
+        var index = new Core.LogIndex(node.LastIndex.Value - (ulong)_arrived.Count);
+        foreach (var proposal in _arrived)
+        {
+            if (isTaken)
+            {
+                index = index.Next;
+                proposal.Index = index;
+                pending.Add(proposal);
+            }
+            else
+            {
+                proposal.Complete(Outcome.Dropped(Refusal()));
+                proposal.Release();
+            }
+        }
+
+        _arrived.Clear();
+        batch.Span.Clear();
+    }
+
+    /// <summary>Ends all of them with one outcome.</summary>
+    public void End(in Outcome outcome)
+    {
+        foreach (var proposal in _arrived)
+        {
+            proposal.Complete(outcome);
+            proposal.Release();
+        }
+
+        _arrived.Clear();
+    }
+
+    private void RefuseWithoutRoom()
+    {
+        var bytes = 0L;
+        _arrived.RemoveAll(proposal =>
+        {
+            if (reserve.WhyNot(proposal.Payload[EntryHeader.Bytes..], bytes + proposal.Payload.Length) is not { } why)
+            {
+                bytes += proposal.Payload.Length;
+                return false;
+            }
+
+            proposal.Complete(Outcome.Refused(why));
+            proposal.Release();
+            return true;
+        });
+    }
+
+    private Memory<Entry> Fill(ulong time)
+    {
+        if (_batch.Length < _arrived.Count)
+        {
+            _batch = new Entry[Math.Max(16, (int)System.Numerics.BitOperations.RoundUpToPowerOf2((uint)_arrived.Count))];
+        }
+
+        for (var i = 0; i < _arrived.Count; i++)
+        {
+            EntryHeader.Stamp(_arrived[i].Payload.Span, time);
+            _batch[i] = new Entry(_arrived[i].Payload);
+        }
+
+        return _batch.AsMemory(0, _arrived.Count);
+    }
+
+    private string Refusal() =>
+        node.SoftState.Role != Role.Leader ? "this node does not lead"
+        : node.Transferee != Core.NodeId.None ? "the leadership is being transferred"
+        : "the leader has too many uncommitted entries";
+}

@@ -1,0 +1,85 @@
+using Wetware.Core;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Reads;
+
+/// <summary>Reads that wait until the leader returns their index, and until that index has been applied here. Owned by the loop.</summary>
+/// <param name="node">The core that is asked.</param>
+/// <param name="retryMilliseconds">The time after which to ask again, because an answer may never arrive.</param>
+/// <param name="from">
+/// The number before the first read. No number of an earlier run of this node may be reused, because its answers may still arrive.
+/// </param>
+internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong from)
+{
+    private readonly List<LinearizableRead> _waiting = [];
+    private ulong _number = from;
+
+    public void Ask(LinearizableRead read, long now)
+    {
+        _waiting.Add(read);
+        read.Number = NextNumber();
+        read.AskAgain = now + retryMilliseconds;
+        node.ReadIndex(read.Number);
+    }
+
+    /// <summary>Handles the leader's answers. An answer confirms every read that was requested no later.</summary>
+    public void Confirm(ReadOnlySpan<ReadState> states)
+    {
+        foreach (var state in states)
+        {
+            foreach (var read in _waiting)
+            {
+                if (read.Index == LogIndex.Zero && read.Number == state.Context)
+                {
+                    read.Index = state.Index;
+                }
+            }
+        }
+    }
+
+    public void Applied(LogIndex applied)
+    {
+        for (var i = _waiting.Count - 1; i >= 0; i--)
+        {
+            var read = _waiting[i];
+            if (read.Index != LogIndex.Zero && read.Index <= applied)
+            {
+                // If its action throws, the loop ends, and must still find the read to fail it.
+                read.Complete();
+                _waiting.RemoveAt(i);
+            }
+        }
+    }
+
+    public void Tick(long now)
+    {
+        for (var i = _waiting.Count - 1; i >= 0; i--)
+        {
+            var read = _waiting[i];
+            if (read.Deadline <= now)
+            {
+                _waiting.RemoveAt(i);
+                read.Fail(
+                    new WetwareException(
+                        FailureReason.Unavailable,
+                        "there is no majority: no leader confirmed in time that this node is up to date"
+                    )
+                );
+            }
+            else if (read.Index == LogIndex.Zero && read.AskAgain <= now)
+            {
+                read.Number = NextNumber();
+                read.AskAgain = now + retryMilliseconds;
+                node.ReadIndex(read.Number);
+            }
+        }
+    }
+
+    public void FailAll(string reason)
+    {
+        _waiting.ForEach(read => read.Fail(new WetwareException(FailureReason.Unavailable, reason)));
+        _waiting.Clear();
+    }
+
+    private ulong NextNumber() => unchecked(++_number);
+}

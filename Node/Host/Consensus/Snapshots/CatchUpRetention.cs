@@ -1,0 +1,59 @@
+using Wetware.Core;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Snapshots;
+
+/// <summary>Determines which old log entries a leader keeps for members that are catching up.</summary>
+/// <param name="node">The consensus of this member.</param>
+internal sealed class CatchUpRetention(RawNode node)
+{
+    /// <summary>Ticks for which a silent member counts: a minute at the default tick, which is enough for a restart.</summary>
+    private const int PatienceTicks = 1_200;
+
+    private readonly Dictionary<NodeId, long> _heardAt = [];
+    private long _ticks;
+
+    /// <summary>Notes which members are active.</summary>
+    public void Tick()
+    {
+        _ticks++;
+        Hear(node.ConfState.Voters.AsSpan());
+        Hear(node.ConfState.Learners.AsSpan());
+        foreach (var (member, at) in _heardAt)
+        {
+            if (_ticks - at > PatienceTicks)
+            {
+                _heardAt.Remove(member);
+            }
+        }
+    }
+
+    /// <summary>The first entry that a member will need after the snapshot that it is receiving; zero if there is none.</summary>
+    /// <param name="isLarge">Whether a snapshot is much larger than the log. Then members that are only behind count too.</param>
+    public LogIndex FindNext(bool isLarge)
+    {
+        var needed = LogIndex.Zero;
+        foreach (var member in node.ConfState.Voters.Concat(node.ConfState.Learners))
+        {
+            if (node.TryProgress(member, out var progress) && (progress.NeedsSnapshot || (isLarge && _heardAt.ContainsKey(member))))
+            {
+                var next = progress.NeedsSnapshot || progress.Match == LogIndex.Zero ? progress.Next : progress.Match.Next;
+                Invariant.Check(next > LogIndex.Zero);
+                needed = needed == LogIndex.Zero || next < needed ? next : needed;
+            }
+        }
+
+        return needed;
+    }
+
+    private void Hear(ReadOnlySpan<NodeId> members)
+    {
+        foreach (var member in members)
+        {
+            if (node.TryProgress(member, out var progress) && progress.RecentActive)
+            {
+                _heardAt[member] = _ticks;
+            }
+        }
+    }
+}

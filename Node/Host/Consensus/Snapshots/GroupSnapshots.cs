@@ -1,0 +1,326 @@
+using System.Buffers;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Loops;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Consensus.Snapshots;
+
+/// <summary>
+/// The snapshots of a group: when one is due, its content, and how a leader's snapshot replaces the state. A snapshot contains the members
+/// and, unless this member is a witness, the state of the state machine.
+/// </summary>
+internal sealed class GroupSnapshots(
+    GroupId id,
+    RawNode node,
+    IStateMachine machine,
+    MemberDirectory directory,
+    ILogWriter log,
+    GroupSettings settings,
+    ILogger logger
+)
+{
+    /// <summary>The number of ticks before a snapshot that could not be written is tried again.</summary>
+    private const int PauseTicks = 10;
+
+    /// <summary>Bytes that a snapshot must free on a full disk to be worth its writing.</summary>
+    private const long FreedBytesMin = 1 << 20;
+
+    /// <summary>The interval at which the size of the state is checked, in ticks.</summary>
+    private const int MeasureTicks = 10;
+
+    private readonly SnapshotPolicy _policy = new(settings.SnapshotEntries, settings.LogBytesBeforeSnapshot);
+    private readonly List<(LogIndex From, Action<Snapshot?> Then)> _wanted = [];
+    private readonly CatchUpRetention _needs = new(node);
+    private Snapshot? _stored;
+    private LogIndex _applied;
+    private bool _isRenewing;
+    private long _renewedBytes;
+    private LogIndex _latest;
+    private long _latestBytes;
+    private long _stateBytes;
+
+    // Bytes of the log that only members which catch up need. Another snapshot would not remove them.
+    private long _lentBytes;
+    private LogIndex _appliedAtTick;
+    private bool _isCompacting;
+    private uint _ticks;
+    private bool _isStoring;
+    private int _pause;
+
+    // The members at the last snapshot. A node to which a placed group returns cannot use a snapshot from before it left.
+    private ConfState? _members = node.ConfState;
+
+    /// <summary>Whether work on the state is in progress or due.</summary>
+    public bool IsBusy => _isStoring || _isRenewing || _isCompacting || _pause > 0 || _wanted.Count > 0;
+
+    // The state has become smaller, but the machine still uses the old amount of memory.
+    private bool IsSlack =>
+        _policy.IsAtRest
+        && machine.SharedBytes == 0
+        && _stateBytes <= Limits.TrimStateBytesMax
+        && machine.BytesHeld > Math.Max((4 * _stateBytes) + Limits.StateBytesIdleMax, 2 * _renewedBytes);
+
+    // The disk is full, and much of what it holds was removed from the state.
+    private bool FreesRoom =>
+        log.Trouble == DiskFault.Full
+        && !_isCompacting
+        && _latestBytes + log.BytesOf(id) - _lentBytes > (machine.Bytes / 4 * 5) + FreedBytesMin;
+
+    private bool IsWitness => node.ConfState.Witnesses.Contains(node.Id);
+
+    public void Tick(LogIndex applied)
+    {
+        _pause = Math.Max(0, _pause - 1);
+        _policy.Tick(applied);
+        Compact(applied);
+        if (_policy.SharedBytes > 0)
+        {
+            _needs.Tick();
+        }
+
+        if (++_ticks % MeasureTicks == 0)
+        {
+            Measure();
+            _lentBytes = _lentBytes > 0 && NeededNext() is var needed && needed != LogIndex.Zero && needed <= _latest ? _lentBytes : 0;
+            MaybeRenew(applied);
+        }
+    }
+
+    private void Measure() => (_stateBytes, _policy.SharedBytes) = (machine.Bytes, machine.SharedBytes);
+
+    /// <summary>Lets the machine free memory and disk while it gets no commands, each of which would free some.</summary>
+    private void Compact(LogIndex applied)
+    {
+        _isCompacting = machine.Compact();
+        for (var step = 1; _isCompacting && applied == _appliedAtTick && step < Limits.CompactionsPerTick; step++)
+        {
+            _isCompacting = machine.Compact();
+        }
+
+        _appliedAtTick = applied;
+    }
+
+    /// <summary>Replaces the state by that of a snapshot, before the loop has started.</summary>
+    public void Load(Snapshot snapshot, IStoredBytes state) => Read(snapshot, state)();
+
+    /// <summary>Applies a leader's snapshot that the log has just installed. It is read on another thread.</summary>
+    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="then">Called on the loop when the state is that of the snapshot.</param>
+    public void Install(Snapshot snapshot, Action then) => log.LoadSnapshot(id, snapshot, state =>
+        {
+            var (place, bytes) = (Read(snapshot, state), state.Length);
+            return () =>
+            {
+                place();
+                Log.SnapshotInstalled(logger, id.Value, snapshot.Metadata.Index.Value, bytes);
+                then();
+            };
+        });
+
+    /// <summary>
+    /// Reads a received snapshot on another thread, before it replaces anything. The sender has computed the checksum, so a faulty leader
+    /// can send nonsense, after which this node could neither continue nor start again.
+    /// </summary>
+    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="then">Called on the loop, with the reason if the snapshot is unusable, and with its terms.</param>
+    public void Check(Snapshot snapshot, Action<string?, TermHistory> then) => log.LoadSnapshot(id, snapshot, state =>
+        {
+            string? reason = null;
+            var members = new MemberDirectory();
+            try
+            {
+                members.Load(MemberDirectory.Cut(state, out var rest));
+                if (rest.Length == 0)
+                {
+                    rest.Dispose();
+                }
+                else
+                {
+                    machine.Check(rest);
+                }
+            }
+            catch (InvalidDataException failure)
+            {
+                state.Dispose();
+                reason = failure.Message;
+            }
+
+            return () => then(reason, members.Terms);
+        });
+
+    private Action Read(Snapshot snapshot, IStoredBytes state)
+    {
+        var (members, bytes) = (MemberDirectory.Cut(state, out var rest), state.Length);
+        // A witness stores only the members.
+        var place = rest.Length == 0 ? rest.Dispose : machine.Load(rest);
+        return () =>
+        {
+            directory.Load(members);
+            place();
+            (_latest, _latestBytes) = (snapshot.Metadata.Index, bytes);
+            Measure();
+            _policy.StoredStateBytes = _stateBytes;
+            (_stored, _members) = (snapshot, node.ConfState);
+        };
+    }
+
+    /// <summary>Stores a snapshot at or after an index, unless there is one.</summary>
+    /// <param name="from">The index, which must have been applied.</param>
+    /// <param name="then">Called on the loop with the snapshot; null if it could not be written.</param>
+    public void Want(LogIndex from, Action<Snapshot?> then) => _wanted.Add((from, then));
+
+    private void Answer(Snapshot? stored)
+    {
+        foreach (var (from, then) in _wanted.ToArray())
+        {
+            if (stored is null || stored.Metadata.Index >= from)
+            {
+                _wanted.Remove((from, then));
+                then(stored);
+            }
+        }
+    }
+
+    /// <summary>Stores a snapshot if one is due. The state is captured here and written on another thread.</summary>
+    public void MaybeStore(LogIndex applied, Term term)
+    {
+        _applied = applied;
+        if (_stored is { } stored && _wanted.Count > 0 && stored.Metadata.Index >= _wanted[0].From)
+        {
+            Answer(stored);
+        }
+
+        if (_isStoring || _pause > 0 || applied == _latest)
+        {
+            return;
+        }
+
+        // A new member needs a snapshot whose configuration contains it. One that only frees disk waits until the state is compact.
+        if (
+            !node.NeedsNewerSnapshot
+            && _wanted.Count == 0
+            && (!settings.IsPlaced || ReferenceEquals(_members, node.ConfState))
+            && !IsSlack
+            && !IsDue(applied)
+            && !FreesRoom
+        )
+        {
+            return;
+        }
+
+        var members = new ArrayBufferWriter<byte>();
+        directory.Save(members);
+        var capture = IsWitness ? null : machine.Capture();
+        var keep = _policy.Keep(_stateBytes);
+        keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
+        var (before, captured) = (_latest, machine.Bytes);
+        (_latest, _isStoring, _members) = (applied, true, node.ConfState);
+        void Write(IBufferWriter<byte> output)
+        {
+            output.Write(members.WrittenSpan);
+            capture?.WriteTo(output);
+        }
+
+        log.StoreSnapshot(id, new SnapshotMetadata(applied, term, node.ConfState), Write, stored =>
+        {
+            capture?.Dispose();
+            _isStoring = false;
+            if (stored is not null)
+            {
+                var needed = NeededNext();
+                _policy.StoredStateBytes = captured;
+                _stored = log.Offer(id, stored, keep with { Needed = needed }) ? stored : _stored;
+                _lentBytes = needed != LogIndex.Zero && needed <= applied ? Math.Max(0, log.BytesOf(id) - keep.Bytes) : 0;
+                _latestBytes = SnapshotReference.TryDecode(stored.Data.Span, out var reference) ? reference.Bytes : 0;
+            }
+            else if (_latest == applied)
+            {
+                // A new member may be waiting for the snapshot, and nothing can be applied until it has arrived.
+                (_latest, _pause, _members) = (before, PauseTicks, null);
+                Answer(null);
+            }
+        });
+    }
+
+    /// <summary>
+    /// Reloads the stored state if the current one uses much more memory than necessary. If the last snapshot is older than the state, a
+    /// new one is due first.
+    /// </summary>
+    private void MaybeRenew(LogIndex applied)
+    {
+        if (!IsSlack || _isStoring || _isRenewing || _stored is not { } stored || stored.Metadata.Index != applied)
+        {
+            return;
+        }
+
+        _isRenewing = true;
+        log.LoadSnapshot(id, stored, state =>
+        {
+            _ = MemberDirectory.Cut(state, out var rest);
+            var place = machine.Load(rest);
+            return () =>
+            {
+                _isRenewing = false;
+                if (_applied != stored.Metadata.Index || _isStoring)
+                {
+                    // The state has changed in the meantime. There will be another opportunity.
+                    return;
+                }
+
+                var digest = machine.Digest;
+                place();
+                Invariant.Check(machine.Digest == digest);
+                _renewedBytes = machine.BytesHeld;
+                Heap.Compact();
+            };
+        });
+    }
+
+    /// <summary>The state may have grown since it was measured. Then the log would look too large for it.</summary>
+    private bool IsDue(LogIndex applied)
+    {
+        if (!Holds())
+        {
+            return false;
+        }
+
+        Measure();
+        return Holds();
+
+        bool Holds() => _policy.IsDue(applied - _latest, log.BytesOf(id) - _lentBytes, _stateBytes, _isCompacting ? 0 : _latestBytes);
+    }
+
+    private LogIndex NeededNext() => _needs.FindNext(isLarge: _policy.SharedBytes > Limits.LogBytesForSharedMax);
+
+    /// <summary>Stores the members from a leader's snapshot for a witness.</summary>
+    public void StoreBare(Message message)
+    {
+        if (!message.Snapshot!.Metadata.ConfState.Witnesses.Contains(node.Id))
+        {
+            return;
+        }
+
+        var members = new ArrayBufferWriter<byte>();
+        directory.Save(members);
+        log.StoreSnapshot(
+            id,
+            message.Snapshot.Metadata,
+            output => output.Write(members.WrittenSpan),
+            stored =>
+            {
+                // If it fails, the leader sends it again.
+                if (stored is not null)
+                {
+                    message.Snapshot = stored;
+                    _ = node.Step(message);
+                }
+            }
+        );
+    }
+}

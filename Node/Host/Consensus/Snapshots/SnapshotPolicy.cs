@@ -1,0 +1,69 @@
+using Wetware.Core;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Consensus.Storage;
+
+namespace Wetware.Host.Consensus.Snapshots;
+
+/// <summary>
+/// Decides when a snapshot is worth its cost. The log can grow to about the size of what a snapshot writes, and at least to a size that is
+/// read quickly. An idle group keeps little besides its state. So the disk contains a small multiple of the live data, a restart reads
+/// little, and a large state is not written again for a few small changes.
+/// </summary>
+/// <param name="entriesMax">
+/// The number of entries from which on a snapshot is due, unless they are few in comparison with the state.
+/// </param>
+/// <param name="logBytesMin">The size of the log in bytes that is always allowed, except for an idle group.</param>
+internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
+{
+    /// <summary>The interval at which the activity of the group is checked, in ticks.</summary>
+    private const int WindowTicks = 200;
+
+    /// <summary>The number of entries in that time that do not count as activity, because leases and clocks always continue.</summary>
+    private const ulong RestEntriesMax = 1_000;
+
+    private int _ticks;
+    private LogIndex _windowStart;
+
+    /// <summary>Whether the group is nearly idle.</summary>
+    public bool IsAtRest { get; private set; }
+
+    /// <inheritdoc cref="IStateMachine.SharedBytes"/>
+    public long SharedBytes { get; set; }
+
+    /// <summary>The size of the state at the last snapshot, in bytes.</summary>
+    public long StoredStateBytes { get; set; }
+
+    public void Tick(LogIndex applied)
+    {
+        if (++_ticks >= WindowTicks)
+        {
+            IsAtRest = applied - _windowStart <= RestEntriesMax;
+            (_ticks, _windowStart) = (0, applied);
+        }
+    }
+
+    /// <summary>Whether a snapshot is due.</summary>
+    /// <param name="entries">The number of entries applied since the last snapshot.</param>
+    /// <param name="logBytes">Bytes of the group's log.</param>
+    /// <param name="stateBytes">The current size of the state in bytes.</param>
+    /// <param name="snapshotBytes">Bytes of the last snapshot.</param>
+    public bool IsDue(ulong entries, long logBytes, long stateBytes, long snapshotBytes) =>
+        entries > 0
+        && (
+            (entries >= entriesMax && logBytes >= Cost(stateBytes) / 2)
+            || logBytes >= Math.Max(logBytesMin, Cost(stateBytes))
+            // A busy group gives the disk back too, although acks and purges add little to its log.
+            || Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot
+            || (IsAtRest && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
+        );
+
+    /// <summary>The part of the log that remains before a snapshot: a quarter of its allowed size.</summary>
+    public LogRetention Keep(long stateBytes)
+    {
+        var least = IsAtRest ? 0 : logBytesMin;
+        return new(entriesMax / 4, Math.Max(least, Cost(stateBytes)) / 4) { NeededBytes = Math.Max(least, stateBytes) * 4 };
+    }
+
+    /// <summary>Bytes of log that are worth a snapshot.</summary>
+    private long Cost(long stateBytes) => stateBytes - Math.Max(0, SharedBytes - Limits.LogBytesForSharedMax);
+}

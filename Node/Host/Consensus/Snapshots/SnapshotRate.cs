@@ -1,0 +1,27 @@
+using Wetware.Core;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Consensus.Snapshots;
+
+/// <summary>
+/// The rate that all transfers of snapshots on a node share. After a pause, a tenth of a second's worth is sent at once, or one part if
+/// that is more. Not safe for concurrent use.
+/// </summary>
+internal sealed class SnapshotRate
+{
+    private TokenBucket _bytes;
+
+    /// <param name="bytesPerSecond">From 1 to <see cref="Limits.SnapshotBytesPerSecondMax"/>.</param>
+    public SnapshotRate(long bytesPerSecond)
+    {
+        Invariant.Check(bytesPerSecond is > 0 and <= Limits.SnapshotBytesPerSecondMax);
+        BurstBytes = Math.Max(bytesPerSecond / 10, LogLimits.SnapshotChunkBytes);
+        _bytes = new TokenBucket(bytesPerSecond, BurstBytes, TimeSpan.Zero);
+    }
+
+    /// <summary>The number of bytes that are sent at once after a pause.</summary>
+    public long BurstBytes { get; }
+
+    /// <inheritdoc cref="TokenBucket.Take"/>
+    public TimeSpan Take(long bytes, TimeSpan now) => _bytes.Take(bytes, now);
+}

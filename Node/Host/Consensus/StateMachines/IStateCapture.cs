@@ -1,0 +1,13 @@
+using System.Buffers;
+
+namespace Wetware.Host.Consensus.StateMachines;
+
+/// <summary>
+/// The whole state of a state machine at one moment. The machine can continue. Must be disposed on the machine's thread after it was
+/// written.
+/// </summary>
+internal interface IStateCapture : IDisposable
+{
+    /// <summary>Writes the state. Can be called on any thread.</summary>
+    void WriteTo(IBufferWriter<byte> output);
+}

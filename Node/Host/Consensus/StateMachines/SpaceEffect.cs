@@ -1,0 +1,14 @@
+namespace Wetware.Host.Consensus.StateMachines;
+
+/// <summary>What a command does for a full disk.</summary>
+internal enum SpaceEffect
+{
+    /// <summary>It adds data.</summary>
+    Fills,
+
+    /// <summary>It is a step towards the removal of a little data, such as a lease or an ack.</summary>
+    Drains,
+
+    /// <summary>It removes much data at once, or is needed for that.</summary>
+    Clears,
+}

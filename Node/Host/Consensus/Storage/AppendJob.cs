@@ -1,0 +1,21 @@
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Storage;
+
+/// <summary>
+/// The data that the log must make durable for one group before the messages of <see cref="Ready.AfterAppend"/> can be delivered. Reused.
+/// </summary>
+internal sealed class AppendJob
+{
+    public required RaftGroup Group { get; init; }
+
+    /// <summary>The hard state, entries and snapshot. It is not filled again until the job has returned.</summary>
+    public Ready Ready { get; } = new();
+
+    /// <summary>Releases the entries, which an idle group would keep.</summary>
+    public AppendJob Cleared()
+    {
+        Ready.ReleaseEntries();
+        return this;
+    }
+}

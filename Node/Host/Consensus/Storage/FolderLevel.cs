@@ -1,0 +1,57 @@
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Consensus.Storage;
+
+/// <summary>
+/// The cluster level that a data folder requires of a release. It is stored as the format number of the log, which older releases refuse.
+/// Safe for concurrent use.
+/// </summary>
+internal sealed class FolderLevel
+{
+    /// <summary>The format of a level is this much higher: level 1 has format 3.</summary>
+    private const int FormatOffset = 2;
+
+    private readonly Lock _lock = new();
+    private readonly WriteAheadLog _log;
+    private readonly LevelGate _gate;
+
+    /// <exception cref="UnsupportedLevelException">The folder requires a level that this release does not support.</exception>
+    public FolderLevel(WriteAheadLog log, LevelGate gate)
+    {
+        (_log, _gate) = (log, gate);
+        Require(log.Format - FormatOffset);
+        gate.Level = log.Format - FormatOffset;
+    }
+
+    public Release Release => _gate.Own;
+
+    public int Level => _gate.Level;
+
+    /// <summary>Marks a log that is about to receive a state of a level.</summary>
+    public static void Mark(WriteAheadLog log, int level) => log.RaiseFormat(level + FormatOffset);
+
+    /// <summary>From now on, releases below a level can neither open the folder nor log in as nodes. Returns when that is durable.</summary>
+    /// <exception cref="UnsupportedLevelException">This release does not support the level.</exception>
+    /// <exception cref="IOException">The disk has failed.</exception>
+    public void Raise(int level)
+    {
+        Require(level);
+        lock (_lock)
+        {
+            Mark(_log, level);
+            _gate.Level = Math.Max(Level, level);
+            Invariant.Check(Level == _log.Format - FormatOffset);
+        }
+    }
+
+    private void Require(int level)
+    {
+        if (level > Release.LevelMax)
+        {
+            throw new UnsupportedLevelException(level, Release);
+        }
+    }
+}

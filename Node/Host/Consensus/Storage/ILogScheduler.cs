@@ -1,0 +1,13 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Consensus.Storage;
+
+/// <summary>Runs the slow part of the log's work on other threads. The loop is notified of its end by an event.</summary>
+internal interface ILogScheduler
+{
+    /// <summary>Runs a flush, and posts <see cref="RaftEventKind.Flushed"/> when it has ended. There is one at a time.</summary>
+    void Flush(Action run);
+
+    /// <summary>Stores a snapshot, and posts the returned action as a <see cref="RaftEventKind.Call"/>.</summary>
+    void Store(GroupId group, Func<Action> run);
+}

@@ -1,0 +1,62 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Storage;
+
+/// <summary>Makes data durable, in the order of the calls. Called only by the loop.</summary>
+internal interface ILogWriter : IDiskState
+{
+    /// <summary>
+    /// Persists the content of a Ready. The job returns through <see cref="RaftGroup.Appended"/>, during a later call of <see cref="Pump"/>
+    /// or <see cref="Flushed"/>.
+    /// </summary>
+    void Append(AppendJob job);
+
+    /// <summary>Stores a snapshot.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="metadata">The position and configuration of the snapshot.</param>
+    /// <param name="write">Writes its data, on another thread than the loop.</param>
+    /// <param name="then">
+    /// Called on the loop with the stored snapshot; null if it could not be written. Not called if the loop ends first.
+    /// </param>
+    void StoreSnapshot(GroupId group, in SnapshotMetadata metadata, Action<IBufferWriter<byte>> write, Action<Snapshot?> then);
+
+    /// <summary>
+    /// Makes a stored snapshot of this node's own state the one for other members, and removes the log before it, except for <paramref
+    /// name="keep"/>.
+    /// </summary>
+    /// <returns>Whether it is in use. A leader's newer one may be in use instead.</returns>
+    bool Offer(GroupId group, Snapshot stored, LogRetention keep);
+
+    /// <summary>The size of a group's entries in the log, in bytes.</summary>
+    long BytesOf(GroupId group);
+
+    /// <summary>Reads a stored snapshot, before the loop has started.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="load">Loads the content, and disposes of it.</param>
+    void ReadSnapshot(GroupId group, Snapshot snapshot, Action<IStoredBytes> load);
+
+    /// <summary>Reads a stored snapshot on another thread.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="load">
+    /// Loads the content on another thread, and returns the rest of the work for the loop. It disposes of the content. Not called if the
+    /// loop ends first.
+    /// </param>
+    void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load);
+
+    /// <summary>Called at each tick of the loop.</summary>
+    void Tick();
+
+    /// <summary>Called when the loop has no more data for now. Waiting data can be written to the disk.</summary>
+    /// <returns>Whether jobs have already returned, so that there may be more data.</returns>
+    /// <exception cref="Exception">The disk has lost data. The node stops.</exception>
+    bool Pump();
+
+    /// <summary>Called after the flush has ended, as <see cref="RaftEventKind.Flushed"/> reported.</summary>
+    /// <exception cref="Exception">The flush failed. The node stops, because the state of the disk is unknown.</exception>
+    void Flushed();
+}

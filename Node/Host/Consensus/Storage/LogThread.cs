@@ -1,0 +1,95 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Consensus.Storage;
+
+/// <summary>Flushes the log on its own thread, so that no other work delays a sync. Snapshots are stored on the thread pool.</summary>
+internal sealed class LogThread : ILogScheduler, IDisposable
+{
+    // The next flush must not wait for long.
+    private const int TurnsMax = 3;
+
+    private readonly RaftLoop _loop;
+
+    // A semaphore would spin before it sleeps, after each flush, and take a third of the processor time of a small write.
+    private readonly AutoResetEvent _start = new(false);
+    private readonly Thread _thread;
+
+    // Guards the number of snapshots that are being stored or read.
+    private readonly object _gate = new();
+    private int _storing;
+    private Action? _flush;
+    private volatile bool _isStopping;
+
+    public LogThread(RaftLoop loop)
+    {
+        _loop = loop;
+        _thread = new Thread(Run) { IsBackground = true, Name = "wetware-log" };
+        _thread.Start();
+    }
+
+    public void Flush(Action run)
+    {
+        _flush = run;
+        _start.Set();
+    }
+
+    public void Store(GroupId group, Func<Action> run)
+    {
+        Count(1);
+        ThreadPool.UnsafeQueueUserWorkItem(
+            _ =>
+            {
+                try
+                {
+                    _ = _loop.Post(new RaftEvent(RaftEventKind.Call, group) { Subject = run() });
+                }
+                finally
+                {
+                    Count(-1);
+                }
+            },
+            null
+        );
+    }
+
+    /// <summary>
+    /// Ends the thread after the current flush and snapshots, which would otherwise continue to write. The loop must have ended.
+    /// </summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            while (_storing > 0)
+            {
+                Monitor.Wait(_gate);
+            }
+        }
+
+        _isStopping = true;
+        _start.Set();
+        _thread.Join();
+        _start.Dispose();
+    }
+
+    private void Count(int more)
+    {
+        lock (_gate)
+        {
+            _storing += more;
+            Monitor.PulseAll(_gate);
+        }
+    }
+
+    private void Run()
+    {
+        while (!_isStopping)
+        {
+            _start.WaitOne();
+            if (Interlocked.Exchange(ref _flush, null) is { } flush)
+            {
+                flush();
+                _ = _loop.Post(new RaftEvent(RaftEventKind.Flushed, default), TurnsMax);
+            }
+        }
+    }
+}

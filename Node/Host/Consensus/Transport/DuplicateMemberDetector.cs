@@ -1,0 +1,145 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+
+namespace Wetware.Host.Consensus.Transport;
+
+/// <summary>
+/// Notices two running processes that are the same member, because one uses a copy of the other's data folder. Together, they could vote
+/// twice. So messages of one of them are ignored, and if both are still there after a while, the one that started later must stop. A
+/// restarted member takes the place of its former process, which is silent. Safe for concurrent use.
+/// </summary>
+/// <param name="time">The clock.</param>
+/// <param name="logger">Logs that a member runs twice.</param>
+internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
+{
+    /// <summary>How long a process is silent until another one takes its place. A member answers ten heartbeats in this time.</summary>
+    public static readonly TimeSpan Silence = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// How long both must be heard. Messages of a process that has ended may arrive later than those of the next one, but not for so long.
+    /// </summary>
+    public static readonly TimeSpan Proof = TimeSpan.FromSeconds(3);
+
+    /// <summary>How long two processes of one member are shown after they were last heard together.</summary>
+    public static readonly TimeSpan Shown = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _gate = new();
+    private long? _refusedAt;
+    private readonly Dictionary<NodeId, Run> _runs = [];
+
+    /// <summary>When two processes of a member were last heard together.</summary>
+    private readonly Dictionary<NodeId, long> _doubled = [];
+
+    /// <summary>The members that run twice, or did so during the last minute.</summary>
+    public IReadOnlyList<NodeId> Doubles
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _doubled.Count == 0
+                    ? []
+                    : [.. _doubled.Where(one => time.GetElapsedTime(one.Value) < Shown).Select(static one => one.Key).Order()];
+            }
+        }
+    }
+
+    /// <summary>Whether another process with the identity of this node was refused during the last minute.</summary>
+    public bool HasRefusedTwin
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _refusedAt is { } at && time.GetElapsedTime(at) < Shown;
+            }
+        }
+    }
+
+    /// <summary>Called when another process with the identity of this node has tried to start, and was told to stop.</summary>
+    public void RefuseTwin()
+    {
+        lock (_gate)
+        {
+            _refusedAt = time.GetTimestamp();
+        }
+    }
+
+    /// <summary>Whether the messages of a process can be used.</summary>
+    /// <param name="member">The member that sent them.</param>
+    /// <param name="process">The process that sent them.</param>
+    /// <exception cref="WetwareException">The process must stop, because the member already runs elsewhere.</exception>
+    public bool Accepts(NodeId member, ServerId process)
+    {
+        lock (_gate)
+        {
+            var now = time.GetTimestamp();
+            if (!_runs.TryGetValue(member, out var run))
+            {
+                Forget();
+                _runs.Add(member, run = new Run(process, now));
+            }
+
+            if (run.Process == process)
+            {
+                run.HeardAt = now;
+                return true;
+            }
+
+            if (time.GetElapsedTime(run.HeardAt, now) > Silence)
+            {
+                _runs[member] = new Run(process, now);
+                return true;
+            }
+
+            if (run.Rival != process)
+            {
+                (run.Rival, run.RivalSince) = (process, now);
+            }
+
+            if (time.GetElapsedTime(run.RivalSince, run.HeardAt) < Proof)
+            {
+                return false;
+            }
+
+            _doubled[member] = now;
+            Invariant.Check(process != run.Process);
+            if (process < run.Process)
+            {
+                // The older one was heard later here. From now on, the other one is the rival.
+                _runs[member] = new Run(process, now) { Rival = run.Process, RivalSince = run.RivalSince };
+                return true;
+            }
+        }
+
+        Metrics.Doubles.Add(1);
+        Log.MemberRunsTwice(logger, member.ToString());
+        throw new WetwareException(
+            FailureReason.Conflict,
+            "another process runs with the identity of this node, from a copy of its data folder; that one started earlier and continues. "
+                + "With an empty data folder and a new key, this one would be a separate node"
+        );
+    }
+
+    /// <summary>Members come and go, so the one that has been silent for the longest time makes room.</summary>
+    private void Forget()
+    {
+        if (_runs.Count > Raft.Limits.MembersMax)
+        {
+            var silent = _runs.MinBy(static run => run.Value.HeardAt).Key;
+            _ = (_runs.Remove(silent), _doubled.Remove(silent));
+        }
+    }
+
+    private sealed class Run(ServerId process, long now)
+    {
+        public ServerId Process => process;
+
+        public long HeardAt { get; set; } = now;
+
+        /// <summary>The other process that was heard last, and since when.</summary>
+        public ServerId Rival { get; set; }
+
+        public long RivalSince { get; set; }
+    }
+}

@@ -1,0 +1,119 @@
+using System.Runtime.InteropServices;
+using Wetware.Core;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Transport;
+
+/// <summary>
+/// Collects the messages that all groups of this node send in a turn, and sends them in one request per member. So the heartbeats of all
+/// groups in one tick are one request, and so are the answers. Owned by the loop. It has no clock and never waits.
+/// </summary>
+/// <param name="carrier">Sends the batches.</param>
+internal sealed class PeerQueues(IMessageTransport carrier) : IPeerLinks
+{
+    private readonly Dictionary<NodeId, PeerQueue> _queues = [];
+    private readonly List<PeerQueue> _filled = [];
+    private List<RaftEvent> _notices = [];
+    private List<RaftEvent> _noticed = [];
+
+    public void Send(GroupId group, in Message message)
+    {
+        var isBare = message is { Type: MessageType.MsgSnap, Snapshot.Data.IsEmpty: true };
+        if (message.Type == MessageType.MsgSnap && !isBare)
+        {
+            carrier.CarrySnapshot(group, message);
+            return;
+        }
+
+        ref var queue = ref CollectionsMarshal.GetValueRefOrAddDefault(_queues, message.To, out _);
+        queue ??= new PeerQueue(message.To);
+        if (!queue.TryAdd(group, message))
+        {
+            Notice(isBare ? RaftEventKind.SnapshotSent : RaftEventKind.Unreachable, group, message.To, hasFailed: true);
+        }
+        else if (!queue.IsListed)
+        {
+            queue.IsListed = true;
+            _filled.Add(queue);
+        }
+    }
+
+    /// <summary>Sends the waiting messages to all members without a batch in flight.</summary>
+    public void Flush()
+    {
+        foreach (var queue in _filled)
+        {
+            queue.IsListed = false;
+            Flush(queue);
+        }
+
+        _filled.Clear();
+    }
+
+    /// <summary>Called when a batch has arrived or was lost.</summary>
+    public void Carried(NodeId node, bool hasFailed)
+    {
+        if (_queues.TryGetValue(node, out var queue) && queue.IsUnderWay)
+        {
+            queue.IsUnderWay = false;
+            End(queue.Batch, hasFailed);
+            Flush(queue);
+        }
+    }
+
+    /// <summary>The notifications for the groups about their messages.</summary>
+    /// <returns>Valid until the next call.</returns>
+    public ReadOnlySpan<RaftEvent> TakeNotices()
+    {
+        (_notices, _noticed) = (_noticed, _notices);
+        _notices.Clear();
+        return CollectionsMarshal.AsSpan(_noticed);
+    }
+
+    private void Flush(PeerQueue queue)
+    {
+        while (!queue.IsUnderWay && queue.TryFill())
+        {
+            switch (carrier.Carry(queue.Batch))
+            {
+                case SendOutcome.UnderWay:
+                    queue.IsUnderWay = true;
+                    break;
+                case SendOutcome.Gone:
+                    End(queue.Batch, hasFailed: false);
+                    break;
+                default:
+                    queue.Batch.ReturnEnvelopes();
+                    End(queue.Batch, hasFailed: true);
+                    break;
+            }
+        }
+    }
+
+    private void End(MessageBatch batch, bool hasFailed)
+    {
+        foreach (var group in batch.BareSnapshots)
+        {
+            Notice(RaftEventKind.SnapshotSent, group, batch.To, hasFailed);
+        }
+
+        if (hasFailed)
+        {
+            foreach (ref readonly var message in batch.Messages)
+            {
+                Notice(RaftEventKind.Unreachable, message.Group, batch.To, hasFailed: true);
+            }
+        }
+
+        batch.Clear();
+    }
+
+    private void Notice(RaftEventKind kind, GroupId group, NodeId node, bool hasFailed)
+    {
+        var notice = new RaftEvent(kind, group) { Node = node, HasFailed = hasFailed };
+        if (_notices.Count == 0 || _notices[^1] != notice)
+        {
+            _notices.Add(notice);
+        }
+    }
+}

@@ -1,0 +1,290 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Net;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Consensus.Transport;
+
+/// <summary>Sends the loop's messages over the pool's connections. While a member is being dialed, messages to it wait.</summary>
+/// <param name="loop">The loop that receives the results.</param>
+/// <param name="pool">The connections to other members.</param>
+/// <param name="snapshots">Where the data of snapshots are.</param>
+/// <param name="snapshotBytesPerSecond">The rate that all transfers of snapshots share.</param>
+/// <param name="find">Returns the peer id and the addresses of a member; null if it is unknown.</param>
+/// <param name="self">This member, and the id of this run of the node.</param>
+/// <param name="logger">The logger for errors.</param>
+internal sealed class RaftLinks(
+    RaftLoop loop,
+    PeerPool pool,
+    SnapshotStore snapshots,
+    long snapshotBytesPerSecond,
+    Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find,
+    (NodeId Node, ServerId Process) self,
+    ILogger logger
+) : IMessageTransport
+{
+    private readonly ConcurrentDictionary<NodeId, Link> _links = new();
+    private readonly RaftLoop _loop = loop;
+    private readonly PeerPool _pool = pool;
+    private readonly SnapshotStore _snapshots = snapshots;
+    private readonly SnapshotRate _rate = new(snapshotBytesPerSecond);
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> _find = find;
+    private readonly (NodeId Node, ServerId Process) _self = self;
+    private readonly ILogger _logger = logger;
+    private readonly TaskCompletionSource _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>
+    /// Creates this node's service for Raft messages from a peer, over a connection that this node has opened. Null until the services are
+    /// open.
+    /// </summary>
+    public Func<PeerId, Route, Capability>? NewWayBack { get; set; }
+
+    /// <summary>Lets this node send its messages to a member over the connection that the member has opened.</summary>
+    public void Attach(NodeId node, Route route) => Find(node).Attach(route);
+
+    /// <summary>Whether messages to a member currently take this route.</summary>
+    public bool Uses(NodeId node, Route route) => ReferenceEquals(Find(node).Current, route);
+
+    /// <summary>Why members take no messages, although they answer. They say so themselves.</summary>
+    public IEnumerable<(NodeId Node, string Reason)> Troubles =>
+        _links.Where(static link => link.Value.Trouble.Length > 0).Select(static link => (link.Key, link.Value.Trouble));
+
+    /// <summary>Fails if this process must stop, because another one is the same member.</summary>
+    public Task Refused => _refused.Task;
+
+    public SendOutcome Carry(MessageBatch batch) => Find(batch.To).Carry(batch);
+
+    public void CarrySnapshot(GroupId group, in Message message) => _ = Find(message.To).SendSnapshotAsync(group, message);
+
+    private Link Find(NodeId node) => _links.GetOrAdd(node, static (node, links) => new Link(links, node), this);
+
+    private void Report(RaftEventKind kind, GroupId group, NodeId node, bool hasFailed) =>
+        _ = _loop.Post(new RaftEvent(kind, group) { Node = node, HasFailed = hasFailed });
+
+    private TimeSpan Take(SnapshotSource source)
+    {
+        lock (_rate)
+        {
+            return source.Take(_clock.Elapsed);
+        }
+    }
+
+    /// <summary>The connection to one member.</summary>
+    private sealed class Link(RaftLinks links, NodeId node)
+    {
+        private volatile Route? _own;
+        private volatile Route? _attached;
+        private volatile string _trouble = "";
+        private readonly Backoff _snapshotTries = new(Limits.SnapshotRetryFirst, Limits.SnapshotRetryMost);
+
+        /// <summary>
+        /// The connection for messages; null if there is none. If both members have opened one, both use that of the member with the lower
+        /// number, so that answers and messages share packets.
+        /// </summary>
+        public Route? Current
+        {
+            get
+            {
+                var (own, attached) = (_own is { IsOpen: true } ? _own : null, _attached is { IsOpen: true } ? _attached : null);
+                return links._self.Node < node ? own ?? attached : attached ?? own;
+            }
+        }
+
+        /// <summary>Why the member takes no messages; empty if it does.</summary>
+        public string Trouble => _trouble;
+
+        public void Attach(Route route) => (_attached, _trouble) = (route, "");
+
+        public SendOutcome Carry(MessageBatch batch)
+        {
+            if (Current is not { } route)
+            {
+                if (links._find(node) is not { } target)
+                {
+                    return SendOutcome.Lost;
+                }
+
+                // The batch waits for the connection. Without its first messages, an election would take another timeout.
+                _ = DialAsync(target.Peer, target.Addresses, batch);
+                return SendOutcome.UnderWay;
+            }
+
+            Offer(route);
+            var sent = SendAsync(route, batch);
+            if (sent.IsCompletedSuccessfully)
+            {
+                return SendOutcome.Gone;
+            }
+
+            _ = ObserveAsync(route, sent);
+            return SendOutcome.UnderWay;
+        }
+
+        public async Task SendSnapshotAsync(GroupId group, Message message)
+        {
+            var (hasFailed, reason) = (true, "the member cannot be reached");
+            try
+            {
+                var remote = links._find(node) is { } target
+                    ? await links._pool.GetAsync(target.Peer, target.Addresses).ConfigureAwait(false)
+                    : null;
+                if (remote is not null)
+                {
+                    await TransferAsync(remote, group, message).ConfigureAwait(false);
+                    hasFailed = false;
+                    _snapshotTries.Succeed();
+                }
+            }
+            catch (Exception failure) when (failure is RpcException or WetwareException or LogException or IOException)
+            {
+                reason = failure.Message;
+            }
+
+            if (hasFailed)
+            {
+                // The leader sends it again when it learns of the failure.
+                var wait = _snapshotTries.Fail(links._clock.Elapsed, out var isWorthTelling);
+                if (isWorthTelling)
+                {
+                    Log.SnapshotNotSent(links._logger, node.ToString(), reason, _snapshotTries.Untold, wait.TotalSeconds);
+                }
+
+                await Task.Delay(wait).ConfigureAwait(false);
+            }
+
+            links.Report(RaftEventKind.SnapshotSent, group, node, hasFailed);
+        }
+
+        private async Task TransferAsync(RemoteNode remote, GroupId group, Message message)
+        {
+            using var source = new SnapshotSource(links._snapshots.Open(group, message.Snapshot!), links._rate);
+            var (bytes, index) = (source.Bytes, message.Snapshot!.Metadata.Index.Value);
+            Log.SnapshotSending(links._logger, bytes, index, node.ToString());
+            var request = remote.Consensus.SnapshotRequest();
+            MessageCodec.Write(request.Params.InitMessage(), group, message);
+            request.Params.Size = (ulong)bytes;
+            using var answer = request.Send();
+            var results = await answer.ConfigureAwait(false);
+            var sink = results.Sink;
+            source.GoOnFrom((long)results.From);
+            while (!source.IsDone)
+            {
+                await Task.Delay(links.Take(source)).ConfigureAwait(false);
+                var write = sink.WriteRequest();
+                write.Params.SetChunk(source.Read());
+                await write.SendAsync().ConfigureAwait(false);
+            }
+
+            await sink.Done(source.Checksum).WhenDoneAsync().ConfigureAwait(false);
+            Log.SnapshotSent(links._logger, bytes, index, node.ToString());
+        }
+
+        private async Task DialAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses, MessageBatch batch)
+        {
+            Route? route = null;
+            try
+            {
+                route = new Route(await links._pool.GetAsync(peer, addresses).ConfigureAwait(false));
+            }
+            catch (WetwareException)
+            {
+                // The pool has logged the failure. The next batch tries again.
+            }
+            finally
+            {
+                if (route is null)
+                {
+                    batch.ReturnEnvelopes();
+                    links.Report(RaftEventKind.Carried, default, node, hasFailed: true);
+                }
+            }
+
+            if (route is not null)
+            {
+                (_own, _trouble) = (route, "");
+                await ObserveAsync(route, SendAsync(route, batch)).ConfigureAwait(false);
+            }
+        }
+
+        /// <summary>Tells the member that it can send its messages over the connection that this node has opened.</summary>
+        private void Offer(Route route)
+        {
+            if (!ReferenceEquals(route, _own) || route.IsOffered || links.NewWayBack is not { } make || links._find(node) is not { } target)
+            {
+                return;
+            }
+
+            route.IsOffered = true;
+            var request = route.Consensus.AttachRequest();
+            (request.Params.Node, request.Params.Process) = (links._self.Node.Value, links._self.Process.Value);
+            using var back = make(target.Peer, route);
+            request.Params.SetBack(new(back));
+            _ = WaitAsync(request.Send().WhenDoneAsync());
+
+            async Task WaitAsync(Task attached)
+            {
+                try
+                {
+                    await attached.ConfigureAwait(false);
+                }
+                catch (RpcException failure) when (failure.Reason == FailureReason.Unavailable && route.IsOpen)
+                {
+                    await Task.Delay(DuplicateMemberDetector.Silence).ConfigureAwait(false);
+                    route.IsOffered = false;
+                }
+                catch (RpcException)
+                {
+                    // Members of earlier versions do not know this call, and keep their own connection.
+                }
+            }
+        }
+
+        private ValueTask SendAsync(Route route, MessageBatch batch)
+        {
+            var request = route.Consensus.StepRequest();
+            (request.Params.Node, request.Params.Process) = (links._self.Node.Value, links._self.Process.Value);
+            MessageCodec.Write(request.Params.InitMessages(batch.Count), batch);
+            Metrics.RaftRequests.Add(1);
+            Metrics.RaftMessages.Add(batch.Count);
+            batch.ReturnEnvelopes();
+            return request.SendAsync();
+        }
+
+        private async Task ObserveAsync(Route route, ValueTask sent)
+        {
+            var hasFailed = false;
+            try
+            {
+                await sent.ConfigureAwait(false);
+            }
+            catch (RpcException failure)
+            {
+                hasFailed = true;
+                if (failure.Type == RpcErrorType.Disconnected)
+                {
+                    route.Fail();
+                }
+
+                if (failure.Reason == FailureReason.Storage)
+                {
+                    _trouble = failure.Message;
+                }
+
+                if (failure.Reason == FailureReason.Conflict)
+                {
+                    links._refused.TrySetException(failure);
+                }
+            }
+
+            links.Report(RaftEventKind.Carried, default, node, hasFailed);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Diagnostics;
+using Wetware.Core;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues.Access;
+
+/// <summary>
+/// Gives a query its turn only while its group answers. Otherwise, a few queries to a group without a quorum would hold all turns of their
+/// account, and stop its queries to other groups. They wait for one small query that they share. Safe for concurrent use.
+/// </summary>
+internal sealed class GroupProbes(IGroupQueues queues)
+{
+    /// <summary>How long an answer counts. Queries that get their turn in this time after a failure hold it until they fail.</summary>
+    private static readonly TimeSpan s_fresh = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>How long queries that already have a turn wait for a probe. Then they give the turn back.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<GroupId, Probe> _latest = [];
+
+    /// <summary>Waits until the group answers, and then for a turn.</summary>
+    /// <exception cref="WetwareException">There is no such group, or it has not answered in time.</exception>
+    public async ValueTask<AnswerTurns.Turn> TakeTurnAsync(GroupId group, Func<ValueTask<AnswerTurns.Turn>> take, CancellationToken stop)
+    {
+        var probe = Of(group);
+        while (true)
+        {
+            await probe.Answered.WaitAsync(stop).ConfigureAwait(false);
+            var turn = await take().ConfigureAwait(false);
+            // The group may have failed while this query waited for its turn.
+            probe = Of(group);
+            await probe.Patience.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (probe.Answered.IsCompletedSuccessfully)
+            {
+                return turn;
+            }
+
+            turn.Dispose();
+        }
+    }
+
+    /// <summary>The probe that is in progress or was just answered, or else a new one.</summary>
+    private Probe Of(GroupId group)
+    {
+        lock (_gate)
+        {
+            if (!_latest.TryGetValue(group, out var probe) || probe.IsOutdated)
+            {
+                var answered = Task.Run(() => AskAsync(group));
+                _latest[group] = probe = new(answered, answered.WaitAsync(s_patience));
+            }
+
+            return probe;
+        }
+    }
+
+    private async Task<long> AskAsync(GroupId group)
+    {
+        await queues.AskAsync(QueueQuery.Get(Outbox.Hold).In(group), CancellationToken.None).ConfigureAwait(false);
+        return Stopwatch.GetTimestamp();
+    }
+
+    /// <param name="Answered">Ends with the timestamp of the answer.</param>
+    /// <param name="Patience">Ends with the answer, or when it is overdue.</param>
+    private sealed record Probe(Task<long> Answered, Task Patience)
+    {
+        public bool IsOutdated =>
+            Answered.IsCompleted && (!Answered.IsCompletedSuccessfully || Stopwatch.GetElapsedTime(Answered.Result) > s_fresh);
+    }
+}

@@ -1,0 +1,52 @@
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues.Access;
+
+/// <summary>
+/// The names of the replicated queues by their numbers. Invariant: a number never gets another name. Safe for concurrent use.
+/// </summary>
+internal sealed class QueueNames
+{
+    // Each call that names an unknown queue needs the list of all. So a flood of them must share it.
+    private readonly JoinedReads<IReadOnlyList<QueueInfo>> _queues;
+    private readonly JoinedReads<Dictionary<QueueId, string>> _learnt;
+    private volatile Dictionary<QueueId, string> _names = [];
+
+    /// <param name="read">Returns all queues, after a linearizable read.</param>
+    /// <param name="moves">Returns the moves of queues, because clients can still use their former numbers.</param>
+    public QueueNames(Func<Task<IReadOnlyList<QueueInfo>>> read, Func<Task<List<QueueMove>>> moves) =>
+        (_queues, _learnt) = (new(read), new(() => LearnAsync(read, moves)));
+
+    /// <summary>Returns the name of a queue; null if there is no such queue.</summary>
+    public async ValueTask<string?> FindAsync(QueueId queue)
+    {
+        if (!_names.TryGetValue(queue, out var name))
+        {
+            name = (await _learnt.ReadAsync().ConfigureAwait(false)).GetValueOrDefault(queue);
+        }
+
+        return name;
+    }
+
+    /// <summary>Adds a name that is known from elsewhere. If another thread changes the names meanwhile, they are read again
+    /// later.</summary>
+    public void Add(QueueId queue, string name)
+    {
+        if (!_names.ContainsKey(queue))
+        {
+            _names = new Dictionary<QueueId, string>(_names) { [queue] = name };
+        }
+    }
+
+    /// <summary>Whether there is a queue with a name.</summary>
+    public async ValueTask<bool> ExistsAsync(string name) =>
+        (await _queues.ReadAsync().ConfigureAwait(false)).Any(queue => queue.Name == name);
+
+    /// <summary>Reads the names of all queues. Those of deleted queues are forgotten.</summary>
+    private async Task<Dictionary<QueueId, string>> LearnAsync(Func<Task<IReadOnlyList<QueueInfo>>> read, Func<Task<List<QueueMove>>> moves)
+    {
+        var names = (await read().ConfigureAwait(false)).ToDictionary(static known => known.Id, static known => known.Name);
+        (await moves().ConfigureAwait(false)).ForEach(move => names[move.From] = move.Name);
+        return _names = names;
+    }
+}

@@ -1,0 +1,88 @@
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Host.Services.Queues.Quotas;
+
+/// <summary>The groups, for a session with a quota. Messages and keys beyond it are refused. Safe for concurrent use.</summary>
+internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long quota) : IGroupQueues
+{
+    /// <summary>
+    /// The keys of readers and consumers must go on in order to make room. They can take the quota again, but at least so many bytes.
+    /// </summary>
+    private const long ReserveBytesMin = 1L << 20;
+
+    /// <summary>The same at most.</summary>
+    private const long ReserveBytesMax = 1L << 30;
+
+    /// <summary>Completes when the last command has been sent or refused. One that waits for a measurement must not be overtaken.</summary>
+    private Task _last = Task.CompletedTask;
+
+    public async Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
+    {
+        var (opensSession, bytes, hasReserve) = request.Kind == RequestKind.Command ? Read(request.Bytes) : default;
+        if (opensSession)
+        {
+            // So the first messages need not wait, and keep their order.
+            await usage.MeasureAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (bytes == 0)
+        {
+            return await queues.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        }
+
+        var (arrived, turn, charged) = (usage.Now, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), 0L);
+        try
+        {
+            await Interlocked.Exchange(ref _last, turn.Task).ConfigureAwait(false);
+            await usage
+                .BeginAsync(bytes, quota, hasReserve ? Math.Clamp(quota, ReserveBytesMin, ReserveBytesMax) : 0, arrived)
+                .ConfigureAwait(false);
+            charged = bytes;
+            var sending = queues.SendAsync(request, cancellationToken);
+            turn.SetResult();
+            return await sending.ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (charged == 0 && failure.Reason == FailureReason.Unavailable)
+        {
+            return Outcome.Dropped(failure.Message);
+        }
+        finally
+        {
+            turn.TrySetResult();
+            usage.End(request.Group, charged);
+        }
+    }
+
+    private static (bool OpensSession, long Bytes, bool HasReserve) Read(ReadOnlyMemory<byte> command)
+    {
+        using var message = new MessageReader();
+        message.Open(command);
+        var (wire, bytes, hasReserve) = (message.GetRoot<Wire.Command.Reader>(), 0L, true);
+        if (wire.Which == Wire.Command.Which.Transact)
+        {
+            foreach (var operation in wire.Transact)
+            {
+                if (operation.Which == Wire.Operation.Which.Enqueue)
+                {
+                    bytes += TenantMeter.MessageBytes + operation.Enqueue.Payload.Span.Length + operation.Enqueue.Headers.Span.Length;
+                    bytes += operation.Enqueue.HasKey ? QueueLimits.DedupeKeyBytes : 0;
+                    hasReserve = false;
+                }
+                else if (operation.Which == Wire.Operation.Which.Put)
+                {
+                    var put = operation.Put;
+                    bytes += QueueLimits.KeyOverheadBytes + put.Key.Span.Length + put.Value.Span.Length;
+                    hasReserve &= IsOfConsumer(put.Key.Span) && put.Value.Span.Length <= QueueLimits.SmallValueBytesMax;
+                }
+            }
+        }
+
+        return (wire.Which == Wire.Command.Which.OpenSession, bytes, hasReserve);
+    }
+
+    private static bool IsOfConsumer(ReadOnlySpan<byte> key) => key.StartsWith("readers/"u8) || key.StartsWith("consumers/"u8);
+}

@@ -1,0 +1,121 @@
+using Wetware.Core;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues.Quotas;
+
+/// <summary>
+/// Measures what a tenant stores: its queues, the outboxes for them, and its keys. The last two can be in any group.
+/// Groups in which nothing is expected are asked rarely, and need no quorum for it. One measurement at a time.
+/// </summary>
+/// <param name="queues">The groups.</param>
+/// <param name="homes">Knows the group of each queue.</param>
+/// <param name="groups">Lists the groups after the first.</param>
+/// <param name="counts">Whether a queue belongs to the tenant.</param>
+/// <param name="keys">The patterns of its keys, of which none includes another.</param>
+internal sealed class TenantMeter(
+    IGroupQueues queues,
+    QueueHomes homes,
+    Func<Task<IEnumerable<GroupId>>> groups,
+    Func<string, bool> counts,
+    IReadOnlyList<string> keys
+)
+{
+    /// <summary>What a message costs beside its content, so that empty ones count too.</summary>
+    public const int MessageBytes = 32;
+
+    /// <summary>A group that takes longer counts with its last answer.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>The time after which all groups are asked again.</summary>
+    private static readonly TimeSpan s_searchAfter = TimeSpan.FromSeconds(5);
+
+    private Dictionary<GroupId, Share> _shares = [];
+
+    /// <summary>The tenant's queues, also as they were known before splits, because their outboxes keep those names.</summary>
+    private HashSet<QueueId> _targets = [];
+    private QueueId[] _placed = [];
+    private long? _searchedAt;
+
+    /// <param name="written">Groups to which the account has just added.</param>
+    /// <returns>All bytes, and those of the keys among them.</returns>
+    /// <exception cref="WetwareException">This is the first measurement, and the queues cannot be listed.</exception>
+    public async Task<(long All, long Keys)> MeasureAsync(GroupId[] written)
+    {
+        IEnumerable<GroupId> others = [];
+        try
+        {
+            _placed = [.. from queue in await homes.ListAsync().ConfigureAwait(false) where counts(queue.Name) select queue.Id];
+            var moves = await QueueMove.ListAsync(queues, CancellationToken.None).ConfigureAwait(false);
+            _targets = [.. _placed, .. from move in moves where counts(move.Name) select move.From];
+            if (_searchedAt is not { } last || TimeProvider.System.GetElapsedTime(last) > s_searchAfter)
+            {
+                (others, _searchedAt) = (await groups().ConfigureAwait(false), TimeProvider.System.GetTimestamp());
+            }
+        }
+        catch (WetwareException) when (_searchedAt is not null)
+        {
+            // The known groups can work without the directory.
+        }
+
+        HashSet<GroupId> expected = [GroupInfo.First, .. written, .. _shares.Keys, .. _placed.Select(static queue => queue.Group)];
+        var shares = await Task.WhenAll(expected.Union(others).Select(group => ReadAsync(group, isStale: !expected.Contains(group))))
+            .ConfigureAwait(false);
+        var own = shares.SelectMany(static share => share.Queues).ToList();
+        _targets.UnionWith(own.Select(static queue => queue.Id));
+        _shares = shares.Where(share => share.Queues.Length > 0 || BytesBeside(share) > 0).ToDictionary(static share => share.Group);
+
+        // During a split, a queue is in two groups.
+        var queued = own.GroupBy(static queue => queue.Name, StringComparer.Ordinal)
+            .Sum(static copies => copies.Max(static copy => copy.Bytes));
+        return (queued + shares.Sum(BytesBeside), shares.Sum(static share => share.KeyBytes));
+    }
+
+    private static long BytesOf(in QueueStats stats) =>
+        (long)(stats.Bytes + (MessageBytes * (stats.Ready + stats.Delayed + stats.Leased + stats.Dead + stats.Waiting)));
+
+    /// <summary>The bytes beside the queues.</summary>
+    private long BytesBeside(Share share) =>
+        share.KeyBytes + share.Outboxes.Where(outbox => _targets.Contains(outbox.Target)).Sum(static outbox => outbox.Bytes);
+
+    private async Task<Share> ReadAsync(GroupId group, bool isStale)
+    {
+        using var limit = new CancellationTokenSource(s_patience);
+        try
+        {
+            var query = QueueQuery.Queues.In(group) with { KeyPatterns = keys, IsStale = isStale };
+            var answer = await queues.AskAsync(query, limit.Token).ConfigureAwait(false);
+            var own = answer.Queues.Where(queue => counts(queue.Name)).ToArray();
+            return new(
+                group,
+                (long)answer.KeyBytes,
+                [
+                    .. own.Select(queue =>
+                        (
+                            queue.Id with
+                            {
+                                Group = group,
+                            },
+                            queue.Name,
+                            BytesOf(queue.Stats) + ((long)queue.DedupeKeys * QueueLimits.DedupeKeyBytes)
+                        )
+                    ),
+                ],
+                [.. answer.Queues.SelectMany(queue => Outbox.Among(group, [queue]).Select(outbox => (outbox.Target, BytesOf(queue.Stats))))]
+            );
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            return _shares.GetValueOrDefault(group) ?? new(group, 0, [], []);
+        }
+    }
+
+    /// <summary>What a group has of the tenant, and all its outboxes.</summary>
+    private sealed record Share(
+        GroupId Group,
+        long KeyBytes,
+        (QueueId Id, string Name, long Bytes)[] Queues,
+        (QueueId Target, long Bytes)[] Outboxes
+    );
+}

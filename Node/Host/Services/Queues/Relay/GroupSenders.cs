@@ -1,0 +1,50 @@
+using System.Collections.Concurrent;
+using Wetware.Capnp;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Host.Services.Queues.Relay;
+
+/// <summary>Carries out commands of the node itself in any group, exactly once each. Safe for concurrent use.</summary>
+internal sealed class GroupSenders(IGroupQueues queues, Outboxes outboxes) : IQueueCommands
+{
+    private readonly ConcurrentDictionary<GroupId, CommandSender> _senders = new();
+
+    public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
+        _senders.GetOrAdd(command.Group, static (group, self) => self.NewSender(group), this).ExecuteAsync(command, cancellationToken);
+
+    /// <summary>The queues of other groups to which a command publishes; null unless it is a transaction across groups.</summary>
+    private static HashSet<QueueId>? TargetsOf(GroupId group, ReadOnlyMemory<byte> command)
+    {
+        using var reader = new MessageReader();
+        reader.Open(command);
+        if (reader.GetRoot<Wire.Command.Reader>() is not { Which: Wire.Command.Which.Across } wire)
+        {
+            return null;
+        }
+
+        var (operations, groups, targets) = (wire.Across.Operations, wire.Across.Groups, new HashSet<QueueId>());
+        for (var i = 0; i < operations.Count; i++)
+        {
+            targets.Add(new QueueId(operations[i].Queue) { Group = new GroupId(groups[i]) });
+        }
+
+        Invariant.Check(targets.RemoveWhere(target => target.Group == group) > 0);
+        return targets;
+    }
+
+    private CommandSender NewSender(GroupId group) => new((command, stop) => ProposeAsync(group, command, stop), TimeProvider.System);
+
+    private async Task<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, CancellationToken stop)
+    {
+        if (TargetsOf(group, command) is { } targets)
+        {
+            command = await outboxes.RedirectAsync(group, command, targets, account: 0, stop).ConfigureAwait(false);
+        }
+
+        return await queues.SendAsync(new(group, RequestKind.Command, command), stop).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,187 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Host.Services.Queues.Relay;
+
+/// <summary>
+/// A reserved queue with the messages for one queue of another group. A key in that group, the cursor, has the offset of the next message.
+/// One transaction there compares the cursor, publishes messages and advances it. So each message arrives once and in order, however
+/// many nodes deliver at a time.
+/// </summary>
+/// <param name="Id">The outbox.</param>
+/// <param name="Target">The queue for its messages. The name of the outbox has the group in which that was created.</param>
+internal sealed record Outbox(QueueId Id, QueueId Target)
+{
+    /// <summary>The start of the keys of cursors.</summary>
+    public const string Cursors = "ww/groups/cursors/";
+
+    /// <summary>The start of the names of outboxes.</summary>
+    private const string Names = "ww/outbox/";
+
+    /// <summary>Bytes of messages in one delivery, so that it delays other commands only a little.</summary>
+    private const int DeliveryBytesMax = 1 << 20;
+
+    /// <summary>While this key exists, its group takes no deliveries, and the directory gets no new entries.</summary>
+    public static ReadOnlyMemory<byte> Hold { get; } = "ww/groups/hold"u8.ToArray();
+
+    /// <summary>The limits of an outbox. When it is full, transactions that publish to its target fail.</summary>
+    public static QueueOptions Options => new(MessagesMax: 1 << 20) { BytesMax = 1 << 30 };
+
+    public byte[] Cursor => Encoding.UTF8.GetBytes($"{Cursors}{Id.Group}/{Id}");
+
+    public static string NameFor(QueueId target) => $"{Names}{target.Group}/{target}";
+
+    /// <summary>Returns null if the queue is not an outbox.</summary>
+    public static Outbox? From(QueueId id, ReadOnlySpan<byte> name) =>
+        name.StartsWith("ww/outbox/"u8)
+        && Encoding.UTF8.GetString(name).Split('/') is [_, _, var first, var second]
+        && uint.TryParse(first, CultureInfo.InvariantCulture, out var group)
+        && uint.TryParse(second, CultureInfo.InvariantCulture, out var queue)
+            ? new(id, new QueueId(queue) { Group = new GroupId(group) })
+            : null;
+
+    /// <summary>The outboxes among the queues of a group.</summary>
+    public static IEnumerable<Outbox> Among(GroupId group, IEnumerable<QueueInfo> queues) =>
+        queues.Select(queue => From(queue.Id with { Group = group }, Encoding.UTF8.GetBytes(queue.Name))).OfType<Outbox>();
+
+    /// <summary>The counts of a queue for metrics. An outbox purges the messages that it has passed on, but they are not lost.</summary>
+    public static QueueStats StatsOf(QueueInfo queue) =>
+        queue.Name.StartsWith(Names, StringComparison.Ordinal)
+            ? queue.Stats with
+            {
+                Acked = queue.Stats.Dropped,
+                Dropped = 0,
+            }
+            : queue.Stats;
+
+    public static ulong OffsetIn(in KeyValue cursor) =>
+        BinaryPrimitives.TryReadUInt64LittleEndian(cursor.Value.Span, out var next) ? next : 0;
+
+    /// <summary>Sets the cursor.</summary>
+    public QueueOperation Advance(ulong next)
+    {
+        var value = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(value, next);
+        return QueueOperation.Put(Cursor, value).In(Target.Group);
+    }
+
+    /// <summary>Delivers messages until the outbox is empty.</summary>
+    /// <returns>Ok, or why the target takes no message now.</returns>
+    /// <exception cref="WetwareException">A group has not answered.</exception>
+    public async Task<QueueStatus> DeliverAsync(IGroupQueues queues, ILogger logger, CancellationToken stop)
+    {
+        var target = await QueueMove.FollowAsync(queues, Target, isStale: true, stop).ConfigureAwait(false);
+        return await (this with { Target = target }).SendAsync(queues, logger, stop).ConfigureAwait(false);
+    }
+
+    /// <summary>Deletes the outbox of a deleted queue. Its messages end like those in the queue.</summary>
+    public async Task<QueueStatus> DeleteAsync(IGroupQueues queues, ILogger logger, CancellationToken stop)
+    {
+        // A split records a move before it deletes the queue in its former group.
+        if (await QueueMove.FollowAsync(queues, Target, isStale: false, stop).ConfigureAwait(false) != Target)
+        {
+            return QueueStatus.QueueMoving;
+        }
+
+        await queues.ExecuteAsync(QueueCommand.Transact(QueueOperation.Delete(Cursor).In(Target.Group)), stop).ConfigureAwait(false);
+        while ((await queues.ExecuteAsync(QueueCommand.DeleteQueue(Id), stop).ConfigureAwait(false)).Status == QueueStatus.QueueNotEmpty)
+        {
+            await queues.ExecuteAsync(QueueCommand.Purge(Id, ulong.MaxValue), stop).ConfigureAwait(false);
+        }
+
+        Log.OutboxDeleted(logger, Id.Group.Value, NameFor(Target));
+        return QueueStatus.Ok;
+    }
+
+    private async Task<QueueStatus> SendAsync(IGroupQueues queues, ILogger logger, CancellationToken stop)
+    {
+        var cursor = (await queues.AskAsync(QueueQuery.Get(Cursor).In(Target.Group), stop).ConfigureAwait(false)).Keys.SingleOrDefault();
+        var (next, revision, count) = (OffsetIn(cursor), cursor.Revision, QueueLimits.ScanCountMax);
+        while (
+            (await queues.AskAsync(QueueQuery.Scan(Id, 0, count, DeliveryBytesMax), stop).ConfigureAwait(false)).Entries is [_, ..] found
+        )
+        {
+            stop.ThrowIfCancellationRequested();
+            if (found[0].Offset >= next)
+            {
+                var end = found[^1].Offset + 1;
+                var reply = await queues.ExecuteAsync(Delivery(revision, found, end), stop).ConfigureAwait(false);
+                if (
+                    reply.Status is not (QueueStatus.Ok or QueueStatus.KeyChanged or QueueStatus.QueueUnknown or QueueStatus.QueueMoving)
+                    && found.Count > 1
+                )
+                {
+                    // The first messages may be acceptable by themselves.
+                    count = (found.Count + 7) / 8;
+                    continue;
+                }
+
+                if (await IsNeverAcceptedAsync(queues, reply.Status, found[0], stop).ConfigureAwait(false))
+                {
+                    Log.MessageUndeliverable(logger, Id.Group.Value, NameFor(Target), reply.Status);
+                    reply = await queues.ExecuteAsync(Delivery(revision, [], end), stop).ConfigureAwait(false);
+                }
+
+                if (reply.Status != QueueStatus.Ok)
+                {
+                    return reply.Status == QueueStatus.QueueUnknown
+                        ? await DeleteAsync(queues, logger, stop).ConfigureAwait(false)
+                        : reply.Status;
+                }
+
+                Invariant.Check(end > next);
+                (next, revision, count) = (end, reply.Outcomes[^1].Offset, Math.Min(2 * count, QueueLimits.ScanCountMax));
+            }
+
+            await queues.ExecuteAsync(QueueCommand.Purge(Id, next), stop).ConfigureAwait(false);
+        }
+
+        return QueueStatus.Ok;
+    }
+
+    /// <summary>Such a message must not block the messages of others forever.</summary>
+    private async Task<bool> IsNeverAcceptedAsync(IGroupQueues queues, QueueStatus status, ScannedMessage message, CancellationToken stop)
+    {
+        if (status != QueueStatus.QueueBytesFull)
+        {
+            return status is QueueStatus.Malformed or QueueStatus.KeyMismatch;
+        }
+
+        var (all, sent) = (await queues.AskAsync(QueueQuery.Queues.In(Target.Group), stop).ConfigureAwait(false), Unwrap(message));
+        var bytes = (ulong)(sent.Payload.Length + (sent.Headers.IsEmpty ? 0 : sizeof(int) + sent.Headers.Length));
+        return all.Queues.Any(queue => queue.Id.Value == Target.Value && queue.Options.BytesMax > 0 && bytes > queue.Options.BytesMax);
+    }
+
+    private QueueCommand Delivery(ulong revision, IEnumerable<ScannedMessage> messages, ulong end) =>
+        QueueCommand.Transact([
+            QueueOperation.Expect(Hold, 0).In(Target.Group),
+            QueueOperation.Expect(Cursor, revision).In(Target.Group),
+            .. messages.Select(Unwrap),
+            Advance(end),
+        ]);
+
+    private QueueOperation Unwrap(ScannedMessage stored)
+    {
+        using var message = new MessageReader();
+        message.Open(stored.Payload);
+        var wire = message.GetRoot<Wire.Operation.Reader>().Enqueue;
+        var (payload, delay) = (wire.Payload.ToArray(), wire.Delay | ((ulong)wire.DelayHigh << 32));
+        var operation = wire.HasKey
+            ? QueueOperation.Enqueue(Target, wire.Key.ToArray(), payload, delay)
+            : QueueOperation.Enqueue(Target, payload, delay);
+        return operation with
+        {
+            Headers = wire.Headers.ToArray(),
+            IsScheduled = wire.IsScheduled,
+            Priority = wire.Priority,
+            Group = wire.Group,
+            TimeToLiveMilliseconds = wire.TimeToLive,
+        };
+    }
+}

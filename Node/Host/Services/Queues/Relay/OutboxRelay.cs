@@ -1,0 +1,108 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+
+namespace Wetware.Host.Services.Queues.Relay;
+
+/// <summary>
+/// Delivers the outboxes of a group while this node leads it. Each has its own task while it has messages, so a full queue delays no other.
+/// </summary>
+internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, ILogger logger, CancellationToken ended)
+{
+    private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+
+    /// <summary>The outboxes with a task, and whether they have got messages since it last started to deliver.</summary>
+    private readonly Dictionary<QueueId, bool> _running = [];
+
+    /// <summary>Starts to deliver those of some queues that are outboxes with messages. Must be called on the machine's thread.</summary>
+    public void Observe(QueueMachine machine, IReadOnlyList<QueueId> changed)
+    {
+        for (var i = 0; i < changed.Count && group.Status.IsLeader; i++)
+        {
+            if (
+                Outbox.From(changed[i] with { Group = group.Id }, machine.NameOf(changed[i])) is { } outbox
+                && machine.Stats(changed[i])?.Ready > 0
+            )
+            {
+                Start(outbox);
+            }
+        }
+    }
+
+    private void Start(Outbox outbox)
+    {
+        lock (_gate)
+        {
+            if (!_running.ContainsKey(outbox.Id))
+            {
+                ThreadPool.UnsafeQueueUserWorkItem(one => _ = RunAsync(one), outbox, preferLocal: false);
+            }
+
+            _running[outbox.Id] = true;
+        }
+    }
+
+    private bool Continues(Outbox outbox, bool isEmpty)
+    {
+        lock (_gate)
+        {
+            if ((_running[outbox.Id] || !isEmpty) && group.Status.IsLeader && !ended.IsCancellationRequested)
+            {
+                _running[outbox.Id] = false;
+                return true;
+            }
+
+            Invariant.Check(_running.Remove(outbox.Id));
+            return false;
+        }
+    }
+
+    private async Task RunAsync(Outbox outbox)
+    {
+        var (tries, clock) = (new Backoff(s_pauseMin, s_pauseMax), Stopwatch.StartNew());
+        for (string? trouble = null; Continues(outbox, isEmpty: trouble is null); )
+        {
+            trouble = await TryAsync(outbox).ConfigureAwait(false);
+            if (trouble is null)
+            {
+                tries.Succeed();
+                continue;
+            }
+
+            var pause = tries.Fail(clock.Elapsed, out var isWorthTelling);
+            if (isWorthTelling && pause > s_pauseMin)
+            {
+                Log.OutboxWaits(logger, group.Id.Value, Outbox.NameFor(outbox.Target), trouble);
+            }
+
+            await Task.Delay(pause, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <returns>Why messages remain; null if none does.</returns>
+    private async Task<string?> TryAsync(Outbox outbox)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(group.Leadership, ended);
+        try
+        {
+            return await outbox.DeliverAsync(queues, logger, stop.Token).ConfigureAwait(false) switch
+            {
+                QueueStatus.Ok => null,
+                QueueStatus.KeyChanged => "a backup is being opened",
+                QueueStatus.QueueMoving => "a split is moving their queue",
+                var status => $"their queue has no room ({status})",
+            };
+        }
+        catch (Exception failure)
+        {
+            // Whatever happens, the messages are tried again.
+            return failure.Message;
+        }
+    }
+}

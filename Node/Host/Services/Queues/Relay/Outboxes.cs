@@ -1,0 +1,124 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Wetware.Capnp;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Host.Services.Queues.Relay;
+
+/// <summary>Turns a transaction across groups into one of a single group, which publishes to outboxes. Safe for concurrent use.</summary>
+internal sealed class Outboxes(IGroupQueues queues, ILogger logger)
+{
+    /// <summary>Outboxes whose numbers are remembered. Beyond it, all are looked up again.</summary>
+    private const int KnownMax = 16_384;
+
+    private readonly ConcurrentDictionary<(GroupId From, QueueId Target), QueueId> _known = new();
+
+    /// <summary>Returns the command for a group's machine. It has the same session, and its operations have the same places.</summary>
+    /// <param name="group">The group that carries it out.</param>
+    /// <param name="command">A checked command of the kind <c>across</c>.</param>
+    /// <param name="targets">Its queues in other groups.</param>
+    /// <param name="account">The account of the command. New outboxes count as its queues.</param>
+    /// <param name="stop">Cancels the call.</param>
+    /// <exception cref="WetwareException">An outbox cannot be created, or a message is too large for it.</exception>
+    public async ValueTask<byte[]> RedirectAsync(
+        GroupId group,
+        ReadOnlyMemory<byte> command,
+        IEnumerable<QueueId> targets,
+        uint account,
+        CancellationToken stop
+    )
+    {
+        var outboxes = new Dictionary<QueueId, QueueId>();
+        foreach (var target in targets)
+        {
+            Invariant.Check(target.Group != group);
+            outboxes[target] = _known.TryGetValue((group, target), out var id)
+                ? id
+                : await OpenAsync(group, target, account, stop).ConfigureAwait(false);
+        }
+
+        var redirected = Rewrite(group, command, outboxes, account);
+        PeerText.Require("a command", redirected.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
+        return redirected;
+    }
+
+    /// <summary>Makes room: an empty outbox does not notice that its queue was deleted.</summary>
+    public async Task SweepAsync(GroupId group, CancellationToken stop)
+    {
+        foreach (var outbox in Outbox.Among(group, (await queues.AskAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false)).Queues))
+        {
+            var target = await QueueMove.FollowAsync(queues, outbox.Target, isStale: true, stop).ConfigureAwait(false);
+            if ((await queues.AskAsync(QueueQuery.Stats(target), stop).ConfigureAwait(false)).Status == QueueStatus.QueueUnknown)
+            {
+                await (outbox with { Target = target }).DeleteAsync(queues, logger, stop).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static byte[] Rewrite(GroupId group, ReadOnlyMemory<byte> command, Dictionary<QueueId, QueueId> outboxes, uint account)
+    {
+        using var reader = new MessageReader();
+        using var builder = new MessageBuilder();
+        reader.Open(command);
+        var sent = reader.GetRoot<Wire.Command.Reader>();
+        var wire = builder.InitRoot<Wire.Command.Builder>();
+        (wire.Session, wire.Sequence, wire.Account) = (sent.Session, sent.Sequence, account);
+        var (operations, groups) = (sent.Across.Operations, sent.Across.Groups);
+        var list = wire.InitTransact(operations.Count);
+        for (var i = 0; i < operations.Count; i++)
+        {
+            var (operation, queue) = (list[i], new QueueId(operations[i].Queue) { Group = new GroupId(groups[i]) });
+            if (queue.Group == group)
+            {
+                operation.Raw.CopyFrom(operations[i].Raw);
+            }
+            else
+            {
+                operation.Queue = outboxes[queue].Value;
+                operation.InitEnqueue().SetPayload(Wrap(operations[i]));
+            }
+        }
+
+        return builder.ToArray();
+    }
+
+    private static byte[] Wrap(Wire.Operation.Reader operation)
+    {
+        Invariant.Check(operation.Which == Wire.Operation.Which.Enqueue);
+        // Reading them checks their types. A malformed message would block the outbox.
+        var (payload, headers) = (operation.Enqueue.Payload.Span.Length, operation.Enqueue.Headers.Span.Length);
+        PeerText.Require("a message", payload + (headers == 0 ? 0 : sizeof(int) + headers), ExceededLimit.Of(QueueLimits.PayloadBytesMax));
+        PeerText.Require("a message's key", operation.Enqueue.Key.Span.Length, ExceededLimit.Of(QueueLimits.KeyBytesMax));
+        using var builder = new MessageBuilder();
+        builder.InitRoot<Wire.Operation.Builder>().Raw.CopyFrom(operation.Raw);
+        var wrapped = builder.ToArray();
+        PeerText.Require("a message for another group, with its options", wrapped.Length, ExceededLimit.Of(QueueLimits.StoredBytesMax));
+        return wrapped;
+    }
+
+    private async Task<QueueId> OpenAsync(GroupId group, QueueId target, uint account, CancellationToken stop)
+    {
+        // A queue keeps its outbox when it moves, so that the messages stay in order.
+        var moves = (await QueueMove.ListAsync(queues, stop).ConfigureAwait(false)).OrderByDescending(static move => move.To.Group);
+        var origin = moves.Aggregate(target, static (queue, move) => move.To == queue ? move.From : queue);
+        var create = QueueCodec.ForAccount(GroupCalls.Encode(QueueCommand.CreateQueue(Outbox.NameFor(origin), Outbox.Options)), account);
+        var reply = await queues.ExecuteAsync(group, create, stop).ConfigureAwait(false);
+        if (reply.Status != QueueStatus.Ok)
+        {
+            await SweepAsync(group, stop).ConfigureAwait(false);
+            reply = await queues.ExecuteAsync(group, create, stop).ConfigureAwait(false);
+        }
+
+        QueueFailures.ThrowUnlessOk(reply.Status, Outbox.NameFor(target));
+        if (_known.Count >= KnownMax)
+        {
+            _known.Clear();
+        }
+
+        return _known[(group, target)] = reply.Queue;
+    }
+}

@@ -1,0 +1,103 @@
+using System.Collections.Concurrent;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Placement;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+using Wetware.Raft;
+
+namespace Wetware.Host.Services.Queues.Replication;
+
+/// <summary>The queue machines of this node, one for each replica. They share the memory for payloads.</summary>
+internal sealed class QueueReplicas : IReplicaHost, IDisposable
+{
+    /// <summary>Ticks without a request after which a group sleeps: two seconds at the default tick. Waking it takes no time.</summary>
+    private const int QuiesceTicks = 40;
+
+    private readonly ConcurrentDictionary<GroupId, (RaftGroup Group, QueueStateMachine Machine)> _placed = new();
+    private readonly PayloadOptions _payloads;
+    private readonly Func<RaftConfig, RaftConfig> _configure;
+    private readonly Func<GroupSettings> _settings;
+    private Action<RaftGroup, QueueStateMachine?>? _changed;
+    private int _count = 1;
+
+    public QueueReplicas(PayloadOptions payloads, Func<RaftConfig, RaftConfig> configure, Func<GroupSettings> settings)
+    {
+        _payloads = payloads with { Sharers = () => Volatile.Read(ref _count), Damaged = ReportDamage };
+        (_configure, _settings) = (configure, settings);
+        First = new QueueStateMachine(_payloads);
+    }
+
+    /// <summary>The machine of the first group.</summary>
+    public QueueStateMachine First { get; }
+
+    /// <inheritdoc cref="PayloadOptions.Damaged"/>
+    public Action? Damaged { get; set; }
+
+    /// <summary>Whether a machine has found damage, also before <see cref="Damaged"/> was set.</summary>
+    public bool HasFoundDamage { get; private set; }
+
+    /// <summary>All machines. Safe for concurrent use.</summary>
+    public IEnumerable<QueueStateMachine> Machines => _placed.Values.Select(static one => one.Machine).Prepend(First);
+
+    /// <summary>
+    /// Reports each replica of a placement group with its machine, and later with null at its end. Must be called on the loop.
+    /// </summary>
+    public void Watch(Action<RaftGroup, QueueStateMachine?> changed)
+    {
+        Invariant.Check(_changed is null);
+        _changed = changed;
+        foreach (var (group, machine) in _placed.Values)
+        {
+            changed(group, machine);
+        }
+    }
+
+    /// <summary>The queues of all machines, the oldest of each first. Must be called on the loop.</summary>
+    public QueueSum[] ListQueues() =>
+        [
+            .. from replica in _placed.Select(static one => (Id: one.Key, one.Value.Machine)).Prepend((Id: GroupInfo.First, Machine: First))
+            from queue in replica.Machine.Ask(QueueQuery.Queues).Queues
+            let usage = replica.Machine.Current.UsageOf(queue.Id)
+            where usage is not null
+            orderby queue.Id.Value, replica.Id
+            select new QueueSum(queue.Name, replica.Id, Outbox.StatsOf(queue), usage.Value),
+        ];
+
+    public RaftConfig Configure(RaftConfig config) => _configure(config);
+
+    public RaftGroup Open(Func<IStateMachine, GroupSettings, RaftGroup> create)
+    {
+        _count++;
+        var machine = new QueueStateMachine(_payloads);
+        var group = create(machine, _settings() with { QuiesceTicks = QuiesceTicks });
+        Invariant.Check(_placed.TryAdd(group.Id, (group, machine)));
+        _changed?.Invoke(group, machine);
+        return group;
+    }
+
+    public void Close(RaftGroup group)
+    {
+        Invariant.Check(_placed.TryRemove(group.Id, out var replica));
+        _count--;
+        _changed?.Invoke(group, null);
+        replica.Machine.Clear();
+    }
+
+    public void Dispose()
+    {
+        foreach (var machine in Machines)
+        {
+            machine.Dispose();
+        }
+    }
+
+    private void ReportDamage()
+    {
+        HasFoundDamage = true;
+        Damaged?.Invoke();
+    }
+}

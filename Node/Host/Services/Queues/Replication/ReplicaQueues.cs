@@ -1,0 +1,153 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Host.Services.Queues.Replication;
+
+/// <summary>The queues and keys of one group, through this node's replica. Safe for concurrent use.</summary>
+internal sealed class ReplicaQueues : IDisposable
+{
+    private static readonly byte[] s_yes = [1];
+
+    private readonly RaftLoop _loop;
+    private readonly QueueStateMachine _machine;
+    private readonly KeyWatch _changes;
+    private readonly OffsetWatch _offsets;
+    private readonly DueTimer _timer;
+    private readonly OutboxRelay _courier;
+    private readonly CancellationTokenSource _ended = new();
+
+    /// <param name="proposer">Replicates commands, and answers queries.</param>
+    /// <param name="machine">The queues.</param>
+    /// <param name="loop">The loop of the group.</param>
+    /// <param name="group">The group.</param>
+    /// <param name="others">The groups to which its outboxes deliver.</param>
+    /// <param name="logger">Learns why they cannot.</param>
+    public ReplicaQueues(Proposer proposer, QueueStateMachine machine, RaftLoop loop, RaftGroup group, IGroupQueues others, ILogger logger)
+    {
+        (Proposer, _machine, _loop, Group) = (proposer, machine, loop, group);
+        Ready = new ReadyWatch(loop, group.Id, machine);
+        _changes = new KeyWatch(loop, group.Id, machine);
+        _offsets = new OffsetWatch(loop, group.Id, machine);
+        _timer = new DueTimer(loop, group);
+        _courier = new OutboxRelay(group, others, logger, _ended.Token);
+        proposer.EndProposalsWithLeadership();
+    }
+
+    public RaftGroup Group { get; }
+
+    public Proposer Proposer { get; }
+
+    /// <summary>Wakes the consumers that wait for a message.</summary>
+    public ReadyWatch Ready { get; }
+
+    /// <summary>Canceled when the replica has moved away, or the node stops.</summary>
+    public CancellationToken Ended => _ended.Token;
+
+    /// <summary>Starts to follow the machine. Must be called on the loop.</summary>
+    public void Start()
+    {
+        _machine.Observed += Observe;
+        Observe(_machine.Current);
+        ResumeDeliveries();
+    }
+
+    /// <inheritdoc cref="IGroupQueues.SendAsync"/>
+    public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken)
+    {
+        Invariant.Check(request.Group == Group.Id);
+        if (request.Kind != RequestKind.Command)
+        {
+            return AnswerAsync(request, cancellationToken);
+        }
+
+        if (Group is { IsAsleep: true, Status.IsLeader: false })
+        {
+            // A sleeping follower would not notice that its leader is gone.
+            _ = _loop.Post(new RaftEvent(RaftEventKind.Unreachable, Group.Id) { Node = Group.Status.Leader });
+        }
+
+        return Proposer.ProposeAsync(request.Bytes, cancellationToken);
+    }
+
+    /// <summary>Runs a function with the machine on the loop. It must not change the replicated state.</summary>
+    /// <exception cref="WetwareException">The loop has ended.</exception>
+    public Task<T> CallAsync<T>(Func<QueueMachine, T> call) =>
+        _loop.CallAsync(Protocol.Members.GroupInfo.First, () => call(_machine.Current));
+
+    public void Dispose()
+    {
+        _timer.Dispose();
+        _ = _ended.CancelAsync();
+    }
+
+    private void Observe(QueueMachine machine)
+    {
+        Ready.Observe(machine);
+        _changes.Observe(machine);
+        _offsets.Observe(machine);
+        _timer.Observe(machine);
+        _courier.Observe(machine, machine.Changed);
+    }
+
+    /// <summary>Runs on the loop after each change of the leader.</summary>
+    private void ResumeDeliveries()
+    {
+        Group.Leadership.UnsafeRegister(
+            _ => _loop.Post(new RaftEvent(RaftEventKind.Call, Group.Id) { Subject = (Action)ResumeDeliveries }),
+            null
+        );
+        if (Group.Status.IsLeader)
+        {
+            _courier.Observe(_machine.Current, [.. _machine.Ask(QueueQuery.Queues).Queues.Select(static queue => queue.Id)]);
+        }
+    }
+
+    private async Task<Outcome> AnswerAsync(GroupRequest request, CancellationToken stop)
+    {
+        Proposer.RequireServing();
+        var reply = request.Kind switch
+        {
+            RequestKind.Query => await Proposer.QueryAsync(request.Bytes, _machine).WaitAsync(stop).ConfigureAwait(false),
+            RequestKind.StaleQuery => await Proposer.QueryLocalAsync(request.Bytes, _machine).WaitAsync(stop).ConfigureAwait(false),
+            RequestKind.AwaitReady => await Ready.WaitAsync(request.Queue, request.Wait, stop).ConfigureAwait(false) ? s_yes : [],
+            RequestKind.AwaitOffset => await _offsets.WaitAsync(request.Queue, request.Offset, request.Wait, stop).ConfigureAwait(false)
+                ? s_yes
+                : [],
+            RequestKind.AwaitChanges => await AwaitChangesAsync(request, stop).ConfigureAwait(false),
+            _ => throw new WetwareException(FailureReason.Invalid, "the request is of an unknown kind"),
+        };
+
+        // The replica may have been deleted before it answered.
+        Proposer.RequireServing();
+        return Outcome.Committed(LogIndex.Zero, reply);
+    }
+
+    private async Task<byte[]> AwaitChangesAsync(GroupRequest request, CancellationToken stop)
+    {
+        var (prefix, from) = ReadChanges(request.Bytes);
+        if (request.WaitMilliseconds == 0)
+        {
+            return await Proposer.QueryLocalAsync(request.Bytes, _machine).ConfigureAwait(false);
+        }
+
+        await _changes.WaitAsync(prefix, from, request.Wait, stop).ConfigureAwait(false);
+        return [];
+    }
+
+    private static (byte[] Prefix, ulong From) ReadChanges(ReadOnlyMemory<byte> query)
+    {
+        using var message = new MessageReader();
+        message.Open(query);
+        var wire = message.GetRoot<Wire.Query.Reader>();
+        return wire.Which == Wire.Query.Which.Changes
+            ? (wire.Changes.Prefix.ToArray(), wire.Changes.From)
+            : throw new WetwareException(FailureReason.Invalid, "only a query for changes can wait for them");
+    }
+}

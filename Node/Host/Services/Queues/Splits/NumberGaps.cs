@@ -1,0 +1,59 @@
+using System.Security.Cryptography;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues.Splits;
+
+/// <summary>
+/// Chooses where the numbers of a restored or recovered cluster continue. Clients and people may still have numbers that its predecessor
+/// gave out after the backup, or that another restore of that backup gave out. So it leaves a gap, and such numbers name nothing.
+/// </summary>
+internal static class NumberGaps
+{
+    /// <summary>Splits take no queue with a higher number.</summary>
+    private const int QueueNumberMax = (int.MaxValue / 2) - 1;
+
+    /// <summary>The key that marks a cluster whose new groups need gaps too, because its predecessor may have had them.</summary>
+    public static ReadOnlySpan<byte> Mark => "ww/restored"u8;
+
+    /// <summary>A random share of the remaining numbers: at first 1 to 17 million. So any number of restores leaves some.</summary>
+    public static uint AfterQueue(uint last)
+    {
+        var left = QueueNumberMax - (int)Math.Min(last, QueueNumberMax);
+        return (uint)(QueueNumberMax - left + RandomNumberGenerator.GetInt32(left >> 10, (left >> 6) + 1));
+    }
+
+    /// <summary>
+    /// The Unix time in microseconds. No group has a million changes a second, so revisions keep growing across restores, and can serve as
+    /// fencing tokens. They stay below 2^53, which JSON can carry. If the clock is behind, the gap is large and random.
+    /// </summary>
+    public static ulong AfterRevision(ulong last, DateTimeOffset now) =>
+        (ulong)Math.Max(0, (now - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond) is var time && time > last
+            ? time
+            : last + ((ulong)RandomNumberGenerator.GetInt32(1 << 16, 1 << 24) << 16);
+
+    /// <summary>A random gap of one million to one billion. People type these numbers, so they stay short.</summary>
+    public static ulong AfterCrawl(ulong last) => ((last / 1000) + (ulong)RandomNumberGenerator.GetInt32(1000, 1_000_000)) * 1000;
+
+    /// <summary>The commands that leave the gaps in a new group; none if the cluster was never restored. They can be repeated.</summary>
+    /// <exception cref="WetwareException">The first group has no quorum.</exception>
+    public static async Task<ReadOnlyMemory<byte>[]> CommandsForAsync(IGroupQueues groups, GroupId group, int level, CancellationToken stop)
+    {
+        if ((await groups.AskAsync(QueueQuery.Get(Mark.ToArray()), stop).ConfigureAwait(false)).Keys.Count == 0)
+        {
+            return [];
+        }
+
+        // The queues of a split bring their numbers, which the new group must still have free.
+        var isSplit = (await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false))?.Target == group;
+        var skip = new Transfer(TransferStep.Discard, isSplit ? 0 : AfterQueue(0));
+        return level <= ClusterLevel.First
+            ? [skip.Encode(RequestKind.Command)]
+            :
+            [
+                GroupCalls.Encode(QueueCommand.RaiseLevel(level)),
+                (skip with { From = AfterRevision(0, TimeProvider.System.GetUtcNow()) }).Encode(RequestKind.Command),
+            ];
+    }
+}

@@ -1,0 +1,285 @@
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Queues.Splits;
+
+/// <summary>
+/// Carries out one stage of a split. All that it knows is in the groups, so another node can continue at any time, also
+/// while this one still runs. It has no clock.
+/// </summary>
+/// <param name="plan">The split, from a linearizable read.</param>
+/// <param name="queues">The groups.</param>
+/// <param name="pause">Waits for about 50 ms.</param>
+/// <param name="logger">Learns how the split ends.</param>
+/// <param name="stop">Cancels the work.</param>
+internal sealed class Splitter(SplitPlan plan, IGroupQueues queues, Func<Task> pause, ILogger logger, CancellationToken stop)
+{
+    /// <summary>Passes that copy what was published during the previous one. Then the queues close, however much is left.</summary>
+    private const int PassesMax = 5;
+
+    /// <summary>Pauses in which the source's outboxes can deliver their earlier messages. Then later ones can overtake these.</summary>
+    private const int PausesMax = 100;
+
+    /// <summary>Queues or keys that are copied at the same time, so that many small ones are closed only briefly.</summary>
+    private const int CopiesMax = 16;
+
+    private int _percent = plan.Percent;
+    private ulong _stage = plan.Stage.Revision;
+
+    /// <summary>Continues the split that is in progress, until it has ended.</summary>
+    /// <exception cref="WetwareException">A group has not answered. Try again.</exception>
+    public static async Task RunAsync(IGroupQueues queues, Func<Task> pause, ILogger logger, CancellationToken stop)
+    {
+        while (await SplitPlan.ReadAsync(queues, stop).ConfigureAwait(false) is { } plan)
+        {
+            var splitter = new Splitter(plan, queues, pause, logger, stop);
+            var stage =
+                plan.IsAt(SplitPlan.Copying) ? splitter.DraftOrCancelAsync()
+                : plan.IsAt(SplitPlan.Closed) ? splitter.MoveAsync()
+                : splitter.EndAsync();
+            await stage.ConfigureAwait(false);
+        }
+    }
+
+    private static void Require(QueueStatus status, TransferStep step)
+    {
+        if (status != QueueStatus.Ok)
+        {
+            throw new WetwareException(FailureReason.Conflict, $"step '{step}' of a split has failed: {status}");
+        }
+    }
+
+    private async Task DraftOrCancelAsync()
+    {
+        try
+        {
+            if (
+                !await DraftAsync().ConfigureAwait(false)
+                || !await EnterAsync(SplitPlan.Closed, default, [QueueOperation.Expect(Outbox.Hold, 0)]).ConfigureAwait(false)
+            )
+            {
+                await pause().ConfigureAwait(false);
+            }
+        }
+        catch (WetwareException failure) when (failure.Reason is FailureReason.Storage or FailureReason.Conflict)
+        {
+            if (await CommitAsync([QueueOperation.Delete(SplitPlan.Copying)]).ConfigureAwait(false))
+            {
+                Log.SplitCancelled(logger, plan.Source.Value, failure.Message);
+            }
+        }
+    }
+
+    /// <summary>Copies the messages while their queues are in service.</summary>
+    /// <returns>False if the stage has changed meanwhile.</returns>
+    private async Task<bool> DraftAsync()
+    {
+        var copied = new Dictionary<uint, ulong>();
+        foreach (var queue in plan.Queues)
+        {
+            copied[queue] = (await CopyAsync(new(TransferStep.Head, queue)).ConfigureAwait(false)).Copied;
+        }
+
+        for (var (pass, isBehind) = (0, true); pass < PassesMax && isBehind; pass++)
+        {
+            var moving = await ListAsync().ConfigureAwait(false);
+            var (total, done) = (1 + moving.Sum(static queue => (double)queue.Stats.Bytes), 0L);
+            isBehind = false;
+            foreach (var (number, end) in moving.Select(static queue => (queue.Id.Value, queue.Stats.Accepted)))
+            {
+                for (var from = copied[number]; from < end; )
+                {
+                    var part = await CopyAsync(new(TransferStep.Draft, number) { From = from, Copied = from }).ConfigureAwait(false);
+                    (copied[number], from, isBehind) = (part.Copied, part.Next == 0 ? end : part.Copied, isBehind || part.Next > 0);
+                    if (!await ReportAsync((int)Math.Min(99, 100 * (done += part.Bytes) / total)).ConfigureAwait(false))
+                    {
+                        return false;
+                    }
+                }
+            }
+        }
+
+        return true;
+    }
+
+    private async Task<bool> ReportAsync(int percent) =>
+        percent <= _percent || await EnterAsync(SplitPlan.Copying, new[] { (byte)(_percent = percent) }, []).ConfigureAwait(false);
+
+    private async Task MoveAsync()
+    {
+        await TakeAsync(plan.Source, Transfer.Close(plan.Queues)).ConfigureAwait(false);
+        var moving = await ListAsync().ConfigureAwait(false);
+        foreach (var deleted in plan.Queues.Except(moving.Select(static queue => queue.Id.Value)))
+        {
+            await TakeAsync(plan.Target, new(TransferStep.Discard, deleted)).ConfigureAwait(false);
+        }
+
+        if (moving is [var first, ..] && await StatusAfterAsync(first).ConfigureAwait(false) != QueueStatus.Ok)
+        {
+            foreach (var some in moving.Chunk(CopiesMax))
+            {
+                await Task.WhenAll(some.Select(CompleteAsync)).ConfigureAwait(false);
+            }
+
+            await CopyKeysAsync(await queues.ListAsync(plan.Source, Encoding.UTF8.GetBytes(Outbox.Cursors), stop).ConfigureAwait(false))
+                .ConfigureAwait(false);
+            await AwaitOutboxesAsync().ConfigureAwait(false);
+            await TakeAsync(plan.Target, new(TransferStep.Open)).ConfigureAwait(false);
+        }
+
+        Array.ForEach(await Task.WhenAll(moving.Select(StatusAfterAsync)).ConfigureAwait(false), static status =>
+            Require(status, TransferStep.Open)
+        );
+        var moves = moving.ConvertAll(queue => new QueueMove(plan.Before(queue.Id.Value), plan.After(queue.Id.Value), queue.Name));
+        var homes = moves.Select(static move => QueueOperation.Put(QueueHomes.KeyOf(move.Name), QueueIdCodec.Encode(move.To)));
+        if (await EnterAsync(SplitPlan.Moved, default, [.. homes, .. moves.Select(static move => move.Put())]).ConfigureAwait(false))
+        {
+            Log.GroupSplit(logger, plan.Source.Value, moves.Count, plan.Target.Value);
+        }
+    }
+
+    private async Task<QueueStatus> StatusAfterAsync(QueueInfo queue) =>
+        (await queues.AskAsync(QueueQuery.Stats(plan.After(queue.Id.Value)), stop).ConfigureAwait(false)).Status;
+
+    /// <summary>Makes the copy of a closed queue equal to it.</summary>
+    private async Task CompleteAsync(QueueInfo queue)
+    {
+        var copied = 0UL;
+        foreach (var step in new[] { TransferStep.Head, TransferStep.Messages, TransferStep.Fingerprints, TransferStep.Counters })
+        {
+            var from = 0UL;
+            do
+            {
+                (from, copied, _) = await CopyAsync(new(step, queue.Id.Value) { From = from, Copied = copied }).ConfigureAwait(false);
+            } while (from > 0);
+        }
+
+        await CopyKeysAsync(await ReadersAsync(queue).ConfigureAwait(false)).ConfigureAwait(false);
+    }
+
+    /// <summary>What the consumers of the queues have published should arrive before what they will publish from the new group.</summary>
+    private async Task AwaitOutboxesAsync()
+    {
+        var before = await OutboxesAsync().ConfigureAwait(false);
+        for (
+            var (i, now) = (0, before);
+            i < PausesMax && now.Any(one => one.Value.Dropped < before.GetValueOrDefault(one.Key).Accepted);
+            i++
+        )
+        {
+            await pause().ConfigureAwait(false);
+            now = await OutboxesAsync().ConfigureAwait(false);
+        }
+
+        async Task<Dictionary<QueueId, QueueStats>> OutboxesAsync() =>
+            (await queues.AskAsync(QueueQuery.Queues.In(plan.Source), stop).ConfigureAwait(false))
+                .Queues.Where(queue => Outbox.Among(plan.Source, [queue]).Any())
+                .ToDictionary(static queue => queue.Id, static queue => queue.Stats);
+    }
+
+    private async Task EndAsync()
+    {
+        var isMoved = plan.IsAt(SplitPlan.Moved);
+        foreach (var queue in isMoved ? await ListAsync().ConfigureAwait(false) : [])
+        {
+            foreach (var keys in (await ReadersAsync(queue).ConfigureAwait(false)).Chunk(QueueLimits.OperationsMax / 2))
+            {
+                await queues
+                    .ExecuteAsync(QueueCommand.Transact([.. keys.Select(key => QueueOperation.Delete(key.Key).In(plan.Source))]), stop)
+                    .ConfigureAwait(false);
+            }
+        }
+
+        foreach (var queue in plan.Queues)
+        {
+            await TakeAsync(isMoved ? plan.Source : plan.Target, new(isMoved ? TransferStep.Release : TransferStep.Discard, queue))
+                .ConfigureAwait(false);
+        }
+
+        var end = QueueCommand.Transact(
+            QueueOperation.Expect(SplitPlan.Key, plan.Revision),
+            QueueOperation.Delete(SplitPlan.Key),
+            QueueOperation.Delete(SplitPlan.Moved)
+        );
+        await queues.ExecuteAsync(end, stop).ConfigureAwait(false);
+    }
+
+    /// <summary>The queues of the plan that the source still has.</summary>
+    private async Task<List<QueueInfo>> ListAsync() =>
+        [
+            .. (await queues.AskAsync(QueueQuery.Queues.In(plan.Source), stop).ConfigureAwait(false)).Queues.IntersectBy(
+                plan.Queues,
+                static queue => queue.Id.Value
+            ),
+        ];
+
+    private async Task<List<KeyValue>> ReadersAsync(QueueInfo queue) =>
+        (await queues.ListAsync(plan.Source, Encoding.UTF8.GetBytes(ReaderKeys.Prefix(queue.Name)), stop).ConfigureAwait(false)).FindAll(
+            key => ReaderKeys.Decode(queue.Id, key.Value.Span) is not null
+        );
+
+    private async Task CopyKeysAsync(List<KeyValue> keys)
+    {
+        foreach (var some in keys.Chunk(CopiesMax))
+        {
+            var steps = some.Select(static key => new Transfer(TransferStep.Key)
+            {
+                Fields = key.Key,
+                Payloads = key.Value,
+                From = key.Revision,
+            });
+            await Task.WhenAll(steps.Select(step => TakeAsync(plan.Target, step))).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Copies a part. The next one is zero after the last, or if the queue was deleted.</summary>
+    private async Task<(ulong Next, ulong Copied, int Bytes)> CopyAsync(Transfer part)
+    {
+        var read = await queues.SendAsync(new(plan.Source, RequestKind.Query, part.Encode(RequestKind.Query)), stop).ConfigureAwait(false);
+        var answer = QueueCodec.DecodeAnswer(GroupCalls.ReplyOf(plan.Source, read));
+        if (answer.Status == QueueStatus.QueueUnknown)
+        {
+            return default;
+        }
+
+        Require(answer.Status, part.Step);
+        part = part with { Fields = answer.Entries[0].Headers, Payloads = answer.Entries[0].Payload };
+        return (answer.Next, await TakeAsync(plan.Target, part).ConfigureAwait(false), part.Payloads.Length);
+    }
+
+    private async Task<ulong> TakeAsync(GroupId group, Transfer step)
+    {
+        QueueReply reply;
+        do
+        {
+            stop.ThrowIfCancellationRequested();
+            reply = await queues.ExecuteAsync(group, step.Encode(RequestKind.Command), stop).ConfigureAwait(false);
+        } while (reply.Status == QueueStatus.QueueNotEmpty);
+
+        Require(reply.Status, step.Step);
+        return reply.Outcomes[0].Offset;
+    }
+
+    private Task<bool> EnterAsync(ReadOnlyMemory<byte> stage, ReadOnlyMemory<byte> value, QueueOperation[] more) =>
+        CommitAsync([.. more, QueueOperation.Delete(plan.Stage.Key), QueueOperation.Put(stage, value)]);
+
+    /// <summary>Changes the directory, unless the stage has changed.</summary>
+    private async Task<bool> CommitAsync(QueueOperation[] operations)
+    {
+        Invariant.Check(_stage > 0);
+        var reply = await queues
+            .ExecuteAsync(QueueCommand.Transact([QueueOperation.Expect(plan.Stage.Key, _stage), .. operations]), stop)
+            .ConfigureAwait(false);
+        if (reply.Status == QueueStatus.KeyChanged)
+        {
+            return false;
+        }
+
+        Client.QueueFailures.ThrowUnlessOk(reply.Status, "the keys of a split");
+        _stage = reply.Outcomes[^1].Offset;
+        return true;
+    }
+}

@@ -1,8 +1,0 @@
-namespace Wetware.Queue;
-
-/// <summary>The record of a payload that this replica cannot read.</summary>
-/// <param name="Queue">The queue in its header.</param>
-/// <param name="Offset">The offset in its header.</param>
-/// <param name="Place">Where it is.</param>
-/// <param name="Health">What is left of it.</param>
-internal readonly record struct DamagedRecord(int Queue, ulong Offset, PayloadPlace Place, PayloadHealth Health);

@@ -1,0 +1,62 @@
+using Wetware.Core;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Frontier;
+
+/// <summary>
+/// The keys by which a queue detects duplicates. If it remembers them for a time only, they are in two sets: when the time has passed, the
+/// older set is forgotten, and the newer one takes its place. So each key is known for at least this time, and at most for twice as long.
+/// </summary>
+/// <param name="milliseconds">How long a key is remembered; 0 for no limit.</param>
+/// <param name="store">Stores the keys.</param>
+internal sealed class DedupeWindow(ulong milliseconds, IBlocks store)
+{
+    /// <summary>The keys since <see cref="Since"/>.</summary>
+    public KeySet New { get; private set; } = new(store, Limits.RecentDedupeKeysMax);
+
+    /// <summary>The keys before them that are not forgotten yet.</summary>
+    public KeySet Old { get; private set; } = new(store, Limits.RecentDedupeKeysMax);
+
+    /// <summary>When the newer set began, on the replicated clock. Zero if there is no limit.</summary>
+    public ulong Since { get; private set; }
+
+    public int Count => New.Count + Old.Count;
+
+    /// <summary>A part of the digest.</summary>
+    public ulong Hash => milliseconds == 0 ? New.HashSum : StateHash.Mix(New.HashSum, Old.HashSum ^ Since);
+
+    public bool Contains(UInt128 key) => New.Contains(key) || Old.Contains(key);
+
+    /// <summary>Adds a key that is not known.</summary>
+    public void Add(UInt128 key) => New.Add(key);
+
+    /// <summary>Forgets the keys whose time has passed.</summary>
+    /// <returns>Whether there was anything to do.</returns>
+    public bool Forget(ulong clock, KeySetReclaimer reclaimer)
+    {
+        if (milliseconds == 0 || clock - Since < milliseconds)
+        {
+            return false;
+        }
+
+        Invariant.Check(clock > Since);
+        for (var turns = clock - Since < 2 * milliseconds ? 1 : 2; turns > 0; turns--)
+        {
+            reclaimer.Add(Old);
+            (Old, New) = (New, new(store, Limits.RecentDedupeKeysMax));
+        }
+
+        Since = clock;
+        return true;
+    }
+
+    /// <summary>Frees the keys of a queue that is deleted.</summary>
+    public void Free(KeySetReclaimer reclaimer)
+    {
+        reclaimer.Add(New);
+        reclaimer.Add(Old);
+    }
+
+    /// <summary>Sets the beginning of the newer set while a snapshot is loaded.</summary>
+    public void RestoreSince(ulong clock) => Since = clock;
+}

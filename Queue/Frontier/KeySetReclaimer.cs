@@ -1,0 +1,36 @@
+namespace Wetware.Queue.Frontier;
+
+/// <summary>Frees sets of dedupe keys that are forgotten, some buckets at a time. They are not replicated state.</summary>
+internal sealed class KeySetReclaimer
+{
+    private readonly Queue<KeySet> _sets = new();
+
+    /// <summary>The next bucket of the first set.</summary>
+    private int _bucket;
+
+    /// <summary>Takes a set, which must not be used afterwards.</summary>
+    public void Add(KeySet set)
+    {
+        if (set.Count > 0)
+        {
+            _sets.Enqueue(set);
+        }
+    }
+
+    /// <summary>Frees some buckets.</summary>
+    /// <returns>Whether another call can free more.</returns>
+    public bool Run()
+    {
+        for (var left = Limits.FreedBucketsMax; left > 0 && _sets.TryPeek(out var set); left--)
+        {
+            set.Free(_bucket);
+            if (++_bucket == set.BucketCount)
+            {
+                _sets.Dequeue();
+                _bucket = 0;
+            }
+        }
+
+        return _sets.Count > 0;
+    }
+}

@@ -1,0 +1,45 @@
+using System.Runtime.CompilerServices;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue.Frontier;
+
+/// <summary>The replicated state of a lane. All else follows from its messages.</summary>
+internal struct LaneRecord
+{
+    /// <summary>The counter of the messages at the end of the backlog that wait for the next round.</summary>
+    public const int Held = QueueLimits.LaneCounters - 1;
+
+    /// <summary>The group that names the lane.</summary>
+    public ulong Group;
+
+    /// <summary>The start of its first key. The array never changes.</summary>
+    public byte[] Label;
+    public ulong Accepted;
+
+    /// <summary>The earliest time of the next lease.</summary>
+    public ulong RestsUntil;
+
+    /// <summary>The number of its last lease among those of the queue; 0 if it had none.</summary>
+    public ulong Turn;
+    public uint LeasesMax;
+    public uint Delay;
+    public Counters Counts;
+
+    public readonly ulong Hash(int number)
+    {
+        var hash = StateHash.Mix(StateHash.Mix(Group, (ulong)number) ^ Accepted, RestsUntil);
+        hash = StateHash.Mix(StateHash.Mix(hash ^ Turn, ((ulong)LeasesMax << 32) | Delay), StateHash.Of(Label));
+        foreach (var count in Counts)
+        {
+            hash = StateHash.Mix(hash, count);
+        }
+
+        return hash;
+    }
+
+    [InlineArray(QueueLimits.LaneCounters)]
+    internal struct Counters
+    {
+        private ulong _first;
+    }
+}

@@ -1,0 +1,132 @@
+using System.Buffers.Binary;
+using Wetware.Core;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Frontier;
+
+/// <summary>
+/// Payloads in the order of their arrival, each after its length. The newest are in memory, and the others in blocks. A copy of this struct
+/// is a frozen copy. Invariant: no payload spans two blocks, and the first block has a payload that was not taken.
+/// </summary>
+internal struct PackedList
+{
+    /// <summary>Each block, with the number of payloads that were added up to its end.</summary>
+    public AppendList<BlockEnd> Blocks;
+    public CellList Tail;
+    public uint Added;
+    public uint Taken;
+
+    /// <summary>Bytes of the first block that were taken.</summary>
+    public int Position;
+
+    private const int LengthBytes = sizeof(int);
+
+    public readonly uint Count => Added - Taken;
+
+    /// <summary>Returns the first payload of a block, and leaves the others.</summary>
+    /// <exception cref="IOException">The block is damaged.</exception>
+    public static ReadOnlySpan<byte> Next(scoped ref ReadOnlySpan<byte> rest)
+    {
+        var payload = rest.Slice(LengthBytes, LengthOf(rest, rest.Length));
+        rest = rest[(LengthBytes + payload.Length)..];
+        return payload;
+    }
+
+    /// <summary>Appends a payload. Blocks grow with the list, so that its tail and the index of its blocks take similar memory.</summary>
+    /// <param name="payload">The payload.</param>
+    /// <param name="cells">Has the tail.</param>
+    /// <param name="store">Stores the blocks.</param>
+    /// <param name="blockBytesMax">The size at which blocks stop growing.</param>
+    public void Add(ReadOnlySpan<byte> payload, CellStore cells, BlockStore store, int blockBytesMax)
+    {
+        Invariant.Check(Added < uint.MaxValue);
+        Span<byte> length = stackalloc byte[LengthBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(length, payload.Length);
+        Tail.Add(length, cells);
+        Added++;
+        var bytes = Tail.Count + payload.Length;
+        if (bytes < Math.Min(Limits.BlockBytesMin + ((long)Blocks.Count * Limits.BlockBytesStep), blockBytesMax))
+        {
+            Tail.Add(payload, cells);
+            return;
+        }
+
+        // The last payload takes no cells, because it can be much larger than a tail.
+        var block = ByteArrays.Rent(bytes);
+        payload.CopyTo(block.AsSpan(Tail.Count));
+        Tail.Take(block.AsSpan(0, Tail.Count), cells);
+        Blocks.Add(new(store.AddMessages(block.AsSpan(0, bytes)), Added));
+        ByteArrays.Return(block);
+    }
+
+    /// <summary>Removes the oldest payload, and returns a copy.</summary>
+    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    public byte[] Take(CellStore cells, BlockStore store)
+    {
+        Invariant.Check(Count > 0);
+        var payload = Blocks.Count == 0 ? TakeFromTail(cells) : TakeFromBlock(store);
+        Taken++;
+        return payload;
+    }
+
+    /// <summary>The payloads from an index to the end of its block, for <see cref="Next"/>. None must have been taken.</summary>
+    /// <exception cref="IOException">They cannot be read from the disk.</exception>
+    public readonly ReadOnlySpan<byte> ReadFrom(uint index, CellStore cells, BlockStore store)
+    {
+        Invariant.Check(Taken == 0 && index < Added);
+        var (low, high) = (0, Blocks.Count);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = Blocks.Items[middle].End <= index ? (middle + 1, high) : (low, middle);
+        }
+
+        var rest = low == Blocks.Count ? CopyTail(cells) : store.ReadMessages(Blocks.Items[low].Number);
+        for (var at = low == 0 ? 0 : Blocks.Items[low - 1].End; at < index; at++)
+        {
+            Next(ref rest);
+        }
+
+        return rest;
+    }
+
+    private readonly byte[] CopyTail(CellStore cells)
+    {
+        var copy = GC.AllocateUninitializedArray<byte>(Tail.Count);
+        Tail.CopyTo(copy, cells);
+        return copy;
+    }
+
+    private byte[] TakeFromTail(CellStore cells)
+    {
+        Span<byte> field = stackalloc byte[LengthBytes];
+        Tail.CopyTo(field[..Math.Min(Tail.Count, LengthBytes)], cells);
+        var payload = new byte[LengthOf(field, Tail.Count)];
+        Tail.Remove(LengthBytes, cells);
+        Tail.Take(payload, cells);
+        return payload;
+    }
+
+    private byte[] TakeFromBlock(BlockStore store)
+    {
+        var rest = store.ReadMessages(Blocks.Items[0].Number);
+        rest = rest[Math.Min(Position, rest.Length)..];
+        var payload = Next(ref rest).ToArray();
+        Position = rest.IsEmpty ? 0 : Position + LengthBytes + payload.Length;
+        if (rest.IsEmpty)
+        {
+            store.Free(Blocks.Items[0].Number);
+            Blocks.RemoveFirst(1);
+        }
+
+        return payload;
+    }
+
+    /// <summary>Reads the length in front of a payload. Both must fit in so many bytes.</summary>
+    private static int LengthOf(ReadOnlySpan<byte> field, int bytesMax) =>
+        BinaryPrimitives.TryReadUInt32LittleEndian(field, out var length) && length <= bytesMax - LengthBytes
+            ? (int)length
+            : throw new IOException("a block of queued messages is damaged");
+
+    internal readonly record struct BlockEnd(uint Number, uint End);
+}

@@ -1,0 +1,106 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Keys;
+
+/// <summary>
+/// The recent changes of keys, for watchers that continue after a break. Each replica has its own: it is not replicated state, and starts
+/// empty after a restart. The oldest changes are forgotten beyond <see cref="PayloadOptions.HistoryBytes"/>.
+/// Invariant: revisions are ascending, and all changes after <see cref="Forgotten"/> are present.
+/// </summary>
+internal sealed class ChangeLog(PayloadOptions options)
+{
+    /// <summary>What a change takes beside its key and value.</summary>
+    private const int OverheadBytes = 64;
+
+    private readonly Arena _bytes = new();
+    private readonly List<Change> _changes = [];
+    private int _first;
+
+    /// <summary>The last revision of which changes may be missing.</summary>
+    public ulong Forgotten { get; private set; }
+
+    public long BytesHeld => _bytes.BytesHeld;
+
+    private int Count => _changes.Count - _first;
+
+    public void Add(ulong revision, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong expires, bool isDeleted)
+    {
+        Invariant.Check(revision > Forgotten && (Count == 0 || revision >= _changes[^1].Revision));
+        _changes.Add(new Change(revision, _bytes.Store(key), _bytes.Store(value), expires, isDeleted));
+        Shrink();
+    }
+
+    /// <summary>False if the first of so many changes, with so many bytes in all, would be forgotten at once.</summary>
+    public bool CanHold(int count, long bytes) => bytes + ((long)count * OverheadBytes) <= options.HistoryBytes;
+
+    /// <summary>Releases spare memory, and what exceeds a share that has become smaller.</summary>
+    public void Trim()
+    {
+        Shrink();
+        _bytes.Trim();
+    }
+
+    /// <summary>Forgets all changes up to a revision.</summary>
+    public void Forget(ulong revision)
+    {
+        while (Count > 0 && _changes[_first].Revision <= revision)
+        {
+            RemoveFirst();
+        }
+
+        Forgotten = Math.Max(Forgotten, revision);
+    }
+
+    /// <summary>The index of the first change from a revision on. It is valid until the next change.</summary>
+    public int Find(ulong revision)
+    {
+        var (low, high) = (_first, _changes.Count);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = _changes[middle].Revision < revision ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    /// <summary>The change at an index; null after the last one.</summary>
+    public Change? At(int index) => index < _changes.Count ? _changes[index] : null;
+
+    /// <summary>Whether a change is one of a key with the prefix. Keys that only nodes use have no watchers.</summary>
+    public bool Matches(in Change change, ReadOnlySpan<byte> prefix)
+    {
+        var key = Read(change.Key);
+        return key.StartsWith(prefix) && !key.StartsWith(QueueLimits.ReservedNames);
+    }
+
+    public ReadOnlySpan<byte> Read(in Block block) => _bytes.Read(block);
+
+    /// <summary>The last revision always stays, for the watchers that wait for it.</summary>
+    private void Shrink()
+    {
+        while (_bytes.BytesUsed + ((long)Count * OverheadBytes) > options.HistoryBytes && _changes[_first].Revision < _changes[^1].Revision)
+        {
+            RemoveFirst();
+        }
+    }
+
+    private void RemoveFirst()
+    {
+        Invariant.Check(Count > 0);
+        var change = _changes[_first++];
+        _bytes.Free(change.Key);
+        _bytes.Free(change.Value);
+        Forgotten = change.Revision;
+        if (_first > _changes.Count / 2)
+        {
+            _changes.RemoveRange(0, _first);
+            _first = 0;
+        }
+    }
+
+    /// <summary>A change of a key.</summary>
+    internal readonly record struct Change(ulong Revision, Block Key, Block Value, ulong Expires, bool IsDeleted);
+}

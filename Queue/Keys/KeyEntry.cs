@@ -1,0 +1,34 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+
+namespace Wetware.Queue.Keys;
+
+/// <summary>A key in its leaf, or none. Valid until the next key is searched or changed.</summary>
+/// <param name="bytes">The rest of the leaf from this key's record on; empty for none.</param>
+internal readonly ref struct KeyEntry(ReadOnlySpan<byte> bytes)
+{
+    private readonly ReadOnlySpan<byte> _bytes = bytes;
+
+    public static int RecordBytes => Unsafe.SizeOf<KeyRecord>();
+
+    public bool Exists => !_bytes.IsEmpty;
+
+    /// <summary>The revision of the last change; 0 if there is no key.</summary>
+    public ulong Revision => Exists ? Record.Revision : 0;
+
+    public ref readonly KeyRecord Record => ref MemoryMarshal.AsRef<KeyRecord>(_bytes);
+
+    public ReadOnlySpan<byte> Key => _bytes.Slice(RecordBytes, Record.KeyLength);
+
+    /// <summary>The value, unless it is large.</summary>
+    public ReadOnlySpan<byte> Small => _bytes.Slice(RecordBytes + Record.KeyLength, Record.SmallLength);
+
+    /// <summary>Its bytes in the leaf.</summary>
+    public int Length => RecordBytes + Record.KeyLength + Record.SmallLength;
+
+    /// <summary>Its bytes in the leaf and among the large values, which count towards quotas; 0 if there is no key.</summary>
+    public int Cost => Exists ? Length + Record.Large.Length : 0;
+
+    /// <summary>The next key of the same leaf.</summary>
+    public KeyEntry Next => new(_bytes[Length..]);
+}

@@ -1,0 +1,41 @@
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Keys;
+
+/// <summary>
+/// The keys from <see cref="First"/> up to that of the next leaf, one <see cref="KeyEntry"/> after another. Invariant: a leaf with keys
+/// has <see cref="Bytes"/>, a <see cref="Block"/> with the same content, or both.
+/// </summary>
+internal struct KeyLeaf
+{
+    /// <summary>No key of the leaf is less than this.</summary>
+    public byte[] First;
+
+    /// <summary>The content, if it is in memory.</summary>
+    public byte[]? Bytes;
+
+    /// <summary>When its next key expires; 0 for never.</summary>
+    public ulong Due;
+
+    /// <summary>The latest <see cref="KeyRecord.End"/> of its keys; 0 without keys.</summary>
+    public ulong End;
+
+    /// <summary>The content in the <see cref="ColdStore"/>; 0 if it is not there.</summary>
+    public uint Block;
+
+    /// <summary>Bytes of the content.</summary>
+    public int Used;
+
+    /// <summary>The numbers of its neighbours; 0 at the ends.</summary>
+    public int Previous;
+    public int Next;
+
+    /// <summary>Tells whether a frozen copy reads <see cref="Bytes"/>.</summary>
+    public int Epoch;
+
+    /// <summary>Whether the cache has its number. That outlasts the leaf.</summary>
+    public bool IsListed;
+
+    /// <summary>Whether it was used since the cache has looked at it.</summary>
+    public bool IsRecent;
+}

@@ -1,0 +1,62 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Keys;
+
+/// <summary>
+/// The values of keys that are stored like payloads, and so can be on disk. Their records have the revision as offset.
+/// Invariant: each stored value has one entry in the table of owners.
+/// </summary>
+internal sealed class LargeValues(PayloadStore payloads)
+{
+    /// <summary>The queue in their records. No real one has this number.</summary>
+    public const int Queue = PayloadRecord.ValuesQueue;
+
+    /// <summary>The leaves of keys by the places of their values. A record cannot name its leaf, because leaves are divided.</summary>
+    private readonly Dictionary<long, int> _owners = [];
+
+    public int Count => _owners.Count;
+
+    /// <summary>Whether a value belongs here. Each snapshot has a copy of the cluster's own, so no damaged file can take them.</summary>
+    public static bool Takes(ReadOnlySpan<byte> key, int length) =>
+        length > QueueLimits.SmallValueBytesMax && !key.StartsWith(QueueLimits.ReservedNames);
+
+    /// <summary>The leaf of the key whose value is in a record; 0 if it was freed.</summary>
+    public int OwnerOf(int chunk, int start) => _owners.GetValueOrDefault(Address(chunk, start));
+
+    /// <summary>Stores a copy of a value, for <see cref="Claim"/>.</summary>
+    public PayloadLocation Add(ulong revision, ReadOnlySpan<byte> value) => payloads.Add(Queue, revision, value, hasHeaders: false);
+
+    /// <summary>Makes the leaf of a key the owner of its stored value.</summary>
+    /// <returns>False if that has another owner.</returns>
+    public bool Claim(int leaf, in KeyRecord record)
+    {
+        Invariant.Check(leaf > 0 && record is { Large.Length: > 0, SmallLength: 0 });
+        return _owners.TryAdd(Address(record.Large.Chunk, record.Large.Start), leaf);
+    }
+
+    /// <summary>Notes that a key has moved to another leaf. Its value may be small or freed.</summary>
+    public void Pass(in KeyRecord record, int leaf)
+    {
+        if (record.Large.Length > 0 && OwnerOf(record.Large.Chunk, record.Large.Start) > 0)
+        {
+            _owners[Address(record.Large.Chunk, record.Large.Start)] = leaf;
+        }
+    }
+
+    /// <summary>A value. Valid until the next payload is read, added or freed.</summary>
+    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    public ReadOnlySpan<byte> Read(scoped in KeyRecord record) => payloads.ReadAlone(record.AsMessage, Queue, record.Revision);
+
+    /// <summary>Whether <see cref="Read"/> would use the disk.</summary>
+    public bool IsOnDisk(in KeyRecord record) => record.Large.Length > 0 && payloads.Chunks[record.Large.Chunk].Bytes is null;
+
+    public void Free(in KeyRecord record)
+    {
+        Invariant.Check(_owners.Remove(Address(record.Large.Chunk, record.Large.Start)));
+        payloads.Free(record.Large);
+    }
+
+    private static long Address(int chunk, int start) => ((long)chunk * Limits.PayloadChunkBytes) + start;
+}

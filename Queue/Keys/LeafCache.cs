@@ -1,0 +1,167 @@
+using Wetware.Core;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Keys;
+
+/// <summary>
+/// The leaves of keys by their numbers, which start at 1. It decides by the clock algorithm which are in memory.
+/// Invariant: <see cref="BytesHeld"/> is the memory of their contents, and each leaf in memory is listed.
+/// </summary>
+/// <param name="cold">Stores the others.</param>
+/// <param name="leafBytes">The usual room of a leaf.</param>
+/// <param name="bytesMax">Returns the memory beyond which leaves are moved out.</param>
+internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesMax)
+{
+    private const int SpareMax = 4;
+
+    private readonly PagedArray<KeyLeaf> _leaves = new(0);
+    private readonly PageOwner _owner = new();
+    private readonly Queue<int> _listed = new();
+    private readonly Stack<int> _free = new();
+    private readonly Stack<byte[]> _spare = new(SpareMax);
+    private int _last;
+
+    public int LeafBytes => leafBytes;
+
+    public long BytesHeld { get; private set; }
+
+    /// <summary>Bytes of memory that the leaves need without their contents, and without the first one.</summary>
+    public long BytesNeeded { get; private set; } = -Limits.LeafOverheadBytes;
+
+    public ref readonly KeyLeaf this[int number] => ref _leaves[number];
+
+    /// <summary>A leaf, for writing its links and its time.</summary>
+    public ref KeyLeaf Own(int number) => ref _leaves.Own(number);
+
+    /// <summary>Adds an empty leaf, and returns its number.</summary>
+    public int Add(byte[] first)
+    {
+        var number = _free.TryPop(out var free) ? free : ++_last;
+        if (number >= _leaves.Length)
+        {
+            _leaves.Extend();
+        }
+
+        Own(number).First = first;
+        BytesNeeded += Limits.LeafOverheadBytes + first.Length;
+        return number;
+    }
+
+    public void Remove(int number)
+    {
+        ref var leaf = ref Own(number);
+        Invariant.Check(leaf is { Used: 0, Due: 0 });
+        Drop(ref leaf);
+        FreeBlock(ref leaf);
+        BytesNeeded -= Limits.LeafOverheadBytes + leaf.First.Length;
+        leaf = new KeyLeaf { IsListed = leaf.IsListed };
+        _free.Push(number);
+    }
+
+    /// <summary>The content of a leaf. Valid until it is written, or until <see cref="Shrink"/>.</summary>
+    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    public ReadOnlySpan<byte> Read(int number)
+    {
+        if (_leaves[number] is { Bytes: null, Used: > 0 })
+        {
+            Hold(number, cold.Read(_leaves[number].Block), _leaves[number].Used);
+        }
+        else if (!_leaves[number].IsRecent)
+        {
+            Own(number).IsRecent = true;
+        }
+
+        return _leaves[number].Bytes.AsSpan(0, _leaves[number].Used);
+    }
+
+    /// <summary>Replaces a range of a leaf's content by room that the caller fills.</summary>
+    /// <exception cref="IOException">The leaf cannot be read from the disk.</exception>
+    public Span<byte> Replace(int number, int at, int removed, int added)
+    {
+        var before = Read(number);
+        ref var leaf = ref Own(number);
+        var used = before.Length - removed + added;
+        Invariant.Check(at + removed <= before.Length);
+        if (leaf.Bytes is null || _owner.IsShared(leaf.Epoch) || leaf.Bytes.Length != Math.Max(leafBytes, used))
+        {
+            Hold(number, before[..at], used);
+        }
+
+        before[(at + removed)..].CopyTo(leaf.Bytes.AsSpan(at + added));
+        FreeBlock(ref leaf);
+        leaf.Used = used;
+        return leaf.Bytes.AsSpan(at, added);
+    }
+
+    /// <summary>Moves leaves out of memory until the others fit.</summary>
+    public void Shrink()
+    {
+        while (BytesHeld > leafBytes && cold.HasFiles && BytesHeld > bytesMax())
+        {
+            var number = _listed.Dequeue();
+            ref var leaf = ref Own(number);
+            Invariant.Check(leaf.IsListed);
+            if (leaf is { IsRecent: true, Bytes: not null })
+            {
+                leaf.IsRecent = false;
+                _listed.Enqueue(number);
+                continue;
+            }
+
+            leaf.Block = leaf is { Block: 0, Used: > 0 } ? cold.Add(leaf.Bytes.AsSpan(0, leaf.Used)) : leaf.Block;
+            leaf.IsListed = false;
+            Drop(ref leaf);
+
+            // At level 1, a command can expire millions of keys. It must not fill the disk with old leaves.
+            cold.Compact();
+        }
+    }
+
+    /// <summary>Returns a copy that any thread can read until <see cref="Release"/>. Some of its leaves are empty.</summary>
+    public PagedArray<KeyLeaf> Freeze()
+    {
+        _owner.Freeze();
+        return _leaves.Freeze();
+    }
+
+    public void Release()
+    {
+        _owner.Release();
+        _leaves.Release();
+    }
+
+    /// <summary>Gives a leaf new memory. The old one keeps its content until the next call.</summary>
+    private void Hold(int number, ReadOnlySpan<byte> start, int used)
+    {
+        var bytes = used <= leafBytes && _spare.TryPop(out var spare) ? spare : new byte[Math.Max(leafBytes, used)];
+        start.CopyTo(bytes);
+        ref var leaf = ref Own(number);
+        Drop(ref leaf);
+        (leaf.Bytes, leaf.Epoch, BytesHeld) = (bytes, _owner.Epoch, BytesHeld + bytes.Length);
+        if (!leaf.IsListed)
+        {
+            leaf.IsListed = true;
+            _listed.Enqueue(number);
+        }
+    }
+
+    private void Drop(ref KeyLeaf leaf)
+    {
+        if (leaf.Bytes?.Length == leafBytes && _spare.Count < SpareMax && !_owner.IsShared(leaf.Epoch))
+        {
+            _spare.Push(leaf.Bytes);
+        }
+
+        (BytesHeld, leaf.Bytes) = (BytesHeld - (leaf.Bytes?.Length ?? 0), null);
+        Invariant.Check(BytesHeld >= 0);
+    }
+
+    private void FreeBlock(ref KeyLeaf leaf)
+    {
+        if (leaf.Block != 0)
+        {
+            cold.Free(leaf.Block);
+            leaf.Block = 0;
+        }
+    }
+}

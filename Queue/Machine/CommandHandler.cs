@@ -1,0 +1,255 @@
+using Wetware.Capnp;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Sessions;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>
+/// Executes commands and writes their replies. A command that a session repeats is not executed again: it gets its first reply.
+/// </summary>
+/// <param name="state">The queues and messages.</param>
+/// <param name="sessions">The sessions and their replies.</param>
+/// <param name="reply">Receives the reply.</param>
+/// <param name="incoming">The message that contains the command.</param>
+internal sealed class CommandHandler(QueueState state, SessionTable sessions, ReplyWriter reply, MessageReader incoming)
+{
+    private readonly TransactHandler _transact = new(state, reply, incoming);
+    private readonly LeaseHandler _lease = new(state, reply);
+
+    /// <inheritdoc cref="QueueMachine.UnsupportedLevel"/>
+    public int UnsupportedLevel { get; private set; }
+
+    /// <summary>Executes a command, or repeats the reply if the session has sent the command before.</summary>
+    public void Execute(scoped in CommandReader command)
+    {
+        if (command.Session == 0)
+        {
+            Dispatch(command);
+            return;
+        }
+
+        if (sessions.Find(command.Session) is not { } session)
+        {
+            Refuse(QueueStatus.SessionUnknown);
+            return;
+        }
+
+        if (command.Sequence == 0)
+        {
+            Refuse(QueueStatus.Malformed);
+            return;
+        }
+
+        sessions.Use(session, state.Clock);
+        var place = (int)(command.Sequence % QueueLimits.SessionWindow);
+        if (session.Sequences[place] == command.Sequence)
+        {
+            Repeat(command, sessions.Reply(session, place));
+        }
+        else if (session.Sequences[place] > command.Sequence)
+        {
+            Refuse(QueueStatus.SessionStale);
+        }
+        else
+        {
+            Dispatch(command);
+            if (command.Kind != CommandKind.CloseSession)
+            {
+                sessions.Keep(session, command.Sequence, reply.Bytes);
+            }
+
+            _lease.AddPayloads();
+        }
+    }
+
+    /// <summary>Replies with a status other than Ok: the command changed nothing.</summary>
+    public void Refuse(QueueStatus status) => reply.Status(status, 0, state.Clock);
+
+    /// <summary>Nodes limit the leases in progress, because their replies are large. Another command must not fetch such a reply.</summary>
+    private void Repeat(scoped in CommandReader command, ReadOnlySpan<byte> stored)
+    {
+        const int SmallBytes = 4096;
+        const int OutcomeBytes = 32;
+        var operations = command.Kind == CommandKind.Transact ? Math.Min(command.Operations.Count, QueueLimits.OperationsMax) : 0;
+        if (command.Kind == CommandKind.Lease)
+        {
+            _lease.Repeat(command.LeaseQueue, stored);
+        }
+        else if (stored.Length <= SmallBytes + (operations * OutcomeBytes))
+        {
+            reply.Repeat(stored);
+        }
+        else
+        {
+            Refuse(QueueStatus.Malformed);
+        }
+    }
+
+    private void Dispatch(scoped in CommandReader command)
+    {
+        switch (command.Kind)
+        {
+            case CommandKind.Tick:
+                reply.Status(QueueStatus.Ok, 0, state.Clock);
+                break;
+            case CommandKind.OpenSession:
+                OpenSession(command.Session, command.Sequence, command.Account);
+                break;
+            case CommandKind.CloseSession:
+                var closed = sessions.Close(command.Session);
+                reply.Status(closed ? QueueStatus.Ok : QueueStatus.SessionUnknown, 0, state.Clock);
+                break;
+            case CommandKind.CreateQueue:
+                CreateQueue(command.Name, command.Options, command.Account);
+                break;
+            case CommandKind.Transact:
+                _transact.Transact(command.Operations, command.Account);
+                break;
+            case CommandKind.Lease:
+                _lease.Lease(command);
+                break;
+            case CommandKind.Purge:
+                Purge(command.PurgeQueue, command.PurgeBelow);
+                break;
+            case CommandKind.Discard when state.Level > ClusterLevel.First:
+                Discard(command.DiscardQueue, command.DiscardOffset);
+                break;
+            case CommandKind.DeleteQueue:
+                DeleteQueue(command.DeletedQueue);
+                break;
+            case CommandKind.Transfer:
+                new TransferHandler(state, reply).Execute(command.Transfer);
+                break;
+            case CommandKind.RaiseLevel when command.Account == 0:
+                RaiseLevel(command.Level);
+                break;
+            default:
+                Refuse(QueueStatus.Malformed);
+                break;
+        }
+    }
+
+    private void RaiseLevel(int level)
+    {
+        if (level > ClusterLevel.Max)
+        {
+            UnsupportedLevel = level;
+            Refuse(QueueStatus.LevelUnsupported);
+            return;
+        }
+
+        state.Level = Math.Max(state.Level, level);
+        reply.Status(QueueStatus.Ok, 0, state.Clock);
+    }
+
+    private void OpenSession(ulong within, ulong secret, uint account)
+    {
+        // Opening a session can end the one that was idle longest, which could be the session of this command.
+        if (within != 0)
+        {
+            Refuse(QueueStatus.Malformed);
+            return;
+        }
+
+        reply.Session(sessions.Open(state.Clock, secret, account).Id, state.Clock);
+    }
+
+    private void CreateQueue(ReadOnlySpan<byte> name, in QueueOptions options, uint account)
+    {
+        if (name.Length is 0 or > QueueLimits.QueueNameBytesMax || !System.Text.Unicode.Utf8.IsValid(name) || !AreValid(options, account))
+        {
+            Refuse(QueueStatus.Malformed);
+        }
+        else if (state.Queues.Find(name) is { } queue)
+        {
+            if (queue.Options == options && queue.IsServing)
+            {
+                reply.Queue((uint)queue.Number, state.Clock);
+            }
+            else
+            {
+                Refuse(queue.IsServing ? QueueStatus.QueueDiffers : QueueStatus.QueueMoving);
+            }
+        }
+        else if (state.Keys.Find([.. QueueLimits.HomeKeys, .. name]).Exists)
+        {
+            Refuse(QueueStatus.QueueElsewhere);
+        }
+        else if (state.Queues.All.Count >= QueueLimits.QueuesMax - PlacesKeptFrom(name))
+        {
+            Refuse(QueueStatus.QueuesFull);
+        }
+        else if (account != 0 && state.Queues.CountOf(account) >= QueueLimits.AccountQueuesMax)
+        {
+            Refuse(QueueStatus.AccountFull);
+        }
+        else
+        {
+            reply.Queue((uint)state.AddQueue(state.Queues.NextNumber(), name, options, account).Number, state.Clock);
+        }
+    }
+
+    /// <summary>The queues that control access always have room, so that operators can exclude the clients that took the rest.</summary>
+    private int PlacesKeptFrom(ReadOnlySpan<byte> name) => PlaceKept("ww/policy"u8, name) + PlaceKept("ww/revocations"u8, name);
+
+    private int PlaceKept(ReadOnlySpan<byte> kept, ReadOnlySpan<byte> name) =>
+        name.SequenceEqual(kept) || state.Queues.Find(kept) is not null ? 0 : 1;
+
+    private static bool AreValid(in QueueOptions options, uint account) =>
+        options.RetentionMilliseconds <= QueueLimits.TimeToLiveMillisecondsMax
+        && options.DedupeMilliseconds <= QueueLimits.TimeToLiveMillisecondsMax
+        && (options.Lanes is null || (account == 0 && options is { Dedupe: true, DedupeMilliseconds: 0, AttemptsMax: 0 }))
+        && (!options.IsPacked || (account == 0 && options is { BytesMax: 0, MessagesMax: 0, RetentionMilliseconds: 0 }))
+        && (options.IsPacked ? options.Dedupe == options.Lanes.HasValue : !options.IsCompressed)
+        && (options.Dedupe || options.DedupeMilliseconds == 0)
+        && System.Text.Encoding.UTF8.GetByteCount(options.DeadLetters) <= QueueLimits.QueueNameBytesMax
+        && (!options.DropsOldest || options.MessagesMax > 0 || options.BytesMax > 0);
+
+    private void Purge(QueueId id, ulong below)
+    {
+        if (state.Queues.Find(id) is { } queue)
+        {
+            reply.Purged((uint)state.Purge(queue, below, QueueLimits.PurgeCountMax), state.Clock);
+        }
+        else
+        {
+            Refuse(state.Queues.WhyAbsent(id));
+        }
+    }
+
+    private void Discard(QueueId id, ulong offset)
+    {
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            Refuse(state.Queues.WhyAbsent(id));
+            return;
+        }
+
+        var slot = queue.Index.Find(offset);
+        if (slot != 0)
+        {
+            state.Discard(queue, slot);
+        }
+
+        reply.Purged(slot == 0 ? 0U : 1U, state.Clock);
+    }
+
+    private void DeleteQueue(QueueId id)
+    {
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            Refuse(state.Queues.WhyAbsent(id));
+        }
+        else if (queue.Live + (ulong)(queue.Backlog?.Blocks.Count ?? 0) > QueueLimits.PurgeCountMax)
+        {
+            Refuse(QueueStatus.QueueNotEmpty);
+        }
+        else
+        {
+            state.Purge(queue, queue.Accepted, QueueLimits.PurgeCountMax);
+            state.RemoveQueue(queue);
+            reply.Status(QueueStatus.Ok, 0, state.Clock);
+        }
+    }
+}

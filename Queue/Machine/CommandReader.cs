@@ -1,0 +1,74 @@
+using Wetware.Capnp;
+using Wetware.Protocol.Queues;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>Reads a command. <see cref="Read"/> checks everything except the operations, which are checked when they are read.</summary>
+internal readonly ref struct CommandReader
+{
+    private readonly Wire.Command.Reader _raw;
+
+    private CommandReader(Wire.Command.Reader raw, ReadOnlySpan<byte> name, OperationsReader operations, QueueOptions options = default)
+    {
+        _raw = raw;
+        Name = name;
+        Operations = operations;
+        Options = options;
+    }
+
+    public ulong Session => _raw.Session;
+
+    public ulong Sequence => _raw.Sequence;
+
+    /// <summary>The account that gave the command; 0 for the cluster itself.</summary>
+    public uint Account => _raw.Account;
+
+    /// <summary>The kind, which may be unknown to this version.</summary>
+    public CommandKind Kind => (CommandKind)_raw.Which;
+
+    public ReadOnlySpan<byte> Name { get; }
+
+    public QueueOptions Options { get; }
+
+    public OperationsReader Operations { get; }
+
+    public QueueId LeaseQueue => new(_raw.Lease.Queue);
+
+    public uint LeaseCount => _raw.Lease.Count;
+
+    public uint LeaseVisibility => _raw.Lease.Visibility;
+
+    public uint LeaseBytes => _raw.Lease.Bytes;
+
+    public bool LeaseIdleOnly => _raw.Lease.IdleOnly;
+
+    public QueueId PurgeQueue => new(_raw.Purge.Queue);
+
+    public ulong PurgeBelow => _raw.Purge.Below;
+
+    public QueueId DiscardQueue => new(_raw.Discard.Queue);
+
+    public ulong DiscardOffset => _raw.Discard.Offset;
+
+    public QueueId DeletedQueue => new(_raw.DeleteQueue);
+
+    public int Level => _raw.RaiseLevel;
+
+    public Wire.Command.Reader Transfer => _raw;
+
+    /// <exception cref="DecodeException">The message is malformed.</exception>
+    public static CommandReader Read(MessageReader message)
+    {
+        var raw = message.GetRoot<Wire.Command.Reader>();
+        return raw.Which switch
+        {
+            Wire.Command.Which.CreateQueue => new CommandReader(raw, raw.CreateQueue.Name.Utf8, default, ReadOptions(raw.CreateQueue)),
+            Wire.Command.Which.Transact => new CommandReader(raw, default, new OperationsReader(raw.Transact)),
+            _ => new CommandReader(raw, default, default),
+        };
+    }
+
+    private static QueueOptions ReadOptions(Wire.Command.CreateQueue.Reader wire) =>
+        RetentionCodec.Read(wire.Retention, new QueueOptions(wire.Dedupe, wire.AcceptedMax, wire.AttemptsMax, wire.MessagesMax));
+}

@@ -1,0 +1,144 @@
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+using Wetware.Queue.Sessions;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>
+/// Executes lease commands. A message that is damaged on this replica is leased like any other, and the reply leaves its payload out, so
+/// that the client asks for it. From level 2 on, sessions keep replies without payloads, and no replicated state depends on their bytes.
+/// </summary>
+/// <param name="state">The queues and messages.</param>
+/// <param name="reply">Receives the leased messages.</param>
+internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
+{
+    private readonly int[] _leased = new int[QueueLimits.LeaseCountMax];
+
+    /// <summary>The number of messages in the last reply if it lacks their payloads; otherwise 0.</summary>
+    private int _pending;
+
+    /// <summary>Leases ready messages, up to the limits of the command and of the machine.</summary>
+    public void Lease(scoped in CommandReader command)
+    {
+        var visibility = command.LeaseVisibility;
+        if (visibility is 0 or > (uint)QueueLimits.DelayMillisecondsMax || command.LeaseCount > QueueLimits.LeaseCountMax)
+        {
+            reply.Status(QueueStatus.Malformed, 0, state.Clock);
+            return;
+        }
+
+        if (state.Queues.Find(command.LeaseQueue) is not { } queue)
+        {
+            reply.Status(state.Queues.WhyAbsent(command.LeaseQueue), 0, state.Clock);
+            return;
+        }
+
+        var bytesMax = command.LeaseBytes is 0 or > QueueLimits.LeaseBytesMax ? QueueLimits.LeaseBytesMax : (int)command.LeaseBytes;
+        var count = 0;
+        var bytes = 0;
+        TimerProcessor.CatchUp(state, queue, (int)command.LeaseCount);
+        var (visible, skipped) = (Retention.FirstVisible(state, queue), 0);
+        while (
+            count < command.LeaseCount
+            && skipped < QueueLimits.LeaseCountMax
+            && !(command.LeaseIdleOnly && queue.Lanes?.HasIdle == false)
+            && state.Offer(queue) is not 0 and var first
+        )
+        {
+            if (state.Messages.OffsetOf(first) < visible || TimerProcessor.HasExpired(state, first))
+            {
+                state.Discard(queue, first);
+                skipped++;
+                continue;
+            }
+
+            bytes += state.Messages.Read(first).Payload.Length;
+            if (count > 0 && bytes > bytesMax)
+            {
+                break;
+            }
+
+            _leased[count++] = state.LeaseNext(queue, visibility);
+        }
+
+        var isBare = command.Session != 0 && state.Level > ClusterLevel.First;
+        _pending = isBare ? count : 0;
+        Write(count, isBare);
+    }
+
+    /// <summary>Adds the payloads to the reply of the last command if they were left out for its session, which has kept it.</summary>
+    public void AddPayloads()
+    {
+        if (_pending > 0)
+        {
+            Write(_pending, isBare: false);
+            _pending = 0;
+        }
+    }
+
+    /// <summary>Repeats the reply that a session has kept, with the payloads of the messages that still exist.</summary>
+    public void Repeat(QueueId id, ReadOnlySpan<byte> kept)
+    {
+        var first = state.Level > ClusterLevel.First ? QueueCodec.DecodeReply(kept.ToArray()) : null;
+        if (first is null || !first.Messages.Any(static message => message.IsLeftOut) || state.Queues.Find(id) is not { } queue)
+        {
+            reply.Repeat(kept);
+            return;
+        }
+
+        // A sender can name another queue than the first time, whose messages are larger.
+        var room = QueueLimits.LeaseBytesMax;
+        reply.BeginMessages(first.Messages.Count, first.Clock);
+        for (var i = 0; i < first.Messages.Count; i++)
+        {
+            var message = first.Messages[i];
+            var delivery = new Delivery(message.Deadline, 0, 0, new DeliveryCount(message.Token.Lease, message.Attempts));
+            var slot = queue.Index.Find(message.Token.Offset);
+            var length = slot == 0 ? int.MaxValue : state.Messages.Read(slot).Payload.Length;
+            var content = default(Content);
+            var isInline = length <= Math.Min(room, QueueLimits.InlineBytesMax) && TryRead(slot, out content);
+            room -= isInline ? length : 0;
+            reply.Message(i, message.Token.Offset, delivery, content, message.Priority, isLarge: !isInline);
+        }
+
+        reply.Finish();
+    }
+
+    private void Write(int count, bool isBare)
+    {
+        reply.BeginMessages(count, state.Clock);
+        for (var i = 0; i < count; i++)
+        {
+            var (slot, length) = (_leased[i], state.Messages.Read(_leased[i]).Payload.Length);
+            var content = default(Content);
+            var isWanted = length <= (isBare ? 0 : QueueLimits.InlineBytesMax);
+            var isInline = isWanted && TryRead(slot, out content);
+            if (isWanted && !isInline && state.Level == ClusterLevel.First)
+            {
+                reply.MarkIncomplete();
+            }
+
+            var priority = state.Messages.Read(slot).Priority;
+            reply.Message(i, state.Messages.OffsetOf(slot), state.Messages.DeliveryOf(slot), content, priority, isLarge: !isInline);
+        }
+
+        reply.Finish();
+    }
+
+    /// <summary>
+    /// Reads a message. At level 1, zeros stand for a damaged one: the length of a kept reply decides when sessions end, so it must be the
+    /// same on all replicas.
+    /// </summary>
+    private bool TryRead(int slot, out Content content)
+    {
+        var message = state.Messages.Read(slot);
+        var health = state.Payloads.Inspect(message, state.Messages.QueueOf(slot), state.Messages.OffsetOf(slot), out var stored);
+        content =
+            health == PayloadHealth.Sound ? Content.Split(stored, message.Payload.HasHeaders)
+            : state.Level == ClusterLevel.First ? Content.Blank(stored, message.Payload.HasHeaders)
+            : default;
+        return health == PayloadHealth.Sound;
+    }
+}

@@ -1,0 +1,66 @@
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>Reads an operation of a transaction. Properties that its kind does not have are meaningless.</summary>
+internal readonly struct OperationReader(Wire.Operation.Reader raw)
+{
+    /// <summary>The kind, which may be unknown to this version.</summary>
+    public OperationKind Kind => (OperationKind)raw.Which;
+
+    public QueueId Queue => new(raw.Queue);
+
+    public LeaseToken Token =>
+        raw.Which switch
+        {
+            Wire.Operation.Which.Ack => new LeaseToken(raw.Ack.Offset, raw.Ack.Lease),
+            Wire.Operation.Which.Nack => new LeaseToken(raw.Nack.Offset, raw.Nack.Lease),
+            Wire.Operation.Which.Extend => new LeaseToken(raw.Extend.Offset, raw.Extend.Lease),
+            Wire.Operation.Which.Revive => new LeaseToken(raw.Revive, 0),
+            _ => new LeaseToken(raw.Drop, 0),
+        };
+
+    public ulong Milliseconds =>
+        raw.Which == Wire.Operation.Which.Nack ? raw.Nack.Delay | ((ulong)raw.Nack.DelayHigh << 32) : raw.Extend.Visibility;
+
+    /// <summary>The message of an enqueue at a time of the replicated clock.</summary>
+    public NewMessage MessageAt(ulong clock)
+    {
+        var wire = raw.Enqueue;
+        var delay = wire.Delay | ((ulong)wire.DelayHigh << 32);
+        return new NewMessage
+        {
+            Payload = wire.Payload.Span,
+            Headers = wire.Headers.Span,
+            Priority = wire.Priority,
+            Group = wire.Group,
+            Delay = wire.IsScheduled ? delay - Math.Min(delay, clock) : delay,
+            TimeToLive = wire.TimeToLive,
+            IsHeld = wire.IsHeld,
+        };
+    }
+
+    public Wire.Pace.Reader Pace => raw.Pace;
+
+    public bool GivesBack => raw.Nack.GivesBack;
+
+    public bool HasKey => raw.Enqueue.HasKey;
+
+    public ReadOnlySpan<byte> Key =>
+        raw.Which switch
+        {
+            Wire.Operation.Which.Expect => raw.Expect.Key.Span,
+            Wire.Operation.Which.Put => raw.Put.Key.Span,
+            Wire.Operation.Which.Delete => raw.Delete.Span,
+            _ => raw.Enqueue.Key.Span,
+        };
+
+    /// <summary>The value of a put.</summary>
+    public ReadOnlySpan<byte> Value => raw.Put.Value.Span;
+
+    public ulong Revision => raw.Expect.Revision;
+
+    public ulong TimeToLive => raw.Put.TimeToLive;
+}

@@ -1,0 +1,288 @@
+using Wetware.Capnp;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Frontier;
+using Wetware.Queue.Keys;
+using Wetware.Queue.Snapshots;
+using Wetware.Queue.Storage;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>Executes queries, which do not change the state.</summary>
+internal sealed class QueryHandler : IDisposable
+{
+    private const int AnswerBytesFirst = 64 << 10;
+
+    /// <summary>Messages that a scan passes, whether it returns them or not, so that a query takes about a millisecond.</summary>
+    private const int ScannedMax = 64 << 10;
+
+    private readonly MessageOutput _output = new(AnswerBytesFirst);
+    private readonly int[] _found = new int[QueueLimits.ScanCountMax];
+
+    public void Dispose() => _output.Dispose();
+
+    /// <summary>Executes a query. The answer is valid until the next query.</summary>
+    /// <exception cref="DecodeException">The query is malformed.</exception>
+    public ReadOnlySpan<byte> Answer(QueueState state, Wire.Query.Reader query)
+    {
+        switch (query.Which)
+        {
+            case Wire.Query.Which.Find:
+                Find(state, query.Find.Utf8);
+                break;
+            case Wire.Query.Which.Stats:
+                Stats(state, new QueueId(query.Stats));
+                break;
+            case Wire.Query.Which.Scan:
+                Scan(state, query.Scan);
+                break;
+            case Wire.Query.Which.Queues:
+                Queues(state, query);
+                break;
+            case Wire.Query.Which.Lanes:
+                Lanes(state, query.Lanes);
+                break;
+            case Wire.Query.Which.Get:
+                new KeyQueries(state, Begin(state)).Get(query.Get.Span);
+                _output.Finish();
+                break;
+            case Wire.Query.Which.List:
+                new KeyQueries(state, Begin(state)).List(query.List);
+                _output.Finish();
+                break;
+            case Wire.Query.Which.Changes:
+                new KeyQueries(state, Begin(state)).Changes(query.Changes);
+                _output.Finish();
+                break;
+            case Wire.Query.Which.Transfer:
+                QueueExport.Answer(state, query.Transfer, Begin(state));
+                _output.Finish();
+                break;
+            default:
+                return Refuse(state, QueueStatus.Malformed);
+        }
+
+        return _output.Bytes;
+    }
+
+    public ReadOnlySpan<byte> Refuse(QueueState state, QueueStatus status)
+    {
+        var answer = Begin(state);
+        answer.Status = (Wire.Status)status;
+        _output.Finish();
+        return _output.Bytes;
+    }
+
+    private static void Fill(Wire.Answer.QueueInfo.Builder wire, LiveQueue queue)
+    {
+        wire.Id = (uint)queue.Number;
+        wire.SetName(queue.Name);
+        wire.IsUsedWithKeys = queue.IsUsedWithKeys;
+        wire.DedupeKeys = (uint)(queue.Keys?.Count ?? 0);
+        wire.Dedupe = queue.Options.Dedupe;
+        wire.AttemptsMax = queue.Options.AttemptsMax;
+        wire.AcceptedMax = queue.Options.AcceptedMax;
+        wire.MessagesMax = queue.Options.MessagesMax;
+        if (RetentionCodec.IsNeeded(queue.Options))
+        {
+            RetentionCodec.Write(wire.InitRetention(), queue.Options);
+        }
+
+        Fill(wire.InitStats(), queue.Stats);
+    }
+
+    private static void Fill(Wire.Stats.Builder wire, in QueueStats stats)
+    {
+        wire.Ready = stats.Ready;
+        wire.Delayed = stats.Delayed;
+        wire.Leased = stats.Leased;
+        wire.Dead = stats.Dead;
+        wire.Accepted = stats.Accepted;
+        wire.Acked = stats.Acked;
+        wire.Dropped = stats.Dropped;
+        wire.Duplicates = stats.Duplicates;
+        wire.Refused = stats.Refused;
+        wire.Expired = stats.Expired;
+        wire.Nacked = stats.Nacked;
+        wire.Bytes = stats.Bytes;
+        wire.Oldest = stats.Oldest;
+        wire.Waiting = stats.Waiting;
+    }
+
+    private static (int Count, int Bytes) LimitsOf(Wire.Query.Scan.Reader scan) =>
+        (
+            (int)Math.Min(scan.Count, QueueLimits.ScanCountMax),
+            scan.Bytes is 0 or > QueueLimits.ScanBytesMax ? QueueLimits.ScanBytesMax : (int)scan.Bytes
+        );
+
+    private Wire.Answer.Builder Begin(QueueState state)
+    {
+        var answer = _output.Begin<Wire.Answer.Builder>();
+        answer.Clock = state.Clock;
+        return answer;
+    }
+
+    private void Find(QueueState state, ReadOnlySpan<byte> name)
+    {
+        var queue = state.Queues.Find(name);
+        if (queue is not { IsServing: true })
+        {
+            Refuse(state, queue is null ? QueueStatus.QueueUnknown : QueueStatus.QueueMoving);
+            return;
+        }
+
+        Fill(Begin(state).InitQueue(), queue);
+        _output.Finish();
+    }
+
+    private void Stats(QueueState state, QueueId id)
+    {
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            Refuse(state, state.Queues.WhyAbsent(id));
+            return;
+        }
+
+        Fill(Begin(state).InitStats(), queue.Stats);
+        _output.Finish();
+    }
+
+    private void Lanes(QueueState state, Wire.Query.Lanes.Reader query)
+    {
+        if (state.Queues.Find(new QueueId(query.Queue)) is not { Lanes: { } lanes } queue)
+        {
+            Refuse(state, QueueStatus.QueueUnknown);
+            return;
+        }
+
+        var wire = Begin(state).InitLanes();
+        wire.Accepted = queue.Counted;
+        wire.IsKnown = !query.Key.Span.IsEmpty && queue.Knows(KeySet.Fingerprint(query.Key.Span));
+        Fill(wire.InitStats(), queue.Stats);
+        LaneQueries.Fill(wire, lanes, query.Count);
+        _output.Finish();
+    }
+
+    private void Queues(QueueState state, Wire.Query.Reader query)
+    {
+        var answer = Begin(state);
+        for (var i = 0; i < query.KeyPatterns.Count; i++)
+        {
+            answer.KeyBytes += (ulong)state.Keys.CostOf(query.KeyPatterns[i].Utf8);
+        }
+
+        var list = answer.InitQueues(state.Queues.All.Count);
+        for (var i = 0; i < state.Queues.All.Count; i++)
+        {
+            Fill(list[i], state.Queues.All[i]);
+        }
+
+        _output.Finish();
+    }
+
+    private void Scan(QueueState state, Wire.Query.Scan.Reader scan)
+    {
+        if (state.Queues.Find(new QueueId(scan.Queue)) is not { } queue)
+        {
+            Refuse(state, state.Queues.WhyAbsent(new QueueId(scan.Queue)));
+            return;
+        }
+
+        if (queue is { Backlog: { } backlog, Lanes: null })
+        {
+            ScanPacked(Begin(state), backlog, queue.NextOffset, scan);
+            return;
+        }
+
+        var count = Collect(state, queue, scan, out var next);
+        try
+        {
+            WriteFound(state, count, next);
+        }
+        catch (DamagedRecordException damage) when (damage.Record.Queue > 0 && damage.Record.Offset > state.Messages.OffsetOf(_found[0]))
+        {
+            // The messages before a damaged one are returned. The next scan starts at it, and fails.
+            next = damage.Record.Offset;
+            WriteFound(state, Array.IndexOf(_found, queue.Index.Find(next), 0, count), next);
+        }
+    }
+
+    private void WriteFound(QueueState state, int count, ulong next)
+    {
+        var entries = Begin(state).InitEntries();
+        entries.Next = next;
+        var list = entries.InitList(count);
+        for (var i = 0; i < count; i++)
+        {
+            var (slot, entry) = (_found[i], list[i]);
+            ref readonly var message = ref state.Messages.Read(slot);
+            entry.Offset = state.Messages.OffsetOf(slot);
+            entry.State = (ushort)message.State;
+            entry.Attempts = state.Messages.TriesOf(slot).Attempts;
+            entry.Priority = (byte)message.Priority;
+            var content = state.ReadContent(slot);
+            entry.SetPayload(content.Payload);
+            if (!content.Headers.IsEmpty)
+            {
+                entry.SetHeaders(content.Headers);
+            }
+        }
+
+        _output.Finish();
+    }
+
+    private void ScanPacked(Wire.Answer.Builder answer, Backlog backlog, ulong first, Wire.Query.Scan.Reader scan)
+    {
+        var ((countMax, bytesMax), from) = (LimitsOf(scan), Math.Max(scan.From, scan.DeadOnly ? first + backlog.Count : first));
+        var found = backlog.Scan(from - first, countMax, bytesMax);
+        var entries = answer.InitEntries();
+        entries.Next = from + (uint)found.Count;
+        var list = entries.InitList(found.Count);
+        for (var i = 0; i < found.Count; i++)
+        {
+            var entry = list[i];
+            (entry.Offset, entry.State) = (from + (uint)i, (ushort)MessageState.Waiting);
+            entry.SetPayload(found[i]);
+        }
+
+        _output.Finish();
+    }
+
+    private int Collect(QueueState state, LiveQueue queue, Wire.Query.Scan.Reader scan, out ulong next)
+    {
+        var (countMax, bytesMax) = LimitsOf(scan);
+        var count = 0;
+        var bytes = 0;
+        next = scan.Since == 0 ? scan.From : Math.Max(scan.From, queue.Timeline.FindFrom(scan.Since, queue.NextOffset));
+        next = Math.Max(next, Retention.FirstVisible(state, queue));
+        for (var seen = 0; seen < ScannedMax && count < countMax && queue.Index.FindFrom(next) is not 0 and var slot; seen++)
+        {
+            ref readonly var message = ref state.Messages.Read(slot);
+            if (scan.DeadOnly ? message.State == MessageState.Dead : !TimerProcessor.HasExpired(state, slot))
+            {
+                bytes += message.Payload.Length;
+                if (count > 0 && bytes > bytesMax)
+                {
+                    break;
+                }
+
+                _found[count++] = slot;
+            }
+
+            next = state.Messages.OffsetOf(slot) + 1;
+        }
+
+        if (queue.Index.FindFrom(next) is var following && following == 0)
+        {
+            // A reader that waits for the next message must not wait for one that was removed.
+            next = Math.Max(next, queue.NextOffset);
+        }
+        else if (countMax == 0)
+        {
+            // This finds the offset of a message without reading it.
+            next = state.Messages.OffsetOf(following);
+        }
+
+        return count;
+    }
+}

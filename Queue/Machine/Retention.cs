@@ -1,0 +1,121 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>Removes the messages that the options of their queue do not keep: too old, or beyond its limits.</summary>
+internal static class Retention
+{
+    /// <summary>Removes messages of all queues after a command: a step from level 2 on, and as many as a purge at level 1.</summary>
+    public static void Run(QueueState state, int step)
+    {
+        if (state.IsBounded)
+        {
+            FairShare.Run(
+                state,
+                state.Queues.Retaining,
+                step,
+                static (state, queue) => HasExcess(state, queue),
+                static (state, queue, most) => Remove(state, queue, most)
+            );
+            return;
+        }
+
+        var room = QueueLimits.PurgeCountMax;
+        foreach (var queue in state.Queues.Retaining)
+        {
+            room -= queue.IsServing ? Remove(state, queue, room) : 0;
+            Invariant.Check(room >= 0);
+        }
+    }
+
+    /// <summary>Removes a step of the messages that are too old, before a command.</summary>
+    public static void RemoveOld(QueueState state, int step) =>
+        FairShare.Run(
+            state,
+            state.Queues.Retaining,
+            step,
+            static (state, queue) => HasOld(queue, state.Clock),
+            static (state, queue, most) => state.Purge(queue, FirstKept(queue, state.Clock), most)
+        );
+
+    /// <summary>Whether a queue has messages that it does not keep.</summary>
+    public static bool HasBacklog(QueueState state)
+    {
+        var (queues, i) = (state.Queues.Retaining, 0);
+        while (i < queues.Count && !HasExcess(state, queues[i]))
+        {
+            i++;
+        }
+
+        return i < queues.Count;
+    }
+
+    /// <summary>The offset below which nobody may receive messages, because they are too old and their removal is overdue.</summary>
+    public static ulong FirstVisible(QueueState state, LiveQueue queue) =>
+        state.IsBounded && HasOld(queue, state.Clock) ? FirstKept(queue, state.Clock) : 0;
+
+    /// <summary>Forgets the keys of queues that remember them for a time only. Before a command, so that it finds no older ones.</summary>
+    public static void ForgetKeys(QueueState state)
+    {
+        foreach (var queue in state.Queues.Retaining)
+        {
+            if (queue.IsServing && queue.Keys?.Forget(state.Clock, state.ForgottenKeys) == true)
+            {
+                state.Touch(queue);
+            }
+        }
+    }
+
+    /// <summary>When the next message or dedupe key expires or changes its state, in Unix milliseconds; 0 if there is none.</summary>
+    public static ulong NextDue(QueueState state)
+    {
+        var due = state.NextDue;
+        foreach (var queue in state.Queues.Retaining)
+        {
+            if (queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 })
+            {
+                // What the last command had no room for is due at once.
+                due = Times.Earliest(due, Math.Max(queue.Timeline.FirstEnd + queue.Options.RetentionMilliseconds, state.Clock));
+            }
+
+            if (queue is { IsServing: true, Options.DropsOldest: true } && IsOver(queue))
+            {
+                due = Times.Earliest(due, state.Clock);
+            }
+
+            // During a memory alarm, no command of a publisher would make the queue forget.
+            if (queue is { IsServing: true, Options.DedupeMilliseconds: > 0, Keys.Count: > 0 })
+            {
+                due = Times.Earliest(due, queue.Keys.Since + queue.Options.DedupeMilliseconds);
+            }
+        }
+
+        return due;
+    }
+
+    private static int Remove(QueueState state, LiveQueue queue, int most)
+    {
+        var count = state.Purge(queue, FirstKept(queue, state.Clock), most);
+        while (count < most && queue.Options.DropsOldest && IsOver(queue))
+        {
+            count += state.Purge(queue, queue.NextOffset, 1);
+        }
+
+        return count;
+    }
+
+    private static bool HasExcess(QueueState state, LiveQueue queue) =>
+        HasOld(queue, state.Clock) || (queue is { IsServing: true, Options.DropsOldest: true } && IsOver(queue));
+
+    private static bool HasOld(LiveQueue queue, ulong clock) =>
+        queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 }
+        && queue.Timeline.FirstEnd + queue.Options.RetentionMilliseconds <= clock;
+
+    private static bool IsOver(LiveQueue queue) => queue.Live > queue.MessagesMax || queue.Bytes > queue.BytesMax;
+
+    private static ulong FirstKept(LiveQueue queue, ulong clock) =>
+        queue.Options.RetentionMilliseconds == 0 || clock < queue.Options.RetentionMilliseconds
+            ? 0
+            : queue.Timeline.FindFrom(clock - queue.Options.RetentionMilliseconds + 1, queue.NextOffset);
+}

@@ -1,0 +1,112 @@
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>
+/// Processes the timers that are due: ends leases, delays and the rests of lanes, and removes expired messages and keys. At level 1, a
+/// command does all of it. From level 2 on, a command does one step, and the rest is overdue until later commands have done it. The leader
+/// sends ticks for that. A step depends only on the replicated state.
+/// </summary>
+internal static class TimerProcessor
+{
+    /// <summary>Advances the clock, and does the work that precedes a command.</summary>
+    /// <param name="state">The state.</param>
+    /// <param name="time">The time of the command. An earlier one than the clock's leaves the clock as it is.</param>
+    /// <param name="isTick">Whether the command has no other purpose.</param>
+    /// <returns>The size of the step.</returns>
+    public static int Advance(QueueState state, ulong time, bool isTick)
+    {
+        if (!state.IsBounded)
+        {
+            DoAll(state, time);
+            return Limits.StepItemsMax;
+        }
+
+        // Clients do not wait for a backlog that an earlier command has left.
+        var step = !isTick && HasBacklog(state) ? Limits.BacklogStepItemsMax : Limits.StepItemsMax;
+        state.SetClock(Math.Max(state.Clock, time));
+        state.AdvanceLanes(step / Limits.TreeItemCost);
+        RunTimers(state, step);
+        state.Keys.Expire(state.Clock, step / Limits.TreeItemCost);
+        Retention.RemoveOld(state, step);
+        return step;
+    }
+
+    /// <summary>Runs overdue timers of a queue that a command uses. So its own clients work a backlog off, and cannot outrun it.</summary>
+    public static void CatchUp(QueueState state, LiveQueue queue, int most)
+    {
+        if (state.IsBounded)
+        {
+            RunTimers(state, queue, most);
+        }
+    }
+
+    /// <summary>Whether a message is gone as soon as its overdue timers have run, so that nobody may receive it.</summary>
+    public static bool HasExpired(QueueState state, int slot) =>
+        state.IsBounded
+        && Times.HasPassed(state.Messages.DueOf(slot), state.Clock)
+        && Times.HasPassed(state.Messages.DeliveryOf(slot).Expires, state.Clock);
+
+    private static void DoAll(QueueState state, ulong time)
+    {
+        if (time <= state.Clock)
+        {
+            return;
+        }
+
+        state.SetClock(time);
+        state.AdvanceLanes(int.MaxValue);
+        while (Times.HasPassed(state.Timers.NextDue, time))
+        {
+            RunFirstTimer(state, state.Timers.First);
+        }
+
+        state.Keys.ExpireAll(time);
+    }
+
+    private static bool HasBacklog(QueueState state) => Times.HasPassed(state.NextDue, state.Clock) || Retention.HasBacklog(state);
+
+    /// <summary>Half of the step runs timers in the order of their times. All queues with overdue timers share the other half.</summary>
+    private static void RunTimers(QueueState state, int step)
+    {
+        for (var left = step / 2; Times.HasPassed(state.Timers.NextDue, state.Clock); left -= RunFirstTimer(state, state.Timers.First))
+        {
+            if (left <= 0)
+            {
+                FairShare.Run(
+                    state,
+                    state.Queues.All,
+                    step / 2,
+                    static (state, queue) => HasOverdueTimer(state, queue),
+                    static (state, queue, most) => RunTimers(state, queue, most)
+                );
+                return;
+            }
+        }
+    }
+
+    private static int RunTimers(QueueState state, LiveQueue queue, int most)
+    {
+        var done = 0;
+        while (done < most && HasOverdueTimer(state, queue))
+        {
+            done += RunFirstTimer(state, queue);
+        }
+
+        return done;
+    }
+
+    private static bool HasOverdueTimer(QueueState state, LiveQueue queue) =>
+        queue.IsServing && Times.HasPassed(queue.Timers.NextDue, state.Clock);
+
+    /// <returns>The items of a step that it counts as. A dead letter is copied to its new queue.</returns>
+    private static int RunFirstTimer(QueueState state, LiveQueue queue)
+    {
+        var slot = queue.Timers.First;
+        ref readonly var message = ref state.Messages.Read(slot);
+        var isCopied = queue.DeadLetters.Length > 0 && message.State == MessageState.Leased && state.IsLastAttempt(queue, slot);
+        var cost = isCopied ? Limits.TreeItemCost + (message.Payload.Length / Limits.StepItemBytes) : 1;
+        state.Due(queue, slot);
+        return cost;
+    }
+}

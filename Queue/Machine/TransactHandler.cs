@@ -1,0 +1,166 @@
+using Wetware.Capnp;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Keys;
+using Wetware.Queue.Sessions;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>Executes transactions in two passes: the first checks all operations, the second performs them.</summary>
+/// <param name="state">The queues and messages.</param>
+/// <param name="reply">Receives the outcomes.</param>
+/// <param name="incoming">The message that contains the operations.</param>
+internal sealed class TransactHandler(QueueState state, ReplyWriter reply, MessageReader incoming)
+{
+    private readonly Transaction _transaction = new(state);
+    private readonly KeyOperations _keys = new(state, KeyLimits.Account);
+
+    /// <summary>Whether the transaction has keys of clients that stay in this group.</summary>
+    private bool _hasKeys;
+
+    /// <summary>Performs all operations, or none. Then the reply names the one that failed.</summary>
+    /// <param name="operations">The operations.</param>
+    /// <param name="account">The account that gave the command; 0 for the cluster itself.</param>
+    public void Transact(OperationsReader operations, uint account)
+    {
+        _keys.Begin(account);
+        _hasKeys = false;
+        var status = CheckAll(operations, out var failed);
+        if (status != QueueStatus.Ok)
+        {
+            reply.Status(status, failed, state.Clock);
+            return;
+        }
+
+        // The second pass reads the same as the first, so it cannot exceed the read limit of the message.
+        incoming.ResetBudget();
+        reply.BeginOutcomes(operations.Count, state.Clock);
+        for (var i = 0; i < operations.Count; i++)
+        {
+            var outcome = Perform(operations[i], out var offset);
+            reply.Outcome(i, outcome, offset);
+            if (_hasKeys)
+            {
+                state.Queues.Find(operations[i].Queue)?.IsUsedWithKeys = true;
+            }
+        }
+
+        reply.Finish();
+    }
+
+    private QueueStatus CheckAll(OperationsReader operations, out int failed)
+    {
+        failed = 0;
+        if (operations.Count > QueueLimits.OperationsMax)
+        {
+            return QueueStatus.Malformed;
+        }
+
+        incoming.ResetBudget();
+        _transaction.Begin();
+        try
+        {
+            for (; failed < operations.Count; failed++)
+            {
+                var status = Check(operations[failed]);
+                if (status != QueueStatus.Ok)
+                {
+                    return status;
+                }
+            }
+        }
+        catch (DecodeException)
+        {
+            return QueueStatus.Malformed;
+        }
+        finally
+        {
+            _transaction.EndChecks();
+        }
+
+        failed = 0;
+        return _transaction.CheckRoom(_keys.BytesAdded, _keys.LargeBytesAdded);
+    }
+
+    private QueueStatus Check(in OperationReader operation) =>
+        operation.Kind switch
+        {
+            OperationKind.Enqueue => _transaction.CheckEnqueue(
+                operation.Queue,
+                operation.HasKey,
+                operation.Key,
+                operation.MessageAt(state.Clock)
+            ),
+            OperationKind.Ack => _transaction.CheckAck(operation.Queue, operation.Token),
+            OperationKind.Nack => _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds),
+            OperationKind.Extend => operation.Milliseconds is 0 or > QueueLimits.DelayMillisecondsMax
+                ? QueueStatus.Malformed
+                : _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds),
+            OperationKind.Revive => _transaction.CheckDead(operation.Queue, operation.Token.Offset, leaves: false),
+            OperationKind.Drop => _transaction.CheckDead(operation.Queue, operation.Token.Offset, leaves: true),
+            OperationKind.Expect or OperationKind.Put or OperationKind.Delete => CheckKey(operation),
+            OperationKind.Pace => CheckPace(operation),
+            _ => QueueStatus.Malformed,
+        };
+
+    private QueueStatus CheckKey(in OperationReader operation)
+    {
+        var key = operation.Key;
+        _hasKeys |= operation.Queue == QueueId.None && !key.StartsWith(QueueLimits.ReservedNames);
+        return operation.Kind switch
+        {
+            _ when operation.Queue != QueueId.None && state.Queues.Find(operation.Queue) is null => state.Queues.WhyAbsent(operation.Queue),
+            OperationKind.Expect => _keys.CheckExpect(key, operation.Revision),
+            OperationKind.Put => _keys.CheckPut(key, operation.Value.Length, operation.TimeToLive),
+            _ => _keys.CheckDelete(key),
+        };
+    }
+
+    private QueueStatus CheckPace(in OperationReader operation)
+    {
+        var pace = operation.Pace;
+        var isValid =
+            pace is { LeasesMax: <= int.MaxValue, Counts.Count: <= QueueLimits.LaneCounters }
+            && Math.Max(pace.Delay, pace.Rest) <= QueueLimits.DelayMillisecondsMax;
+        return state.Queues.Find(operation.Queue) is not { } queue ? QueueStatus.QueueUnknown
+            : isValid && queue.Lanes is not null ? QueueStatus.Ok
+            : QueueStatus.Malformed;
+    }
+
+    private OperationOutcome Perform(in OperationReader operation, out ulong offset)
+    {
+        offset = 0;
+        switch (operation.Kind)
+        {
+            case OperationKind.Enqueue:
+                return _transaction.Enqueue(operation.Queue, operation.HasKey, operation.Key, operation.MessageAt(state.Clock), out offset);
+            case OperationKind.Ack:
+                _transaction.Ack(operation.Queue, operation.Token);
+                break;
+            case OperationKind.Nack:
+                _transaction.Nack(operation.Queue, operation.Token, operation.Milliseconds, operation.GivesBack);
+                break;
+            case OperationKind.Extend:
+                _transaction.Extend(operation.Queue, operation.Token, operation.Milliseconds);
+                break;
+            case OperationKind.Revive:
+                _transaction.Revive(operation.Queue, operation.Token.Offset);
+                break;
+            case OperationKind.Put:
+                return _keys.Put(operation.Key, operation.Value, operation.TimeToLive, out offset);
+            case OperationKind.Delete:
+                return _keys.Delete(operation.Key, out offset);
+            case OperationKind.Pace:
+                state.Queues.Find(operation.Queue)!.Lanes!.Pace(operation.Pace);
+                break;
+            case OperationKind.Expect:
+                break;
+            default:
+                Invariant.Check(operation.Kind == OperationKind.Drop);
+                _transaction.Drop(operation.Queue, operation.Token.Offset);
+                break;
+        }
+
+        return OperationOutcome.Done;
+    }
+}

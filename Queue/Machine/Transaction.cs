@@ -1,0 +1,289 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Frontier;
+using Wetware.Queue.Messages;
+
+namespace Wetware.Queue.Machine;
+
+/// <summary>
+/// An atomic change to several queues, in two passes over the same operations. The first pass calls a Check method for each operation, and
+/// then
+/// <see cref="CheckRoom"/>. If all return Ok, the second pass performs the operations in the same order. The first pass changes nothing,
+/// except that it can do overdue work.
+/// </summary>
+internal sealed class Transaction(QueueState state)
+{
+    private readonly List<LiveQueue> _touched = [];
+    private readonly List<int> _claimed = [];
+    private UInt128[] _keys = new UInt128[64];
+    private int _keyCount;
+    private int _keyNext;
+    private ulong _stamp;
+    private long _added;
+    private long _removed;
+    private long _bytesAdded;
+    private long _bytesRemoved;
+
+    public void Begin()
+    {
+        _stamp++;
+        _touched.Clear();
+        _keyCount = 0;
+        _keyNext = 0;
+        _added = 0;
+        _removed = 0;
+        _bytesAdded = 0;
+        _bytesRemoved = 0;
+    }
+
+    /// <summary>Ends the first pass, whatever its result.</summary>
+    public void EndChecks()
+    {
+        foreach (var slot in _claimed)
+        {
+            state.Messages[slot].IsClaimed = false;
+        }
+
+        _claimed.Clear();
+    }
+
+    public QueueStatus CheckEnqueue(QueueId id, bool hasKey, ReadOnlySpan<byte> key, in NewMessage message)
+    {
+        if (
+            (message.Length > QueueLimits.PayloadBytesMax && (message.Length > QueueLimits.StoredBytesMax || !IsReserved(id)))
+            || key.Length > QueueLimits.KeyBytesMax
+            || message.Delay > QueueLimits.TimeToLiveMillisecondsMax
+            || message.TimeToLive > QueueLimits.TimeToLiveMillisecondsMax
+            || message.Priority > QueueLimits.PriorityMax
+            || message is { Group: > 0, Delay: > 0 }
+        )
+        {
+            return QueueStatus.Malformed;
+        }
+
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            return state.Queues.WhyAbsent(id);
+        }
+
+        if (hasKey != queue.Options.Dedupe && queue.Lanes is null)
+        {
+            return QueueStatus.KeyMismatch;
+        }
+
+        if (queue.Backlog is not null && message is not { Headers: [], Delay: 0, TimeToLive: 0, Length: <= QueueLimits.PackedBytesMax })
+        {
+            return QueueStatus.Malformed;
+        }
+
+        if ((ulong)message.Length > queue.BytesMax)
+        {
+            return QueueStatus.QueueBytesFull;
+        }
+
+        TimerProcessor.CatchUp(state, queue, 1);
+        var known = hasKey && queue.Knows(Remember(KeySet.Fingerprint(key)));
+        Touch(queue);
+        if (!known && !LimitReached(queue, hasKey, message.Group))
+        {
+            queue.PendingAdded++;
+            _added++;
+            queue.PendingBytesAdded += (uint)message.Length;
+            _bytesAdded += message.Length;
+        }
+
+        return QueueStatus.Ok;
+    }
+
+    /// <summary>Checks an ack, which removes the message.</summary>
+    public QueueStatus CheckAck(QueueId id, LeaseToken token) => CheckLease(id, token, leaves: true);
+
+    /// <summary>Checks a nack or an extension, with its delay or visibility.</summary>
+    public QueueStatus CheckKeep(QueueId id, LeaseToken token, ulong milliseconds) =>
+        milliseconds > QueueLimits.TimeToLiveMillisecondsMax ? QueueStatus.Malformed : CheckLease(id, token, leaves: false);
+
+    /// <summary>Checks a revival or a drop.</summary>
+    public QueueStatus CheckDead(QueueId id, ulong offset, bool leaves)
+    {
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            return state.Queues.WhyAbsent(id);
+        }
+
+        var slot = queue.Index.Find(offset);
+        return slot == 0 || state.Messages.Read(slot).State != MessageState.Dead ? QueueStatus.NotDead : Claim(queue, slot, leaves);
+    }
+
+    /// <summary>Checks the limits on messages and bytes after all operations, which includes what they remove.</summary>
+    /// <param name="keyBytes">The bytes that operations on keys add to the leaves.</param>
+    /// <param name="largeValueBytes">The bytes that they add to the payloads.</param>
+    public QueueStatus CheckRoom(long keyBytes, long largeValueBytes)
+    {
+        if (
+            state.Messages.Count - _removed + _added > QueueLimits.MessagesMax
+            || state.Payloads.BytesUsed - _bytesRemoved + _bytesAdded + largeValueBytes > QueueLimits.PayloadBytesTotalMax
+            || state.Keys.Bytes + keyBytes > QueueLimits.KeyValueBytesTotalMax
+        )
+        {
+            return _added > 0 || keyBytes > 0 ? QueueStatus.Full : QueueStatus.Ok;
+        }
+
+        foreach (var queue in _touched)
+        {
+            if (queue.PendingAdded > 0 && CheckRoomOf(queue) is not QueueStatus.Ok and var status)
+            {
+                return status;
+            }
+        }
+
+        return QueueStatus.Ok;
+    }
+
+    public OperationOutcome Enqueue(QueueId id, bool hasKey, ReadOnlySpan<byte> label, in NewMessage message, out ulong offset)
+    {
+        var queue = state.Queues.Find(id)!;
+        offset = 0;
+        var key = hasKey ? _keys[_keyNext++] : UInt128.Zero;
+        if (hasKey && queue.Knows(key))
+        {
+            queue.Duplicates++;
+            state.Touch(queue);
+            return OperationOutcome.Duplicate;
+        }
+
+        if (LimitReached(queue, hasKey, message.Group))
+        {
+            queue.Refused++;
+            state.Touch(queue);
+            return OperationOutcome.LimitReached;
+        }
+
+        if (hasKey)
+        {
+            queue.Keys?.Add(key);
+            queue.Backlog?.AddKey(key);
+        }
+
+        var isHeld = message.IsHeld && queue.Backlog is not null;
+        offset = queue.Lanes is { } lanes
+            ? state.Enqueue(queue, message with { Group = lanes.Enter(message.Group, hasKey, label, isHeld) })
+            : state.Enqueue(queue, message);
+        return OperationOutcome.Done;
+    }
+
+    public void Ack(QueueId id, LeaseToken token)
+    {
+        var queue = state.Queues.Find(id)!;
+        state.Ack(queue, queue.Index.Find(token.Offset));
+    }
+
+    public void Nack(QueueId id, LeaseToken token, ulong delay, bool givesBack)
+    {
+        var queue = state.Queues.Find(id)!;
+        state.Nack(queue, queue.Index.Find(token.Offset), delay, givesBack);
+    }
+
+    public void Extend(QueueId id, LeaseToken token, ulong visibility)
+    {
+        var queue = state.Queues.Find(id)!;
+        state.Extend(queue, queue.Index.Find(token.Offset), visibility);
+    }
+
+    public void Revive(QueueId id, ulong offset)
+    {
+        var queue = state.Queues.Find(id)!;
+        state.Revive(queue, queue.Index.Find(offset));
+    }
+
+    public void Drop(QueueId id, ulong offset)
+    {
+        var queue = state.Queues.Find(id)!;
+        state.Drop(queue, queue.Index.Find(offset));
+    }
+
+    private static bool LimitReached(LiveQueue queue, bool hasKey, ulong group) =>
+        (hasKey || queue.Lanes is null)
+        && ((queue.Options.AcceptedMax > 0 && queue.Counted >= queue.Options.AcceptedMax) || queue.Lanes?.Accepts(group) == false);
+
+    private static QueueStatus CheckRoomOf(LiveQueue queue)
+    {
+        // A queue that drops its oldest messages does so at the end of the command.
+        var isLimited = !queue.Options.DropsOldest;
+        var live = queue.Live - queue.PendingRemoved + queue.PendingAdded;
+        var bytes = queue.Bytes - queue.PendingBytesRemoved + queue.PendingBytesAdded;
+        var keys = (ulong)(queue.Keys?.Count ?? 0) + queue.PendingAdded;
+        var span = queue.NextOffset + queue.PendingAdded - queue.Index.Oldest(queue.NextOffset);
+        return isLimited && live > queue.MessagesMax ? QueueStatus.QueueMessagesFull
+            : isLimited && bytes > queue.BytesMax ? QueueStatus.QueueBytesFull
+            : queue.Keys is not null && keys > QueueLimits.KeysMax ? QueueStatus.QueueKeysFull
+            : queue.Backlog is not null && queue.Accepted + queue.PendingAdded > QueueLimits.PackedCountMax ? QueueStatus.QueueSpanFull
+            : span > QueueLimits.OffsetSpanMax ? QueueStatus.QueueSpanFull
+            : QueueStatus.Ok;
+    }
+
+    private bool IsReserved(QueueId id) => state.Queues.Find(id)?.Name.AsSpan().StartsWith(QueueLimits.ReservedNames) == true;
+
+    private QueueStatus CheckLease(QueueId id, LeaseToken token, bool leaves)
+    {
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            return state.Queues.WhyAbsent(id);
+        }
+
+        var slot = queue.Index.Find(token.Offset);
+        if (slot == 0)
+        {
+            return QueueStatus.LeaseLost;
+        }
+
+        ref readonly var message = ref state.Messages.Read(slot);
+        var isHeld =
+            message.State == MessageState.Leased && state.Messages.TriesOf(slot).Lease == token.Lease && message.Turn > state.Clock;
+        return isHeld ? Claim(queue, slot, leaves) : QueueStatus.LeaseLost;
+    }
+
+    private QueueStatus Claim(LiveQueue queue, int slot, bool leaves)
+    {
+        ref var message = ref state.Messages[slot];
+        if (message.IsClaimed)
+        {
+            return QueueStatus.Conflict;
+        }
+
+        message.IsClaimed = true;
+        _claimed.Add(slot);
+        Touch(queue);
+        if (leaves)
+        {
+            var bytes = state.Messages.Read(slot).Payload.Length;
+            queue.PendingRemoved++;
+            queue.PendingBytesRemoved += (uint)bytes;
+            _removed++;
+            _bytesRemoved += bytes;
+        }
+
+        return QueueStatus.Ok;
+    }
+
+    private void Touch(LiveQueue queue)
+    {
+        if (queue.PendingStamp != _stamp)
+        {
+            queue.PendingStamp = _stamp;
+            (queue.PendingAdded, queue.PendingRemoved) = (0, 0);
+            (queue.PendingBytesAdded, queue.PendingBytesRemoved) = (0, 0);
+            _touched.Add(queue);
+        }
+    }
+
+    private UInt128 Remember(UInt128 key)
+    {
+        if (_keyCount == _keys.Length)
+        {
+            Array.Resize(ref _keys, _keyCount * 2);
+        }
+
+        Invariant.Check(_keyCount < QueueLimits.OperationsMax);
+        return _keys[_keyCount++] = key;
+    }
+}

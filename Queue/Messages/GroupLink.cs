@@ -1,0 +1,14 @@
+using System.Runtime.InteropServices;
+
+namespace Wetware.Queue.Messages;
+
+/// <summary>The group of a message, in twelve bytes.</summary>
+[StructLayout(LayoutKind.Sequential, Pack = sizeof(int))]
+internal struct GroupLink
+{
+    /// <summary>The number of the group; 0 for none.</summary>
+    public ulong Group;
+
+    /// <summary>The next slot in its bucket of <see cref="GroupTable"/>; 0 at the end. Not replicated.</summary>
+    public int Next;
+}

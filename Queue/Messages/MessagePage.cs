@@ -1,0 +1,189 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue.Messages;
+
+/// <summary>
+/// The messages at consecutive offsets of a queue. The fields that most messages lack are in columns, which exist once a message of the
+/// page needs them. A page that has few left takes less memory.
+/// Invariant: the places of removed messages are cleared.
+/// </summary>
+internal sealed partial class MessagePage
+{
+    public const int Length = 1 << LengthLog;
+    public const int LengthLog = 8;
+
+    /// <summary>A page with fewer messages than this part of its room is moved to a smaller one.</summary>
+    private const int ThinPart = 8;
+
+    /// <summary>Bytes of this object, of the heads of its arrays, and of the references to it.</summary>
+    private const int OverheadBytes = 280;
+
+    private Message[] _messages = new Message[Length];
+    private ulong[]? _expiries;
+    private GroupLink[]? _links;
+
+    /// <summary>The lower 16 bits of both numbers of <see cref="DeliveryCount"/>.</summary>
+    private uint[]? _tries;
+
+    /// <summary>Their upper 16 bits.</summary>
+    private uint[]? _manyTries;
+
+    /// <summary>The places of the messages in a smaller page.</summary>
+    private byte[]? _places;
+
+    /// <summary>No message is before this index.</summary>
+    private int _least;
+
+    public int Epoch { get; private set; }
+
+    public int Queue { get; private set; }
+
+    /// <summary>The offset of the first place.</summary>
+    public ulong First { get; private set; }
+
+    public int Count { get; private set; }
+
+    /// <summary>Bytes of memory.</summary>
+    public int Bytes { get; private set; } = OverheadBytes + (Length * Unsafe.SizeOf<Message>());
+
+    /// <summary>Whether later messages of the queue have another page.</summary>
+    public bool IsClosed { get; set; }
+
+    /// <summary>Whether the page can be used again.</summary>
+    public bool IsWhole => _places is null;
+
+    /// <summary>Whether <see cref="Thin"/> would save an eighth of its room.</summary>
+    public bool IsLoose => IsClosed && Count + 1 < _messages.Length - (_messages.Length / ThinPart);
+
+    public ref Message this[int index] => ref _messages[PlaceOf(index)];
+
+    public void Begin(int queue, ulong first, int epoch)
+    {
+        Invariant.Check(Count == 0 && _places is null);
+        (Queue, First, Epoch, IsClosed, _least) = (queue, first, epoch, false, 0);
+    }
+
+    public MessagePage Copy(int epoch)
+    {
+        var copy = (MessagePage)MemberwiseClone();
+        (copy._messages, copy.Epoch) = ([.. _messages], epoch);
+        (copy._expiries, copy._links) = ((ulong[]?)_expiries?.Clone(), (GroupLink[]?)_links?.Clone());
+        (copy._tries, copy._manyTries) = ((uint[]?)_tries?.Clone(), (uint[]?)_manyTries?.Clone());
+        return copy;
+    }
+
+    public void Add() => Count++;
+
+    public ulong ExpiryOf(int index) => _expiries?[PlaceOf(index)] ?? 0;
+
+    public GroupLink ReadLink(int index) => _links is null ? default : _links[PlaceOf(index)];
+
+    /// <summary>The group of a message that has one, for writing.</summary>
+    public ref GroupLink Link(int index) => ref _links![PlaceOf(index)];
+
+    public DeliveryCount TriesOf(int index)
+    {
+        var (low, high) = (_tries?[PlaceOf(index)] ?? 0, _manyTries?[PlaceOf(index)] ?? 0);
+        return new((ushort)low | (high << 16), (low >> 16) | (high >> 16 << 16));
+    }
+
+    /// <summary>When a message changes with time; 0 for never.</summary>
+    public ulong DueOf(int index) => this[index].HasOrder ? ExpiryOf(index) : this[index].Turn;
+
+    public Delivery DeliveryOf(int index) => new(DueOf(index), ExpiryOf(index), ReadLink(index).Group, TriesOf(index));
+
+    public void SetExpiry(int index, ulong expires) => Set(ref _expiries, index, expires, isDefault: expires == 0);
+
+    public void SetGroup(int index, ulong group) => Set(ref _links, index, new GroupLink { Group = group }, isDefault: group == 0);
+
+    public void SetTries(int index, DeliveryCount tries)
+    {
+        var (low, high) = ((ushort)tries.Lease | (tries.Attempts << 16), (tries.Lease >> 16) | (tries.Attempts >> 16 << 16));
+        Set(ref _tries, index, low, isDefault: low == 0);
+        Set(ref _manyTries, index, high, isDefault: high == 0);
+    }
+
+    /// <summary>Clears a place. References to other messages of the page become invalid.</summary>
+    public void Remove(int index)
+    {
+        var place = PlaceOf(index);
+        Invariant.Check(Count > 0 && _messages[place].State != MessageState.None);
+        _messages[place] = default;
+        _expiries?[place] = 0;
+        _links?[place] = default;
+        _tries?[place] = 0;
+        _manyTries?[place] = 0;
+        Count--;
+        _least = index == _least ? index + 1 : _least;
+        if (IsClosed && Count > 0 && Count < _messages.Length / ThinPart)
+        {
+            Thin();
+        }
+    }
+
+    /// <summary>The index of the first message at or after another index; -1 if there is none.</summary>
+    public int FindFrom(int index)
+    {
+        for (var i = Math.Max(index, _least); i < Length; i++)
+        {
+            if (this[i].State != MessageState.None)
+            {
+                return i;
+            }
+        }
+
+        return -1;
+    }
+
+    /// <summary>Moves the messages to arrays without gaps. References to them become invalid.</summary>
+    public void Thin()
+    {
+        // Place 0 stays empty, for all indexes without a message.
+        Span<byte> before = stackalloc byte[Count];
+        var (places, used) = (new byte[Length], 0);
+        for (var i = FindFrom(0); i >= 0; i = FindFrom(i + 1))
+        {
+            before[used++] = (byte)PlaceOf(i);
+            places[i] = (byte)used;
+        }
+
+        Invariant.Check(IsClosed && used == Count && used < Length);
+        (_places, Bytes) = (places, OverheadBytes + Length);
+        (_messages, _expiries, _links) = (Gather(_messages, before)!, Gather(_expiries, before), Gather(_links, before));
+        (_tries, _manyTries) = (Gather(_tries, before), Gather(_manyTries, before));
+    }
+
+    private int PlaceOf(int index) => _places is null ? index : _places[index];
+
+    private T[] NewColumn<T>(int length)
+    {
+        Bytes += length * Unsafe.SizeOf<T>();
+        return new T[length];
+    }
+
+    private void Set<T>(ref T[]? column, int index, T value, bool isDefault)
+    {
+        if (column is not null || !isDefault)
+        {
+            (column ??= NewColumn<T>(_messages.Length))[PlaceOf(index)] = value;
+        }
+    }
+
+    private T[]? Gather<T>(T[]? column, ReadOnlySpan<byte> places)
+    {
+        if (column is null)
+        {
+            return null;
+        }
+
+        var gathered = NewColumn<T>(places.Length + 1);
+        for (var i = 0; i < places.Length; i++)
+        {
+            gathered[i + 1] = column[places[i]];
+        }
+
+        return gathered;
+    }
+}

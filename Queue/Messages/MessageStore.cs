@@ -1,0 +1,294 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Messages;
+
+/// <summary>
+/// All live messages, in pages of consecutive offsets of a queue. The slot of a message is the number of its page and its place there. Slot
+/// 0 is never used, so that 0 means no message. Slots are not replicated state.
+/// Invariant: <see cref="HashSum"/> is the sum of the hashes of all messages, except while one is changed.
+/// </summary>
+/// <param name="cache">Moves pages to the disk. Any method can read one from there, and throw an <see cref="IOException"/>.</param>
+internal sealed class MessageStore(PageCache cache)
+{
+    private const int IndexMask = MessagePage.Length - 1;
+    private const int SpareMax = 1024;
+
+    private readonly PageOwner _owner = new();
+    private readonly Stack<MessagePage> _spare = new();
+    private readonly Stack<int> _free = new();
+
+    // The same as _pages, which is faster to read but would have to be copied by a freeze.
+    private readonly PagedArray<MessagePage?> _freezable = new(0);
+    private MessagePage?[] _pages = new MessagePage?[16];
+    private int _lastPage;
+
+    /// <summary>The page that <see cref="Compact"/> has seen last, and the number of pages that it has still to see.</summary>
+    private int _swept;
+    private int _unswept;
+
+    public int Count { get; private set; }
+
+    public ulong HashSum { get; private set; }
+
+    /// <summary>Bytes of the pages in memory that contain messages.</summary>
+    public long Bytes { get; private set; }
+
+    public PageCache Cache => cache;
+
+    /// <summary>A message, for reading and writing. The reference is valid until the next freeze or removal.</summary>
+    public ref Message this[int slot] => ref Own(slot >> MessagePage.LengthLog)[slot & IndexMask];
+
+    /// <summary>A message, for reading. The reference is valid until the next change.</summary>
+    public ref readonly Message Read(int slot) => ref PageOf(slot)[slot & IndexMask];
+
+    public int QueueOf(int slot) => PageOf(slot).Queue;
+
+    public ulong OffsetOf(int slot) => PageOf(slot).First + (uint)(slot & IndexMask);
+
+    /// <summary>Takes an empty page.</summary>
+    /// <returns>The number of the page, greater than 0.</returns>
+    public int BeginPage(int queue, ulong first)
+    {
+        if (!_free.TryPop(out var number))
+        {
+            number = ++_lastPage;
+            Invariant.Check(number <= int.MaxValue >> MessagePage.LengthLog);
+            if (number == _pages.Length)
+            {
+                Array.Resize(ref _pages, number * 2);
+            }
+        }
+
+        var page = TakeEmpty();
+        page.Begin(queue, first, _owner.Epoch);
+        Set(number, page);
+        Bytes += page.Bytes;
+        return number;
+    }
+
+    /// <summary>Called when the later messages of the queue have another page.</summary>
+    public void ClosePage(int number)
+    {
+        (Own(number).IsClosed, _unswept) = (true, _lastPage);
+        cache.Offer(number, Own(number));
+    }
+
+    /// <summary>Bytes of memory that a page takes.</summary>
+    public int BytesOf(int page) => _pages[page]?.Bytes ?? Limits.ColdPageBytes;
+
+    /// <summary>Adds a message, whose fields are cleared. It has no part in the digest until <see cref="Seal"/>.</summary>
+    /// <returns>Its slot.</returns>
+    public int Add(int page, int index)
+    {
+        Invariant.Check(Count < Limits.SlotsMax);
+        var owned = Own(page);
+        Invariant.Check(owned[index].State == MessageState.None);
+        owned.Add();
+        Count++;
+        return (page << MessagePage.LengthLog) | index;
+    }
+
+    /// <summary>Removes a message.</summary>
+    /// <returns>Whether its page was released, because it is empty.</returns>
+    public bool Remove(int slot)
+    {
+        Unseal(slot);
+        var (number, page) = (slot >> MessagePage.LengthLog, Own(slot >> MessagePage.LengthLog));
+        var before = page.Bytes;
+        page.Remove(slot & IndexMask);
+        (Count, _unswept, Bytes) = (Count - 1, _lastPage, Bytes + page.Bytes - before);
+        if (page.Count > 0)
+        {
+            if (page.Bytes != before || (!page.IsWhole && page.Node.List is null))
+            {
+                cache.Offer(number, page);
+            }
+
+            return false;
+        }
+
+        Drop(number, page);
+        _free.Push(number);
+        return true;
+    }
+
+    /// <summary>The slot of the first message of a page at or after an index; 0 if there is none.</summary>
+    public int FindFrom(int page, int index) =>
+        Page(page).FindFrom(index) is >= 0 and var found ? (page << MessagePage.LengthLog) | found : 0;
+
+    /// <summary>The number of a message's group; 0 for none.</summary>
+    public ulong GroupOf(int slot) => ReadLink(slot).Group;
+
+    public GroupLink ReadLink(int slot) => PageOf(slot).ReadLink(slot & IndexMask);
+
+    /// <summary>The group of a message that has one. The reference is valid until the next freeze or removal.</summary>
+    public ref GroupLink Link(int slot) => ref Own(slot >> MessagePage.LengthLog).Link(slot & IndexMask);
+
+    /// <summary>When a message changes with time; 0 for never. Otherwise it has a timer, if its queue is in service.</summary>
+    public ulong DueOf(int slot) => PageOf(slot).DueOf(slot & IndexMask);
+
+    public DeliveryCount TriesOf(int slot) => PageOf(slot).TriesOf(slot & IndexMask);
+
+    public Delivery DeliveryOf(int slot) => PageOf(slot).DeliveryOf(slot & IndexMask);
+
+    public void SetTries(int slot, DeliveryCount tries)
+    {
+        var page = Own(slot >> MessagePage.LengthLog);
+        Bytes -= page.Bytes;
+        page.SetTries(slot & IndexMask, tries);
+        Bytes += page.Bytes;
+    }
+
+    public void SetExpiry(int slot, ulong expires)
+    {
+        var page = Own(slot >> MessagePage.LengthLog);
+        Bytes -= page.Bytes;
+        page.SetExpiry(slot & IndexMask, expires);
+        Bytes += page.Bytes;
+    }
+
+    /// <summary>Sets the group of a message that is in no <see cref="GroupTable"/>.</summary>
+    public void SetGroup(int slot, ulong group)
+    {
+        var page = Own(slot >> MessagePage.LengthLog);
+        Bytes -= page.Bytes;
+        page.SetGroup(slot & IndexMask, group);
+        Bytes += page.Bytes;
+    }
+
+    /// <summary>
+    /// Moves some pages to the disk, and closes the gaps of some if the messages take more memory than they should. References become
+    /// invalid.
+    /// </summary>
+    /// <returns>Whether another call can free more.</returns>
+    public bool Compact()
+    {
+        for (var left = Limits.LeavingPagesMax; left > 0 && cache.Excess is not 0 and var number; left--)
+        {
+            var page = Page(number);
+            cache.Withdraw(page);
+            if (page.IsCold)
+            {
+                cache.Store(number, page);
+                Drop(number, page);
+            }
+        }
+
+        if (Bytes <= ((long)Count * Limits.PageBytesPerMessage) + Limits.LoosePageBytes)
+        {
+            return cache.Excess != 0;
+        }
+
+        for (var left = Math.Min(_unswept, Limits.SweptPagesMax); left > 0; left--, _unswept--)
+        {
+            _swept = (_swept % _lastPage) + 1;
+            if (_pages[_swept] is { IsLoose: true })
+            {
+                var page = Own(_swept);
+                Bytes -= page.Bytes;
+                page.Thin();
+                Bytes += page.Bytes;
+                cache.Offer(_swept, page);
+            }
+        }
+
+        Invariant.Check(Bytes > 0);
+        return _unswept > 0 || cache.Excess != 0;
+    }
+
+    /// <summary>Releases the empty pages that wait for the next messages.</summary>
+    public void Trim() => _spare.Clear();
+
+    /// <summary>Takes a message out of the digest before it is changed.</summary>
+    public void Unseal(int slot) => HashSum -= HashOf(slot);
+
+    /// <summary>Adds a message to the digest after it has changed.</summary>
+    public void Seal(int slot) => HashSum += HashOf(slot);
+
+    /// <summary>Returns a copy that any thread can read until <see cref="Release"/>. There can be one copy at a time.</summary>
+    public PagedArray<MessagePage?> Freeze()
+    {
+        _owner.Freeze();
+        return _freezable.Freeze();
+    }
+
+    public void Release()
+    {
+        _owner.Release();
+        _freezable.Release();
+    }
+
+    private MessagePage PageOf(int slot) => Page(slot >> MessagePage.LengthLog);
+
+    private MessagePage Page(int number) => _pages[number] ?? Load(number);
+
+    private MessagePage TakeEmpty() => _spare.TryPop(out var spare) ? spare : new MessagePage();
+
+    private MessagePage Load(int number)
+    {
+        var page = TakeEmpty();
+        cache.Load(number, page, _owner.Epoch);
+        Set(number, page);
+        Bytes += page.Bytes;
+        return page;
+    }
+
+    /// <summary>Takes a page out of memory.</summary>
+    private void Drop(int number, MessagePage page)
+    {
+        cache.Withdraw(page);
+        Bytes -= page.Bytes;
+        Set(number, null);
+        if (page.IsWhole && _spare.Count < SpareMax && !_owner.IsShared(page.Epoch))
+        {
+            if (page.Count > 0)
+            {
+                page.Clear();
+            }
+
+            _spare.Push(page);
+        }
+    }
+
+    private void Set(int number, MessagePage? page)
+    {
+        if (number >= _freezable.Length)
+        {
+            _freezable.Extend();
+        }
+
+        _pages[number] = _freezable.Own(number) = page;
+    }
+
+    private MessagePage Own(int number)
+    {
+        var page = Page(number);
+        if (_owner.IsShared(page.Epoch))
+        {
+            page = page.Copy(_owner.Epoch);
+            Set(number, page);
+        }
+
+        return page;
+    }
+
+    private ulong HashOf(int slot)
+    {
+        var page = PageOf(slot);
+        ref readonly var message = ref page[slot & IndexMask];
+        var (expires, group, tries) = (
+            page.ExpiryOf(slot & IndexMask),
+            page.ReadLink(slot & IndexMask).Group,
+            page.TriesOf(slot & IndexMask)
+        );
+        var (order, at) = message.HasOrder ? (message.Turn, expires) : (0, message.Turn);
+        var attempts = ((ulong)tries.Lease << 32) | tries.Attempts;
+        var kind = (uint)message.State | ((uint)message.Priority << 8) | (message.Payload.HasHeaders ? 1u << 16 : 0);
+        var hash = StateHash.Mix(((ulong)(uint)page.Queue << 32) | kind, page.First + (uint)(slot & IndexMask));
+        hash = StateHash.Mix(hash ^ order, at);
+        hash = group == 0 ? hash : StateHash.Mix(hash, group);
+        return StateHash.Mix(hash ^ attempts, message.PayloadHash | (expires << 32)) ^ (expires >> 32);
+    }
+}

@@ -1,0 +1,27 @@
+namespace Wetware.Queue.Messages;
+
+/// <summary>A message that is added to a queue.</summary>
+internal readonly ref struct NewMessage
+{
+    public required ReadOnlySpan<byte> Payload { get; init; }
+
+    /// <summary>The encoded headers; empty for none.</summary>
+    public ReadOnlySpan<byte> Headers { get; init; }
+
+    public int Priority { get; init; }
+
+    /// <summary>The number of its group; 0 for none.</summary>
+    public ulong Group { get; init; }
+
+    /// <summary>Milliseconds until it is ready; 0 if it has a group.</summary>
+    public ulong Delay { get; init; }
+
+    /// <summary>Milliseconds until it is removed, unless it is leased or dead then; 0 for never.</summary>
+    public ulong TimeToLive { get; init; }
+
+    /// <summary>Whether it belongs to the next round of a packed queue with lanes.</summary>
+    public bool IsHeld { get; init; }
+
+    /// <summary>Bytes that the queue stores.</summary>
+    public int Length => Content.Measure(Headers.Length, Payload.Length);
+}

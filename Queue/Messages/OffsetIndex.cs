@@ -1,0 +1,131 @@
+using System.Numerics;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue.Messages;
+
+/// <summary>
+/// Finds a queue's messages by offset, in a ring of pages from the oldest live offset to the newest. Empty pages are released, so an old
+/// message that is followed by millions of acked ones costs four bytes for each page of them.
+/// Invariant: the first page of the ring is never empty, except when it is the only one.
+/// </summary>
+internal sealed class OffsetIndex(MessageStore messages, int queue)
+{
+    private const int PageLength = MessagePage.Length;
+
+    /// <summary>The numbers of the pages; 0 for an empty one.</summary>
+    private int[] _ring = new int[4];
+    private ulong _firstPage;
+    private int _pages;
+
+    /// <summary>Adds a message. Offsets must be ascending.</summary>
+    /// <returns>Its slot.</returns>
+    public int Add(ulong offset)
+    {
+        var number = offset / PageLength;
+        if (_pages == 0 || (_pages == 1 && PageAt(_firstPage) == 0))
+        {
+            _firstPage = number;
+            _pages = 0;
+        }
+
+        Invariant.Check(number >= _firstPage);
+        if (number - _firstPage >= (ulong)_pages)
+        {
+            Extend(number);
+        }
+
+        ref var page = ref PageAt(number);
+        page = page == 0 ? messages.BeginPage(queue, number * PageLength) : page;
+        return messages.Add(page, (int)(offset % PageLength));
+    }
+
+    /// <summary>The first offset of the oldest message's page, or <paramref name="next"/> if the queue is empty.</summary>
+    public ulong Oldest(ulong next) => _pages == 0 || PageAt(_firstPage) == 0 ? next : _firstPage * PageLength;
+
+    /// <summary>The slot of the message at <paramref name="offset"/>, or 0.</summary>
+    public int Find(ulong offset)
+    {
+        var number = offset / PageLength;
+        var page = number < _firstPage || number - _firstPage >= (ulong)_pages ? 0 : PageAt(number);
+        var slot = (page * PageLength) + (int)(offset % PageLength);
+        return page == 0 || messages.Read(slot).State == MessageState.None ? 0 : slot;
+    }
+
+    /// <summary>The slot of the first message at or after <paramref name="offset"/>, or 0.</summary>
+    public int FindFrom(ulong offset)
+    {
+        offset = Math.Max(offset, _firstPage * PageLength);
+        var start = (int)(offset % PageLength);
+        for (var number = offset / PageLength; number - _firstPage < (ulong)_pages; number++, start = 0)
+        {
+            if (PageAt(number) is not 0 and var page && messages.FindFrom(page, start) is not 0 and var slot)
+            {
+                return slot;
+            }
+        }
+
+        return 0;
+    }
+
+    /// <summary>The slot of the message after another one, or 0.</summary>
+    public int After(int slot) => FindFrom(messages.OffsetOf(slot) + 1);
+
+    /// <summary>Estimates the bytes of memory that the pages take, from at most so many of them.</summary>
+    public long Measure(ulong samplesMax)
+    {
+        var (step, bytes) = (1 + ((ulong)_pages / samplesMax), 0L);
+        for (var i = step / 2; i < (ulong)_pages; i += step)
+        {
+            bytes += PageAt(_firstPage + i) is not 0 and var page ? messages.BytesOf(page) * (long)step : 0;
+        }
+
+        return bytes;
+    }
+
+    /// <summary>Removes a message.</summary>
+    public void Remove(int slot)
+    {
+        var number = messages.OffsetOf(slot) / PageLength;
+        Invariant.Check(PageAt(number) == slot / PageLength);
+        if (!messages.Remove(slot))
+        {
+            return;
+        }
+
+        PageAt(number) = 0;
+        while (_pages > 1 && PageAt(_firstPage) == 0)
+        {
+            _firstPage++;
+            _pages--;
+        }
+    }
+
+    private ref int PageAt(ulong number) => ref _ring[number & (ulong)(_ring.Length - 1)];
+
+    private void Extend(ulong number)
+    {
+        if (_pages > 0 && PageAt(_firstPage + (uint)_pages - 1) is not 0 and var last)
+        {
+            messages.ClosePage(last);
+        }
+
+        var pages = number - _firstPage + 1;
+        if (pages > (ulong)_ring.Length)
+        {
+            Grow(pages);
+        }
+
+        _pages = (int)pages;
+    }
+
+    private void Grow(ulong pages)
+    {
+        var old = _ring;
+        _ring = new int[BitOperations.RoundUpToPowerOf2(pages)];
+        for (var i = 0UL; i < (ulong)_pages; i++)
+        {
+            PageAt(_firstPage + i) = old[(_firstPage + i) & (ulong)(old.Length - 1)];
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using System.Runtime.InteropServices;
+using Wetware.Core;
+
+namespace Wetware.Queue.Messages;
+
+/// <summary>
+/// When the messages of a queue were published: spans of consecutive messages, each not longer than a second or a hundredth of its age. So
+/// a year has less than three thousand spans.
+/// Invariant: times and offsets of the spans are ascending, and the first span begins at or before the oldest message.
+/// </summary>
+internal sealed class Timeline
+{
+    /// <summary>More spans than any time can have.</summary>
+    public const int SpansMax = 1 << 14;
+
+    private const ulong SpanMilliseconds = 1000;
+    private const ulong AgeParts = 100;
+
+    private List<Span> _spans = [];
+    private bool _isShared;
+
+    /// <summary>The sum of the hashes of all spans but the last one, which still changes.</summary>
+    private ulong _hashSum;
+
+    /// <summary>The spans, the oldest first.</summary>
+    public IReadOnlyList<Span> Spans => _spans;
+
+    /// <summary>A part of the digest.</summary>
+    public ulong Hash => _spans.Count == 0 ? 0 : StateHash.Mix(_hashSum, _spans[^1].Hash);
+
+    /// <summary>When the first span ended; 0 if there is none.</summary>
+    public ulong FirstEnd => _spans.Count == 0 ? 0 : _spans[0].Last;
+
+    /// <summary>Returns the current spans in a list that never changes.</summary>
+    public IReadOnlyList<Span> Freeze()
+    {
+        _isShared = true;
+        return _spans;
+    }
+
+    /// <summary>Notes the time of a new message.</summary>
+    public void Add(ulong time, ulong offset)
+    {
+        Invariant.Check(_spans.Count == 0 || time >= _spans[^1].Last);
+        Own();
+        if (_spans.Count > 0 && time - _spans[^1].First < SpanMilliseconds)
+        {
+            _spans[^1] = _spans[^1] with { Last = time };
+            return;
+        }
+
+        Merge(time);
+        Append(new Span(time, time, offset));
+    }
+
+    /// <summary>Adds a span, also while a snapshot is loaded.</summary>
+    public void Append(Span span)
+    {
+        if (_spans.Count > 0)
+        {
+            Invariant.Check(span.First > _spans[^1].Last && span.Offset > _spans[^1].Offset);
+            _hashSum += _spans[^1].Hash;
+        }
+
+        Invariant.Check(_spans.Count < SpansMax && span.First <= span.Last);
+        Own();
+        _spans.Add(span);
+    }
+
+    /// <summary>Forgets the spans without messages.</summary>
+    /// <param name="oldest">The offset of the oldest message, or a lower one.</param>
+    public void Trim(ulong oldest)
+    {
+        var passed = 0;
+        while (passed + 1 < _spans.Count && _spans[passed + 1].Offset <= oldest)
+        {
+            _hashSum -= _spans[passed++].Hash;
+        }
+
+        if (passed > 0)
+        {
+            Own();
+            _spans.RemoveRange(0, passed);
+        }
+    }
+
+    /// <summary>Whether the time of a message is known.</summary>
+    public bool Covers(ulong offset) => _spans.Count > 0 && _spans[0].Offset <= offset;
+
+    /// <summary>The first offset that can belong to a message of this time or later.</summary>
+    /// <param name="time">The time.</param>
+    /// <param name="next">The offset after the newest message.</param>
+    public ulong FindFrom(ulong time, ulong next)
+    {
+        foreach (var span in _spans)
+        {
+            if (span.Last >= time)
+            {
+                return span.Offset;
+            }
+        }
+
+        return next;
+    }
+
+    private void Own()
+    {
+        if (_isShared)
+        {
+            (_spans, _isShared) = ([.. _spans], false);
+        }
+    }
+
+    /// <summary>Joins spans that are old enough.</summary>
+    private void Merge(ulong now)
+    {
+        var spans = CollectionsMarshal.AsSpan(_spans);
+        var count = 0;
+        foreach (var span in spans)
+        {
+            if (count > 0 && span.Last - spans[count - 1].First <= (now - span.Last) / AgeParts)
+            {
+                spans[count - 1] = spans[count - 1] with { Last = span.Last };
+            }
+            else
+            {
+                spans[count++] = span;
+            }
+        }
+
+        Invariant.Check(count > 0 || _spans.Count == 0);
+        _spans.RemoveRange(count, _spans.Count - count);
+        _hashSum = 0;
+        for (var i = 0; i < count - 1; i++)
+        {
+            _hashSum += spans[i].Hash;
+        }
+    }
+
+    /// <summary>Some consecutive messages.</summary>
+    /// <param name="First">When the first one was published.</param>
+    /// <param name="Last">When the last one was published.</param>
+    /// <param name="Offset">The offset of the first one.</param>
+    internal readonly record struct Span(ulong First, ulong Last, ulong Offset)
+    {
+        public ulong Hash => StateHash.Mix(First ^ (Last << 1), Offset);
+    }
+}

@@ -1,0 +1,56 @@
+using System.Text;
+using Wetware.Core;
+using Wetware.Queue.Keys;
+
+namespace Wetware.Queue.Repair;
+
+/// <summary>Removes the damaged messages and keys of a state of which no other copy exists. The result differs from other replicas.</summary>
+internal static class Salvage
+{
+    /// <summary>Returns the number of removed messages for each queue that had some.</summary>
+    public static Dictionary<string, ulong> Run(QueueState state, PayloadRepair repair, ICollection<string> lostKeys)
+    {
+        var before = state.Queues.All.ToDictionary(static queue => queue, static queue => queue.Dropped);
+        var broken = new HashSet<LiveQueue>();
+        for (repair.SearchAll(); repair.Count > 0; repair.SearchAll())
+        {
+            foreach (var damaged in repair.List(0, repair.Count))
+            {
+                if (damaged.Queue == LargeValues.Queue)
+                {
+                    Invariant.Check(state.Keys.Delete(damaged.Key.Span));
+                    lostKeys.Add(Encoding.UTF8.GetString(damaged.Key.Span));
+                }
+                else
+                {
+                    broken.Add(Drop(state, damaged));
+                }
+            }
+        }
+
+        state.Seal();
+        return state
+            .Queues.All.Where(broken.Contains)
+            .ToDictionary(
+                static queue => Encoding.UTF8.GetString(queue.Name),
+                queue => queue.Dropped - before[queue],
+                StringComparer.Ordinal
+            );
+    }
+
+    private static LiveQueue Drop(QueueState state, DamagedPayload damaged)
+    {
+        var queue = PayloadOwner.QueueOf(state, damaged.Queue)!;
+        if (damaged.IsNeededByCommands)
+        {
+            // Blocks refer to each other, so a packed queue cannot do without one.
+            state.Purge(queue, ulong.MaxValue, int.MaxValue);
+        }
+        else if (queue.Index.Find(damaged.Offset) is not 0 and var slot)
+        {
+            state.Discard(queue, slot);
+        }
+
+        return queue;
+    }
+}

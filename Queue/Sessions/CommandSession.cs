@@ -1,0 +1,45 @@
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Sessions;
+
+/// <summary>
+/// A command session. It stores the latest reply for each place of its window. The place of a sequence number is its remainder by the
+/// window size. So a client with at most a window of commands in flight can repeat each of them.
+/// </summary>
+internal sealed class CommandSession(ulong id, uint account)
+{
+    public readonly ulong Id = id;
+
+    /// <summary>Who opened it; 0 for the cluster itself.</summary>
+    public readonly uint Account = account;
+    public ulong[] Sequences = new ulong[QueueLimits.SessionWindow];
+    public Block[] Replies = new Block[QueueLimits.SessionWindow];
+    public readonly ulong[] ReplyHashes = new ulong[QueueLimits.SessionWindow];
+
+    /// <summary>Tells whether a frozen copy shares <see cref="Sequences"/> and <see cref="Replies"/>.</summary>
+    public int Epoch = 1;
+
+    /// <summary>The replicated time of the latest command.</summary>
+    public ulong LastUsed;
+    public CommandSession? Older;
+    public CommandSession? Newer;
+    private ulong _hash;
+
+    /// <summary>Updates the session's part of the digest and returns the change of the digest.</summary>
+    public ulong Seal()
+    {
+        var hash = StateHash.Mix(Id, LastUsed ^ ((ulong)Account << 32));
+        for (var i = 0; i < QueueLimits.SessionWindow; i++)
+        {
+            hash = StateHash.Mix(hash ^ Sequences[i], ReplyHashes[i]);
+        }
+
+        var moved = hash - _hash;
+        _hash = hash;
+        return moved;
+    }
+
+    /// <summary>Returns the change of the digest when the session is removed.</summary>
+    public ulong Unseal() => 0 - _hash;
+}

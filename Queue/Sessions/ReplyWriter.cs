@@ -1,0 +1,110 @@
+using System.Runtime.InteropServices;
+using Wetware.Capnp;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Queue.Sessions;
+
+/// <summary>
+/// Builds the machine's replies one after another in the same memory. Sessions store replies as replicated state, so a reply must have the
+/// same encoding on every replica. Therefore each reply has a single segment.
+/// </summary>
+internal sealed class ReplyWriter : IDisposable
+{
+    private readonly MessageOutput _output = new(QueueLimits.ReplyBytesMax);
+    private Wire.Reply.Builder _leased;
+    private StructListBuilder<Wire.Reply.Outcome.Builder> _outcomes;
+    private StructListBuilder<Wire.Reply.Message.Builder> _messages;
+
+    public ReadOnlySpan<byte> Bytes => _output.Bytes;
+
+    /// <summary>Whether an encoded reply has zeros where other replicas have a payload. See <see cref="MarkIncomplete"/>.</summary>
+    public static bool IsIncomplete(ReadOnlySpan<byte> reply)
+    {
+        // The segment table and the root pointer come first. The first word of the root has the status, and then the failed operation.
+        const int RootAt = 16;
+        const ulong OkAndFailed = 1UL << 32;
+        return reply.Length >= RootAt + sizeof(ulong) && (MemoryMarshal.Read<ulong>(reply[RootAt..]) & 0xFFFFFFFF_0000FFFF) == OkAndFailed;
+    }
+
+    public void Dispose() => _output.Dispose();
+
+    public void Status(QueueStatus status, int failed, ulong clock)
+    {
+        var reply = _output.Begin<Wire.Reply.Builder>();
+        reply.Status = (Wire.Status)status;
+        reply.Failed = (uint)failed;
+        reply.Clock = clock;
+        _output.Finish();
+    }
+
+    public void Session(ulong session, ulong clock)
+    {
+        var reply = _output.Begin<Wire.Reply.Builder>();
+        reply.Clock = clock;
+        reply.Session = session;
+        _output.Finish();
+    }
+
+    public void Queue(uint queue, ulong clock)
+    {
+        var reply = _output.Begin<Wire.Reply.Builder>();
+        reply.Clock = clock;
+        reply.Queue = queue;
+        _output.Finish();
+    }
+
+    public void Purged(uint count, ulong clock)
+    {
+        var reply = _output.Begin<Wire.Reply.Builder>();
+        reply.Clock = clock;
+        reply.Purged = count;
+        _output.Finish();
+    }
+
+    public void BeginOutcomes(int count, ulong clock)
+    {
+        var reply = _output.Begin<Wire.Reply.Builder>();
+        reply.Clock = clock;
+        _outcomes = reply.InitOutcomes(count);
+    }
+
+    public void Outcome(int index, OperationOutcome outcome, ulong offset)
+    {
+        var entry = _outcomes[index];
+        entry.Kind = (Wire.Reply.Outcome.Kind)outcome;
+        entry.Offset = offset;
+    }
+
+    public void BeginMessages(int count, ulong clock)
+    {
+        _leased = _output.Begin<Wire.Reply.Builder>();
+        _leased.Clock = clock;
+        _messages = _leased.InitMessages(count);
+    }
+
+    /// <summary>Marks a reply with messages by a field that only a failed transaction uses otherwise, so that snapshots keep the mark.</summary>
+    public void MarkIncomplete() => _leased.Failed = 1;
+
+    public void Message(int index, ulong offset, in Delivery delivery, in Content content, int priority, bool isLarge)
+    {
+        var entry = _messages[index];
+        entry.Offset = offset;
+        entry.Lease = delivery.Tries.Lease;
+        entry.Attempts = delivery.Tries.Attempts;
+        entry.Deadline = delivery.At;
+        entry.Priority = (byte)priority;
+        entry.Large = isLarge;
+        entry.SetPayload(content.Payload);
+        if (!content.Headers.IsEmpty)
+        {
+            entry.SetHeaders(content.Headers);
+        }
+    }
+
+    /// <summary>Encodes the reply.</summary>
+    public void Finish() => _output.Finish();
+
+    public void Repeat(ReadOnlySpan<byte> reply) => _output.Repeat(reply);
+}

@@ -1,0 +1,265 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Sessions;
+
+/// <summary>
+/// The command sessions, which make retries exactly-once (Ongaro 2014, section 6.3). A command with a session and a sequence number is
+/// executed once, and its reply is stored for retries. A session ends when it has been idle for too long. If there are too many sessions,
+/// the one that was idle longest ends. If there are too many bytes of replies, that happens in the account with the most.
+/// Commands of an ended session are rejected.
+/// Invariant: the list from <c>_oldest</c> to <c>_newest</c> is ordered by last use.
+/// </summary>
+internal sealed class SessionTable
+{
+    private const ulong CounterMask = (1UL << 24) - 1;
+
+    private readonly Dictionary<ulong, CommandSession> _byId = [];
+    private readonly Arena _replies = new();
+    private readonly PageOwner _owner = new();
+    private CommandSession? _oldest;
+    private CommandSession? _newest;
+    private ulong _hashSum;
+
+    /// <summary>The number of the next session. Numbers start at 1.</summary>
+    public ulong NextId { get; private set; } = 1;
+
+    public int Count => _byId.Count;
+
+    /// <summary>Bytes of memory that the replies take, used or not.</summary>
+    public long BytesHeld => _replies.BytesHeld;
+
+    /// <summary>Bytes of the replies that are kept.</summary>
+    public long Bytes => _replies.BytesUsed;
+
+    public ulong Digest => StateHash.Mix(_hashSum, NextId);
+
+    /// <summary>The number of kept replies that <see cref="ReplyWriter.IsIncomplete"/>. Other replicas have other hashes for them.</summary>
+    public int IncompleteReplies { get; private set; }
+
+    public CommandSession? Oldest => _oldest;
+
+    /// <summary>Opens a session.</summary>
+    /// <param name="clock">The replicated time.</param>
+    /// <param name="secret">
+    /// A random number from the client. The upper 40 bits of the session's number are taken from it, so that others cannot guess the number
+    /// and use the session. Without one, the number is the next one.
+    /// </param>
+    /// <param name="account">Who opens it; 0 for the cluster itself.</param>
+    public CommandSession Open(ulong clock, ulong secret = 0, uint account = 0)
+    {
+        EndOldestOf(account);
+        if (_byId.Count == QueueLimits.SessionsMax)
+        {
+            End(_oldest!);
+        }
+
+        var id = secret == 0 ? NextId++ : (secret & ~CounterMask) | (NextId++ & CounterMask);
+        while (_byId.ContainsKey(id))
+        {
+            id = NextId++;
+        }
+
+        var session = new CommandSession(id, account) { LastUsed = clock };
+        _byId.Add(session.Id, session);
+        Append(session);
+        _hashSum += session.Seal();
+        return session;
+    }
+
+    public bool Close(ulong id)
+    {
+        if (!_byId.TryGetValue(id, out var session))
+        {
+            return false;
+        }
+
+        End(session);
+        return true;
+    }
+
+    /// <summary>Ends the sessions that have been idle for too long.</summary>
+    public void Expire(ulong clock)
+    {
+        while (_oldest is not null && _oldest.LastUsed + QueueLimits.SessionIdleMilliseconds <= clock)
+        {
+            End(_oldest);
+        }
+    }
+
+    public CommandSession? Find(ulong id) => _byId.GetValueOrDefault(id);
+
+    /// <summary>Records the use of a session.</summary>
+    public void Use(CommandSession session, ulong clock)
+    {
+        Invariant.Check(clock >= session.LastUsed);
+        Unlink(session);
+        Append(session);
+        session.LastUsed = clock;
+        _hashSum += session.Seal();
+    }
+
+    /// <summary>The stored reply in a place of the session's window.</summary>
+    public ReadOnlySpan<byte> Reply(CommandSession session, int place) => _replies.Read(session.Replies[place]);
+
+    /// <summary>Stores a reply. It replaces the reply of the command one window earlier.</summary>
+    public void Keep(CommandSession session, ulong sequence, ReadOnlySpan<byte> reply)
+    {
+        var place = (int)(sequence % QueueLimits.SessionWindow);
+        Invariant.Check(session.Sequences[place] < sequence);
+        if (_owner.IsShared(session.Epoch))
+        {
+            (session.Sequences, session.Replies, session.Epoch) = ([.. session.Sequences], [.. session.Replies], _owner.Epoch);
+        }
+
+        Free(session.Replies[place]);
+        IncompleteReplies += ReplyWriter.IsIncomplete(reply) ? 1 : 0;
+        session.Sequences[place] = sequence;
+        session.Replies[place] = _replies.Store(reply);
+        session.ReplyHashes[place] = StateHash.Of(reply);
+        _hashSum += session.Seal();
+        while (_replies.BytesUsed > QueueLimits.SessionBytesTotalMax)
+        {
+            EndOfLargestAccount();
+        }
+    }
+
+    /// <summary>Returns a copy that any thread can read until <see cref="Release"/>. There can be one copy at a time.</summary>
+    public FrozenSessions Freeze()
+    {
+        _owner.Freeze();
+        return new(this, _replies.Freeze());
+    }
+
+    /// <summary>Ends the use of the frozen copy.</summary>
+    public void Release()
+    {
+        _owner.Release();
+        _replies.Release();
+    }
+
+    /// <inheritdoc cref="Arena.Trim"/>
+    public void Trim() => _replies.Trim();
+
+    /// <summary>Sets the next number from a snapshot. The sessions follow, the longest idle first.</summary>
+    public void RestoreNextId(ulong nextId) => NextId = nextId;
+
+    public CommandSession Restore(ulong id, ulong lastUsed, uint account)
+    {
+        var session = new CommandSession(id, account) { LastUsed = lastUsed };
+        _byId.Add(id, session);
+        Append(session);
+        _hashSum += session.Seal();
+        return session;
+    }
+
+    /// <summary>Makes room for another session of an account, if it has as many as it can.</summary>
+    private void EndOldestOf(uint account)
+    {
+        CommandSession? first = null;
+        var count = 0;
+        for (var session = account == 0 ? null : _oldest; session is not null; session = session.Newer)
+        {
+            if (session.Account == account)
+            {
+                first ??= session;
+                count++;
+            }
+        }
+
+        Invariant.Check(count <= QueueLimits.AccountSessionsMax);
+        if (count == QueueLimits.AccountSessionsMax)
+        {
+            End(first!);
+        }
+    }
+
+    /// <summary>Ends the sessions of the account with the most bytes of replies, the oldest first, until the rest fits.</summary>
+    private void EndOfLargestAccount()
+    {
+        var (totals, largest, most) = (new Dictionary<uint, long>(), 0u, 0L);
+        for (var session = _oldest; session is not null; session = session.Newer)
+        {
+            var total = totals[session.Account] = totals.GetValueOrDefault(session.Account) + session.Replies.Sum(static one => one.Length);
+            (largest, most) = total > most ? (session.Account, total) : (largest, most);
+        }
+
+        Invariant.Check(most > 0);
+        for (var next = _oldest; next is { } session && _replies.BytesUsed > QueueLimits.SessionBytesTotalMax; )
+        {
+            next = session.Newer;
+            if (session.Account == largest)
+            {
+                End(session);
+            }
+        }
+    }
+
+    private void Free(in Block reply)
+    {
+        IncompleteReplies -= IncompleteReplies > 0 && ReplyWriter.IsIncomplete(_replies.Read(reply)) ? 1 : 0;
+        _replies.Free(reply);
+    }
+
+    private void End(CommandSession session)
+    {
+        foreach (ref readonly var reply in session.Replies.AsSpan())
+        {
+            Free(reply);
+        }
+
+        _hashSum += session.Unseal();
+        Unlink(session);
+        _byId.Remove(session.Id);
+    }
+
+    /// <summary>
+    /// The part of the digest that comes from two neighbours in the list. The order of the list is replicated state: it determines which
+    /// session ends first, also among sessions that were last used in the same millisecond.
+    /// </summary>
+    private static ulong Link(CommandSession? older, CommandSession? newer) =>
+        older is null || newer is null ? 0 : StateHash.Mix(older.Id, newer.Id);
+
+    private void Append(CommandSession session)
+    {
+        _hashSum += Link(_newest, session);
+        session.Older = _newest;
+        session.Newer = null;
+        if (_newest is null)
+        {
+            _oldest = session;
+        }
+        else
+        {
+            _newest.Newer = session;
+        }
+
+        _newest = session;
+    }
+
+    private void Unlink(CommandSession session)
+    {
+        _hashSum += Link(session.Older, session.Newer) - Link(session.Older, session) - Link(session, session.Newer);
+        if (session.Older is null)
+        {
+            _oldest = session.Newer;
+        }
+        else
+        {
+            session.Older.Newer = session.Newer;
+        }
+
+        if (session.Newer is null)
+        {
+            _newest = session.Older;
+        }
+        else
+        {
+            session.Newer.Older = session.Older;
+        }
+
+        session.Older = null;
+        session.Newer = null;
+    }
+}

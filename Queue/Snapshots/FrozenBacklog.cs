@@ -1,0 +1,66 @@
+using System.Runtime.InteropServices;
+using Wetware.Queue.Frontier;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>A copy of a backlog that any thread can read, and its part of a snapshot.</summary>
+internal sealed class FrozenBacklog(Backlog backlog)
+{
+    public const int ListBytesMin = 24;
+    public const int BucketBytesMin = 12;
+
+    public readonly uint BlockCount = (uint)backlog.Blocks.Count;
+
+    private readonly FrozenKeys _keys = new(backlog.Keys);
+    private readonly (CellStore Live, CellStore Copy) _tails = (backlog.Tails, backlog.Tails.Freeze());
+    private readonly uint _nextBlock = backlog.Blocks.Next;
+    private readonly ulong[] _counters = [backlog.Bytes, backlog.KeysAccepted, backlog.History];
+    private readonly KeyValuePair<int, PackedList>[] _lists = [.. backlog.Lists];
+
+    /// <summary>About how many bytes <see cref="Save"/> would write. A key takes its tag, and a share of the newest keys.</summary>
+    public static long Measure(Backlog backlog) =>
+        backlog.TailBytes + (3L * backlog.Keys.Count) + (8L * backlog.Blocks.Count) + ((long)ListBytesMin * backlog.Lists.Count);
+
+    /// <summary>Writes all but the blocks.</summary>
+    public void Save(ref SnapshotWriter writer)
+    {
+        writer.UInt32(_nextBlock);
+        foreach (var counter in _counters)
+        {
+            writer.UInt64(counter);
+        }
+
+        writer.UInt32((uint)_lists.Length);
+        foreach (var (number, list) in _lists)
+        {
+            writer.UInt32((uint)number);
+            writer.UInt32(list.Added);
+            writer.UInt32(list.Taken);
+            writer.UInt32((uint)list.Position);
+            writer.Bytes(MemoryMarshal.AsBytes(list.Blocks.Items));
+            Write(ref writer, list.Tail, list.Tail.Count, _tails.Copy);
+        }
+
+        writer.UInt32((uint)_keys.BucketCount);
+        foreach (var bucket in _keys.Buckets)
+        {
+            writer.Bytes(MemoryMarshal.AsBytes(bucket.Blocks.Items));
+            Write(ref writer, bucket.Tags, bucket.Blocks.Count * KeyBucket.BlockTagBytes, _keys.Cells);
+            Write(ref writer, bucket.Newest, bucket.Newest.Count, _keys.Cells);
+        }
+    }
+
+    /// <summary>Ends the use of this copy.</summary>
+    public void Release()
+    {
+        _keys.Release();
+        _tails.Live.Release();
+    }
+
+    private static void Write(ref SnapshotWriter writer, in CellList list, int count, CellStore cells)
+    {
+        writer.UInt32((uint)count);
+        writer.Put(list.Read(count, cells));
+    }
+}

@@ -1,0 +1,104 @@
+using Wetware.Queue.Keys;
+using Wetware.Queue.Messages;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>A copy of the queues, messages and keys that any thread can read until it is released.</summary>
+/// <param name="Level">The cluster level.</param>
+/// <param name="Clock">The replicated clock.</param>
+/// <param name="LastNumber">The last number that a queue got.</param>
+/// <param name="Queues">The queues in the order of their numbers.</param>
+/// <param name="Messages">The pages of messages in memory, by their numbers.</param>
+/// <param name="ColdPages">The other pages.</param>
+/// <param name="Revision">The revision of the last change of a key.</param>
+/// <param name="KeyCount">The number of keys with values.</param>
+/// <param name="Leaves">The keys and their small values.</param>
+/// <param name="Cold">What the indexes have on disk.</param>
+/// <param name="Payloads">The payloads of the messages, and the large values.</param>
+internal sealed record FrozenState(
+    int Level,
+    ulong Clock,
+    int LastNumber,
+    FrozenQueue[] Queues,
+    PagedArray<MessagePage?> Messages,
+    PagedArray<ColdPage> ColdPages,
+    ulong Revision,
+    int KeyCount,
+    PagedArray<KeyLeaf> Leaves,
+    ColdStore.Frozen Cold,
+    FrozenPayloads Payloads
+)
+{
+    /// <summary>The leaves that have keys, in their order.</summary>
+    public int[] LeafNumbers =>
+        field ??= [
+            .. Enumerable
+                .Range(0, Leaves.Length)
+                .Where(number => Leaves[number].Used > 0)
+                .OrderBy(number => Leaves[number].First, Comparer<byte[]>.Create(static (a, b) => a.AsSpan().SequenceCompareTo(b))),
+        ];
+
+    private ILookup<int, int> PageNumbers =>
+        field ??= Enumerable
+            .Range(0, Messages.Length)
+            .Where(number => Messages[number] is not null || (number < ColdPages.Length && ColdPages[number].Block != 0))
+            .OrderBy(number => Messages[number]?.First ?? ColdPages[number].First)
+            .ToLookup(number => Messages[number]?.Queue ?? ColdPages[number].Queue);
+
+    /// <summary>Copies a state. There can be one copy at a time.</summary>
+    public static FrozenState Of(QueueState state)
+    {
+        var pages = state.Messages.Freeze();
+        return new(
+            state.Level,
+            state.Clock,
+            state.Queues.LastNumber,
+            [.. state.Queues.All.Select(queue => new FrozenQueue(queue))],
+            pages,
+            state.Messages.Cache.Freeze(),
+            state.Keys.Revision,
+            state.Keys.Count,
+            state.Keys.Leaves.Freeze(),
+            state.Cold.Freeze(),
+            state.Payloads.Freeze()
+        );
+    }
+
+    /// <summary>The pages of a queue in the order of their offsets, each valid until the next. Blocks have the negative number.</summary>
+    /// <exception cref="IOException">One cannot be read from the disk.</exception>
+    public IEnumerable<MessagePage> PagesOf(int queue)
+    {
+        MessagePage? loaded = null;
+        foreach (var number in PageNumbers[queue])
+        {
+            if (Messages[number] is null)
+            {
+                loaded = loaded is { IsWhole: true } ? loaded : new();
+                loaded.Clear();
+                loaded.Load(ColdPages[number], Cold.Read(ColdPages[number].Block), epoch: 0);
+            }
+
+            yield return Messages[number] ?? loaded!;
+        }
+    }
+
+    /// <summary>The first key of a leaf. Valid until the next leaf or page is read.</summary>
+    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    public KeyEntry Read(int leaf) =>
+        new(Leaves[leaf].Bytes is { } bytes ? bytes.AsSpan(0, Leaves[leaf].Used) : Cold.Read(Leaves[leaf].Block));
+
+    /// <summary>Ends the use of this copy.</summary>
+    public void Release(QueueState state)
+    {
+        state.Messages.Release();
+        state.Messages.Cache.Release();
+        state.Keys.Leaves.Release();
+        state.Cold.Release();
+        state.Payloads.Release();
+        foreach (var queue in Queues)
+        {
+            queue.Release();
+        }
+    }
+}

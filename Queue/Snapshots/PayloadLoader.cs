@@ -1,0 +1,79 @@
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>Tells a state where its payloads are in a snapshot, without reading them.</summary>
+/// <param name="state">The state, to which the snapshot is attached.</param>
+internal sealed class PayloadLoader(QueueState state)
+{
+    private readonly List<Chunk> _chunks = [];
+    private Chunk? _previous;
+
+    /// <summary>Where the next chunk or copied record is.</summary>
+    private long _position = sizeof(uint);
+
+    /// <summary>Reads the lengths of the whole chunks.</summary>
+    public void LoadChunks(SnapshotReader reader)
+    {
+        var bytesMax = Math.Max(Limits.PayloadChunkBytes, PayloadRecord.Bytes(QueueLimits.StoredBytesMax));
+        for (var left = reader.Count(Limits.PayloadChunksMax, sizeof(uint)); left > 0; left--)
+        {
+            var bytes = reader.UInt32();
+            SnapshotReader.Require(bytes > 0 && bytes <= bytesMax, "the snapshot exceeds a limit");
+            var chunk = state.Payloads.AddChunk(_position, (int)bytes);
+            SnapshotReader.Require(chunk.File is null || chunk.File.Length == bytes, "the snapshot refers to a wrong file");
+            _chunks.Add(chunk);
+            _position += bytes;
+        }
+    }
+
+    /// <summary>Adds the payload of the next message.</summary>
+    public PayloadLocation Add(RecordLocation place, bool hasHeaders)
+    {
+        SnapshotReader.Require(place.Length <= QueueLimits.StoredBytesMax && place.Chunk <= _chunks.Count, "the snapshot exceeds a limit");
+        var bytes = PayloadRecord.Bytes((int)place.Length);
+        if (place.Chunk == 0)
+        {
+            _position += bytes;
+            return state.Payloads.AddStored(_position - bytes, (int)place.Length, hasHeaders);
+        }
+
+        var chunk = _chunks[(int)place.Chunk - 1];
+        SnapshotReader.Require(
+            bytes > 0
+                && place.Start < Limits.PayloadChunkBytes
+                && place.Start % PayloadRecord.Alignment == 0
+                && Math.Max(place.Start, chunk.Live) + bytes <= chunk.Used,
+            "the snapshot contains a payload outside its chunk"
+        );
+        if (_previous != chunk)
+        {
+            _previous?.Next = chunk;
+            _previous = chunk;
+        }
+
+        return state.Payloads.Claim(chunk, (int)place.Start, (int)place.Length, hasHeaders);
+    }
+
+    /// <summary>Called after the last message. Verifies the payloads of a small state, and copies them to memory if they fit.</summary>
+    /// <param name="end">Where the payloads must end.</param>
+    /// <param name="cacheBytes">Bytes of payloads that fit in memory.</param>
+    public void End(long end, long cacheBytes)
+    {
+        SnapshotReader.Require(_position == end && _chunks.TrueForAll(static chunk => chunk.Live > 0), "the snapshot lacks payloads");
+        if (state.Payloads.BytesStored > Limits.PayloadBytesCopied)
+        {
+            return;
+        }
+
+        try
+        {
+            Compaction.ReadAll(state, areMoved: state.Payloads.BytesUsed <= cacheBytes, skipsDamagedFiles: true);
+        }
+        catch (IOException damage)
+        {
+            throw new QueueSnapshotException(damage.Message);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Frontier;
+using Wetware.Queue.Machine;
+using Wetware.Queue.Messages;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>Reads a queue in parts, for the <see cref="TransferHandler"/> of another group. Any replica can give any part.</summary>
+internal static class QueueExport
+{
+    /// <summary>Writes a part, and where the next one starts; zero after the last one.</summary>
+    public static void Answer(QueueState state, Wire.Transfer.Reader query, Wire.Answer.Builder answer)
+    {
+        var (queue, step) = (state.Queues.FindAny(new QueueId(query.Queue)), (TransferStep)query.Step);
+        if (queue is not { Lanes: null, Backlog: null } || (step > TransferStep.Draft && queue.Phase != QueuePhase.Leaving))
+        {
+            answer.Status = queue is null ? Wire.Status.QueueUnknown : Wire.Status.Malformed;
+            return;
+        }
+
+        var (fields, slots, entries) = (new ArrayBufferWriter<byte>(), new List<int>(), answer.InitEntries());
+        var writer = new SnapshotWriter(fields);
+        switch (step)
+        {
+            case TransferStep.Head:
+                new QueueHeader(queue).SaveOptions(ref writer);
+                break;
+            case TransferStep.Draft or TransferStep.Messages:
+                entries.Next = WriteMessages(ref writer, state.Messages, queue, query, slots);
+                break;
+            case TransferStep.Fingerprints:
+                entries.Next = WriteFingerprints(ref writer, queue.Keys, query.From);
+                break;
+            default:
+                writer.UInt64(state.Clock);
+                new QueueHeader(queue).SaveCounters(ref writer);
+                break;
+        }
+
+        writer.Seal();
+        var entry = entries.InitList(1)[0];
+        entry.SetHeaders(fields.WrittenSpan);
+        slots.RemoveAll(slot => state.Messages.OffsetOf(slot) < query.Copied);
+        var payloads = entry.InitPayload(slots.Sum(slot => state.Messages.Read(slot).Payload.Length)).Span;
+        foreach (var slot in slots)
+        {
+            var payload = state.ReadPayload(slot);
+            payload.CopyTo(payloads);
+            payloads = payloads[payload.Length..];
+        }
+
+        Invariant.Check(payloads.IsEmpty);
+    }
+
+    private static ulong WriteMessages(
+        ref SnapshotWriter writer,
+        MessageStore messages,
+        LiveQueue queue,
+        Wire.Transfer.Reader query,
+        List<int> slots
+    )
+    {
+        var (next, bytes, format) = (queue.Index.FindFrom(query.From), 0, default(SavedMessageFormat));
+        for (; next != 0 && slots.Count < Limits.TransferCountMax; next = queue.Index.After(next))
+        {
+            var length = messages.OffsetOf(next) < query.Copied ? 0 : messages.Read(next).Payload.Length;
+            if (bytes > 0 && bytes + length > Limits.TransferBytesMax)
+            {
+                break;
+            }
+
+            bytes += length;
+            slots.Add(next);
+        }
+
+        Invariant.Check(bytes <= QueueLimits.PayloadBytesMax);
+        writer.UInt64(queue.Index.Oldest(queue.NextOffset));
+        writer.UInt64(next == 0 ? queue.NextOffset : messages.OffsetOf(next));
+        writer.UInt32((uint)slots.Count);
+        foreach (var slot in slots)
+        {
+            writer.Message(ref format, SavedMessage.Of(messages, slot), new(0, 0, (uint)messages.Read(slot).Payload.Length));
+        }
+
+        return next == 0 ? 0 : messages.OffsetOf(next);
+    }
+
+    /// <summary>
+    /// The position is a bucket and a count of its sorted keys. Clients can search for keys of one bucket, so it need not fit a step.
+    /// </summary>
+    private static ulong WriteFingerprints(ref SnapshotWriter writer, DedupeWindow? keys, ulong from)
+    {
+        KeySet[] sets = keys is null ? [] : [keys.New, keys.Old];
+        var found = Array.ConvertAll(sets, static _ => new List<UInt128>());
+        var (bucket, skipped) = ((int)(from >> 32) & int.MaxValue, (int)from & int.MaxValue);
+        while (HasBucket() && found.All(static list => list.Count < Limits.TransferKeysMax))
+        {
+            var all = Array.ConvertAll(sets, set => set.KeysOf(bucket));
+            for (var i = 0; i < sets.Length; i++)
+            {
+                Array.Sort(all[i]);
+                found[i].AddRange(all[i].Skip(skipped).Take(Limits.TransferKeysMax));
+            }
+
+            var isWhole = all.All(one => one.Length - skipped <= Limits.TransferKeysMax);
+            (bucket, skipped) = isWhole ? (bucket + 1, 0) : (bucket, skipped + Limits.TransferKeysMax);
+        }
+
+        foreach (var key in found.SelectMany(static list => list.Append(UInt128.Zero)))
+        {
+            writer.UInt128(key);
+        }
+
+        return HasBucket() ? ((ulong)bucket << 32) | (uint)skipped : 0;
+
+        bool HasBucket() => sets.Any(set => bucket < set.BucketCount);
+    }
+}

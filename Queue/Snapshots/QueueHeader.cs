@@ -1,0 +1,136 @@
+using System.Text;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>The metadata of a queue, without its messages and keys, and its format in snapshots and splits.</summary>
+internal sealed class QueueHeader(LiveQueue queue)
+{
+    private const int DropsOldest = 1;
+    private const int IsUsedWithKeys = 2;
+    private const int PhaseShift = 2;
+    private const int IsPaused = 128;
+
+    private readonly LiveQueue _queue = queue;
+    private readonly int _flags =
+        (queue.Options.DropsOldest ? DropsOldest : 0)
+        | (queue.IsUsedWithKeys ? IsUsedWithKeys : 0)
+        | ((int)queue.Phase << PhaseShift)
+        | (queue.Lanes is { IsPaused: true } ? IsPaused : 0);
+    private readonly IReadOnlyList<Timeline.Span> _times = queue.Timeline.Freeze();
+    private readonly ulong _keysSince = queue.Keys?.Since ?? 0;
+    private readonly ulong[] _counters =
+    [
+        queue.NextOffset,
+        queue.NextOrder,
+        queue.Acked,
+        queue.Dropped,
+        queue.Duplicates,
+        queue.Refused,
+        queue.Expired,
+        queue.Nacked,
+    ];
+
+    /// <summary>Adds an empty queue. Its number has been read.</summary>
+    public static LiveQueue LoadOptions(SnapshotReader reader, int format, QueueState state, int number)
+    {
+        var account = format >= 3 ? reader.UInt32() : 0;
+        var name = reader.Bytes(QueueLimits.QueueNameBytesMax).ToArray();
+        SnapshotReader.Require(
+            name.Length > 0 && state.Queues.Find(name) is null,
+            "the snapshot contains a queue without a name or with a duplicate one"
+        );
+        var (options, flags) = (LaneSnapshot.LoadKind(reader), 0);
+        options = options with { AttemptsMax = reader.UInt32(), AcceptedMax = reader.UInt64(), MessagesMax = reader.UInt64() };
+        if (format >= 5)
+        {
+            (options, flags) = (options with { BytesMax = reader.UInt64() }, reader.Byte());
+            options = options with { RetentionMilliseconds = reader.UInt64(), DedupeMilliseconds = reader.UInt64() };
+            options = options with { DeadLetters = Encoding.UTF8.GetString(reader.Bytes(QueueLimits.QueueNameBytesMax)) };
+        }
+
+        var phase = (QueuePhase)((flags & ~IsPaused) >> PhaseShift);
+        SnapshotReader.Require(Enum.IsDefined(phase), "the snapshot's queue options are unknown");
+        var added = state.AddQueue(number, name, options with { DropsOldest = (flags & DropsOldest) != 0 }, account);
+        (added.Phase, added.IsUsedWithKeys) = (phase, (flags & IsUsedWithKeys) != 0);
+        added.Lanes?.IsPaused = (flags & IsPaused) != 0;
+        return added;
+    }
+
+    public static void LoadCounters(SnapshotReader reader, int format, QueueState state, LiveQueue into)
+    {
+        var next = reader.UInt64();
+        SnapshotReader.Require(next >= into.NextOffset, "the snapshot's messages are out of order");
+        (into.NextOffset, into.NextOrder, into.Acked, into.Dropped) = (next, reader.UInt64(), reader.UInt64(), reader.UInt64());
+        (into.Duplicates, into.Refused, into.Expired, into.Nacked) = (reader.UInt64(), reader.UInt64(), reader.UInt64(), reader.UInt64());
+        if (format >= 5)
+        {
+            into.Timeline = LoadTimeline(reader, state.Clock, next);
+            var since = reader.UInt64();
+            SnapshotReader.Require(since <= state.Clock, "the snapshot's times are out of order");
+            into.Keys?.RestoreSince(since);
+        }
+        else if (next > 0)
+        {
+            // The times are unknown, so the messages count as new.
+            into.Timeline.Add(state.Clock, 0);
+        }
+    }
+
+    /// <summary>Reads only those fields of the queue that never change.</summary>
+    public void SaveOptions(ref SnapshotWriter writer)
+    {
+        writer.UInt32((uint)_queue.Number);
+        writer.UInt32(_queue.Account);
+        writer.Bytes(_queue.Name);
+        LaneSnapshot.SaveKind(ref writer, _queue.Options);
+        writer.UInt32(_queue.Options.AttemptsMax);
+        writer.UInt64(_queue.Options.AcceptedMax);
+        writer.UInt64(_queue.Options.MessagesMax);
+        writer.UInt64(_queue.Options.BytesMax);
+        writer.Byte((byte)_flags);
+        writer.UInt64(_queue.Options.RetentionMilliseconds);
+        writer.UInt64(_queue.Options.DedupeMilliseconds);
+        writer.Bytes(_queue.DeadLetters);
+    }
+
+    public void SaveCounters(ref SnapshotWriter writer)
+    {
+        foreach (var counter in _counters)
+        {
+            writer.UInt64(counter);
+        }
+
+        writer.UInt32((uint)_times.Count);
+        foreach (var span in _times)
+        {
+            writer.UInt64(span.First);
+            writer.UInt64(span.Last);
+            writer.UInt64(span.Offset);
+        }
+
+        writer.UInt64(_keysSince);
+    }
+
+    private static Timeline LoadTimeline(SnapshotReader reader, ulong clock, ulong next)
+    {
+        var (timeline, time, offset) = (new Timeline(), 0UL, 0UL);
+        var count = reader.Count(Timeline.SpansMax, QueueSnapshot.SpanBytes);
+        for (var i = 0; i < count; i++)
+        {
+            var span = new Timeline.Span(reader.UInt64(), reader.UInt64(), reader.UInt64());
+            SnapshotReader.Require(
+                (i == 0 || (span.First > time && span.Offset > offset))
+                    && span.First <= span.Last
+                    && span.Last <= clock
+                    && span.Offset < next,
+                "the snapshot's times are out of order"
+            );
+            timeline.Append(span);
+            (time, offset) = (span.Last, span.Offset);
+        }
+
+        return timeline;
+    }
+}

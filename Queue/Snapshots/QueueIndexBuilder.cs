@@ -1,0 +1,152 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>
+/// Builds the lines, groups and timers of a queue from its messages, one message at a time. It first visits the messages by offset, and
+/// sorts the ready and waiting ones in short runs. Then it merges the runs. The messages must not change meanwhile.
+/// Invariant: what it has built follows from the messages and <see cref="Done"/>, so a restored replica can build the same.
+/// </summary>
+internal sealed class QueueIndexBuilder
+{
+    private const string SamePlace = "two messages of the snapshot have the same place in a queue";
+
+    private readonly MessageStore _messages;
+    private readonly LiveQueue _queue;
+    private readonly PriorityQueue<Run, (ulong Order, int Number)> _runs = new();
+    private readonly int[] _slots;
+    private readonly ulong[] _orders;
+    private int _count;
+
+    /// <summary>The run with the least order, while the runs are merged.</summary>
+    private Run? _least;
+    private ulong _lastOrder;
+
+    public QueueIndexBuilder(MessageStore messages, LiveQueue queue)
+    {
+        (_messages, _queue, Next) = (messages, queue, queue.Index.FindFrom(0));
+        var length = Math.Min(queue.Ready + queue.Waiting, Limits.StepItemsMax);
+        (_slots, _orders) = (new int[length], new ulong[length]);
+        (queue.Line, queue.Groups) = (new(messages), new(messages));
+        queue.Timers.Clear();
+    }
+
+    /// <summary>The number of items that are done.</summary>
+    public ulong Done { get; private set; }
+
+    /// <summary>The slot of the message that is visited next; 0 after the last one.</summary>
+    public int Next { get; private set; }
+
+    /// <summary>The number of items that a queue needs until it can enter service.</summary>
+    public static ulong ItemsLeft(LiveQueue queue) => queue.Live + queue.Ready + queue.Waiting - (queue.Opening?.Done ?? 0);
+
+    /// <summary>Does some items, which must be left.</summary>
+    /// <exception cref="QueueSnapshotException">The messages do not fit together. This object must not be used again.</exception>
+    public void Advance(ulong items)
+    {
+        for (; items > 0; items--, Done++)
+        {
+            if (Next != 0)
+            {
+                Visit(Next);
+            }
+            else
+            {
+                Merge(_least ?? _runs.Dequeue());
+            }
+        }
+    }
+
+    private void Visit(int slot)
+    {
+        ref var message = ref _messages[slot];
+        (message.Next, message.Previous) = (0, 0);
+        if (message.HasOrder)
+        {
+            (_slots[_count], _orders[_count]) = (slot, message.Order);
+            _count++;
+        }
+
+        // A message can only wait for one that leads its group.
+        if (message.State is not (MessageState.Dead or MessageState.Waiting))
+        {
+            SnapshotReader.Require(TryAddToGroup(slot), "two messages of the snapshot lead the same group");
+        }
+
+        if (_messages.DueOf(slot) > 0)
+        {
+            _queue.Timers.Add(slot);
+        }
+
+        Next = _queue.Index.After(slot);
+        if (_count > 0 && (_count == _slots.Length || Next == 0))
+        {
+            EndRun();
+        }
+    }
+
+    private void EndRun()
+    {
+        if (!IsAscending())
+        {
+            _orders.AsSpan(0, _count).Sort(_slots.AsSpan(0, _count));
+            SnapshotReader.Require(IsAscending(), SamePlace);
+        }
+
+        _runs.Enqueue(new Run(_slots[.._count], _runs.Count), (_orders[0], _runs.Count));
+        _count = 0;
+    }
+
+    private bool IsAscending()
+    {
+        var i = 1;
+        while (i < _count && _orders[i] > _orders[i - 1])
+        {
+            i++;
+        }
+
+        return i >= _count;
+    }
+
+    private void Merge(Run run)
+    {
+        var slot = run.Slots[run.Taken++];
+        var (order, state) = (_messages.Read(slot).Order, _messages.Read(slot).State);
+        SnapshotReader.Require(order > _lastOrder, SamePlace);
+        _lastOrder = order;
+        if (state == MessageState.Ready)
+        {
+            _queue.Append(slot);
+        }
+        else
+        {
+            Invariant.Check(state == MessageState.Waiting);
+            SnapshotReader.Require(TryAddToGroup(slot), "a message of the snapshot has the wrong place in its group");
+        }
+
+        _least = run.Taken == run.Slots.Length ? null : _runs.EnqueueDequeue(run, (_messages.Read(run.Slots[run.Taken]).Order, run.Number));
+    }
+
+    /// <summary>Adds a message to its group.</summary>
+    /// <returns>Whether this fits its state: a message that waits for others does not lead its group, and others do.</returns>
+    private bool TryAddToGroup(int slot)
+    {
+        if (_queue.Lanes is { } lanes)
+        {
+            return lanes.TryRestore(slot);
+        }
+
+        var group = _messages.GroupOf(slot);
+        return group == 0 || _queue.Groups.Enter(group, slot) == (_messages.Read(slot).State != MessageState.Waiting);
+    }
+
+    /// <summary>Slots that are sorted by the order of their messages.</summary>
+    private sealed class Run(int[] slots, int number)
+    {
+        public readonly int[] Slots = slots;
+        public readonly int Number = number;
+        public int Taken;
+    }
+}

@@ -1,0 +1,225 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Frontier;
+using Wetware.Queue.Keys;
+using Wetware.Queue.Sessions;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>
+/// Writes the machine's replicated state: first the full chunks of a large state, which are parts of the snapshot, and then all other
+/// payloads as records, queue by queue in the order of their offsets, and the other large values. Then follow the lengths of those
+/// chunks, clock, queues with their keys and messages, keys with values, sessions with their replies, the position where these fields
+/// start, and their checksum. So a machine can be loaded without its payloads.
+/// </summary>
+internal static class QueueSnapshot
+{
+    /// <summary>The format of level 1, and of the steps of a split. A snapshot starts with "WWQ" and the digit of its format.</summary>
+    public const int Format = 7;
+
+    /// <summary>The format from level 2 on. It has the level after the digest, and the progress of steps in each queue.</summary>
+    public const int FormatWithLevel = 8;
+
+    public const int QueueBytesMin = 80;
+    public const int SpanBytes = 24;
+
+    /// <summary>The newer and the older keys of a queue.</summary>
+    public const int KeySets = 2;
+
+    public const int KeyBytesMin = 25;
+
+    /// <summary>Bytes that say where a large value is: its chunk, start and hash.</summary>
+    private const int LargeValueBytes = 16;
+
+    public const int SessionBytesMin = 16 + (12 * QueueLimits.SessionWindow);
+
+    public static void Save(LogIndex applied, FrozenState state, FrozenSessions sessions, ulong digest, IBufferWriter<byte> output)
+    {
+        var writer = new SnapshotWriter(output);
+        var hasLevel = state.Level > ClusterLevel.First;
+        ReadOnlySpan<byte> magic = [.. "WWQ"u8, (byte)('0' + (hasLevel ? FormatWithLevel : Format))];
+        writer.Unchecked(magic);
+        var lengths = new List<int>();
+        var chunks = state.Payloads.WriteChunks(output as IPartWriter, lengths);
+        var start = magic.Length + lengths.Sum(static length => (long)length) + SaveRecords(writer, state, chunks);
+        writer.UInt64(applied.Value);
+        writer.UInt64(digest);
+        if (hasLevel)
+        {
+            writer.UInt32((uint)state.Level);
+        }
+
+        writer.UInt32((uint)lengths.Count);
+        foreach (var length in lengths)
+        {
+            writer.UInt32((uint)length);
+        }
+
+        writer.UInt64(state.Clock);
+        writer.UInt32((uint)state.LastNumber);
+        writer.UInt32((uint)state.Queues.Length);
+        foreach (var queue in state.Queues)
+        {
+            SaveQueue(ref writer, state, queue, chunks);
+        }
+
+        SaveKeys(ref writer, state, chunks);
+        SaveSessions(ref writer, sessions);
+        writer.UInt64((ulong)start);
+        writer.Seal();
+    }
+
+    /// <summary>About how many bytes <see cref="Save"/> would write.</summary>
+    public static long Measure(QueueState state, SessionTable sessions)
+    {
+        var bytes =
+            state.Payloads.BytesStored
+            + state.Keys.Bytes
+            + ((long)state.Messages.Count * SavedMessageFormat.BytesUsual)
+            + ((long)state.Keys.Count * (KeyBytesMin + sizeof(uint)))
+            + ((long)state.Keys.Large.Count * LargeValueBytes);
+        foreach (var queue in state.Queues.All)
+        {
+            bytes += QueueBytesMin + (16L * (queue.Keys?.Count ?? 0)) + (LaneSnapshot.LaneBytesMin * (queue.Lanes?.All.Count ?? 0));
+            bytes += queue.Backlog is { } backlog ? FrozenBacklog.Measure(backlog) : 0;
+        }
+
+        return bytes + sessions.Bytes + ((long)sessions.Count * SessionBytesMin);
+    }
+
+    /// <summary>Copies the payloads that are not in whole chunks. Returns the number of written bytes.</summary>
+    private static long SaveRecords(SnapshotWriter writer, FrozenState state, int[] chunks)
+    {
+        var written = 0L;
+        foreach (var page in state.Queues.SelectMany(queue => state.PagesOf(queue.Number).Concat(state.PagesOf(-queue.Number))))
+        {
+            for (var i = page.FindFrom(0); i >= 0; i = page.FindFrom(i + 1))
+            {
+                if (Locate(page[i].Payload, chunks).Chunk == 0)
+                {
+                    var record = state.Payloads.Read(page[i], page.Queue, page.First + (uint)i);
+                    writer.Unchecked(record);
+                    written += record.Length;
+                }
+            }
+        }
+
+        foreach (var leaf in state.LeafNumbers)
+        {
+            for (var entry = state.Read(leaf); entry.Exists; entry = entry.Next)
+            {
+                if (Locate(entry.Record.Large, chunks) is { Chunk: 0, Length: > 0 })
+                {
+                    var record = state.Payloads.Read(entry.Record.AsMessage, LargeValues.Queue, entry.Revision);
+                    writer.Unchecked(record);
+                    written += record.Length;
+                }
+            }
+        }
+
+        return written;
+    }
+
+    private static RecordLocation Locate(PayloadLocation place, int[] chunks) =>
+        place.Length > 0 && chunks[place.Chunk] is > 0 and var number
+            ? new((uint)number, (uint)place.Start, (uint)place.Length)
+            : new(0, 0, (uint)place.Length);
+
+    private static void SaveQueue(ref SnapshotWriter writer, FrozenState state, FrozenQueue queue, int[] chunks)
+    {
+        queue.Head.SaveOptions(ref writer);
+        queue.Head.SaveCounters(ref writer);
+        for (var set = 0; set < KeySets; set++)
+        {
+            SaveKeys(ref writer, set < queue.Keys.Length ? queue.Keys[set] : null, state.Cold);
+        }
+
+        LaneSnapshot.Save(ref writer, queue.Lanes);
+        if (state.Level > ClusterLevel.First)
+        {
+            LaneSnapshot.Save(ref writer, queue.LaneProgress);
+            writer.UInt64(queue.Opened);
+        }
+
+        SaveMessages(ref writer, state, queue.Live, queue.Number, chunks);
+        if (queue.Backlog is { } backlog)
+        {
+            SaveMessages(ref writer, state, backlog.BlockCount, -queue.Number, chunks);
+            backlog.Save(ref writer);
+        }
+    }
+
+    private static void SaveMessages(ref SnapshotWriter writer, FrozenState state, uint count, int queue, int[] chunks)
+    {
+        var format = default(SavedMessageFormat);
+        writer.UInt32(count);
+        foreach (var page in state.PagesOf(queue))
+        {
+            for (var i = page.FindFrom(0); i >= 0; i = page.FindFrom(i + 1))
+            {
+                ref readonly var message = ref page[i];
+                var saved = SavedMessage.Of(page.First + (uint)i, message, page.DeliveryOf(i));
+                writer.Message(ref format, saved, Locate(message.Payload, chunks));
+            }
+        }
+    }
+
+    private static void SaveKeys(ref SnapshotWriter writer, FrozenKeys? keys, ColdStore.Frozen cold)
+    {
+        writer.UInt32(keys?.Count ?? 0);
+        foreach (var bucket in keys?.Buckets ?? [])
+        {
+            foreach (var block in bucket.Blocks.Items)
+            {
+                writer.Put(cold.Read(block));
+            }
+
+            writer.Put(bucket.Newest.Read(bucket.Newest.Count, keys!.Cells));
+        }
+    }
+
+    private static void SaveKeys(ref SnapshotWriter writer, FrozenState state, int[] chunks)
+    {
+        writer.UInt64(state.Revision);
+        writer.UInt32((uint)state.KeyCount);
+        foreach (var leaf in state.LeafNumbers)
+        {
+            for (var entry = state.Read(leaf); entry.Exists; entry = entry.Next)
+            {
+                ref readonly var record = ref entry.Record;
+                writer.Bytes(entry.Key);
+                writer.Bytes(entry.Small);
+                writer.UInt64(record.Revision);
+                writer.UInt64(record.Expires);
+                writer.UInt32(record.Account);
+                writer.UInt32((uint)record.Large.Length);
+                if (Locate(record.Large, chunks) is { Length: > 0 } place)
+                {
+                    writer.UInt32(place.Chunk);
+                    writer.UInt32(place.Start);
+                    writer.UInt64(record.ValueHash);
+                }
+            }
+        }
+    }
+
+    private static void SaveSessions(ref SnapshotWriter writer, FrozenSessions sessions)
+    {
+        writer.UInt64(sessions.NextId);
+        writer.UInt32((uint)sessions.All.Length);
+        foreach (var session in sessions.All)
+        {
+            writer.UInt64(session.Id);
+            writer.UInt64(session.LastUsed);
+            writer.UInt32(session.Account);
+            for (var place = 0; place < QueueLimits.SessionWindow; place++)
+            {
+                writer.UInt64(session.Sequences[place]);
+                writer.Bytes(sessions.Reply(session, place));
+            }
+        }
+    }
+}

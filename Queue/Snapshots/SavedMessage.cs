@@ -1,0 +1,72 @@
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>A message as a snapshot describes it.</summary>
+/// <param name="Offset">The offset in its queue.</param>
+/// <param name="State">The state.</param>
+/// <param name="Order">The place among the ready messages of its queue; 0 if it is not ready.</param>
+/// <param name="At">When its lease or delay ends; 0 for neither.</param>
+/// <param name="Lease">The number of its last lease; 0 if it was never leased.</param>
+/// <param name="Attempts">The number of leases that count.</param>
+/// <param name="PayloadHash">A part of the payload's hash.</param>
+/// <param name="Expires">When it is removed, unless it is leased or dead then; 0 for never.</param>
+/// <param name="Priority">The priority.</param>
+/// <param name="HasHeaders">Whether its payload starts with headers.</param>
+/// <param name="Group">The number of its group; 0 for none.</param>
+internal readonly record struct SavedMessage(
+    ulong Offset,
+    MessageState State,
+    ulong Order,
+    ulong At,
+    uint Lease,
+    uint Attempts,
+    uint PayloadHash,
+    ulong Expires = 0,
+    int Priority = 0,
+    bool HasHeaders = false,
+    ulong Group = 0
+)
+{
+    /// <summary>Whether the message has a <see cref="Delivery"/>.</summary>
+    public bool IsDelivered => Lease > 0 || At > 0 || Expires > 0 || Group > 0;
+
+    public bool HasState => State != MessageState.None && Enum.IsDefined(State);
+
+    public static SavedMessage Of(ulong offset, in Message message, in Delivery delivery) =>
+        new(
+            offset,
+            message.State,
+            message.Order,
+            delivery.At,
+            delivery.Tries.Lease,
+            delivery.Tries.Attempts,
+            message.PayloadHash,
+            delivery.Expires,
+            message.Priority,
+            message.Payload.HasHeaders,
+            delivery.Group
+        );
+
+    public static SavedMessage Of(MessageStore messages, int slot) =>
+        Of(messages.OffsetOf(slot), messages.Read(slot), messages.DeliveryOf(slot));
+
+    /// <summary>Whether the fields fit together, and the message fits in its queue.</summary>
+    public bool IsConsistent(LiveQueue queue, ulong clock, bool canBeOverdue) =>
+        (Lease > 0 || Attempts == 0)
+        && Expires <= clock + QueueLimits.TimeToLiveMillisecondsMax
+        && State switch
+        {
+            MessageState.Ready => At == Expires && Order > 0 && Order < queue.NextOrder,
+            MessageState.Delayed => Order == 0 && IsTimed(clock, QueueLimits.TimeToLiveMillisecondsMax, canBeOverdue),
+            MessageState.Leased => Order == 0
+                && IsTimed(clock, QueueLimits.DelayMillisecondsMax, canBeOverdue)
+                && this is { Lease: > 0, Attempts: > 0 },
+            MessageState.Waiting => At == Expires && Order > 0 && Order < queue.NextOrder && Group > 0,
+            MessageState.Dead => this is { Order: 0, At: 0, Lease: > 0 },
+            _ => false,
+        };
+
+    private bool IsTimed(ulong clock, ulong most, bool canBeOverdue) => At > (canBeOverdue ? 0 : clock) && At <= clock + most;
+}

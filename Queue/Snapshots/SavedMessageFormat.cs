@@ -1,0 +1,98 @@
+using System.Buffers.Binary;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>
+/// Encodes or decodes the messages of one queue in a snapshot: flags 1, offset 8, kind 1, order 8, a part of the payload's hash 4, length
+/// of the payload 4, its chunk 4 and its start 4. Offset, order, and chunk with start are there only if their flag is set. Otherwise they
+/// follow those of the previous message, as in a backlog. The kind has the state in its lowest three bits, then the priority in three bits,
+/// a bit for headers, and the highest bit. If this is set, end of the lease or delay 8, lease 4, attempts 4, the time of expiry 8 and the
+/// group 8 follow. The fifth format has no flags, chunk and start. The fourth one also has neither expiry nor group.
+/// </summary>
+internal struct SavedMessageFormat
+{
+    public const int BytesMin = 10;
+    public const int BytesUsual = BytesMin + 16;
+    public const int BytesMax = BytesMin + 24 + 32;
+    private const int StateMask = 7;
+    private const int PriorityShift = 3;
+    private const int HasHeaders = 0x40;
+    private const int IsDelivered = 0x80;
+    private const int HasOffset = 1;
+    private const int HasOrder = 2;
+    private const int HasPlace = 4;
+
+    private ulong _offset;
+    private ulong _order;
+    private RecordLocation _place;
+
+    /// <summary>Writes the next message, and returns the number of its bytes.</summary>
+    public int Write(Span<byte> field, in SavedMessage message, RecordLocation place)
+    {
+        Core.Invariant.Check(field.Length >= BytesMax);
+        var flags =
+            (message.Offset == _offset + 1 ? 0 : HasOffset)
+            | (message.Order == _order + 1 ? 0 : HasOrder)
+            | (place == _place.Next(place.Length) ? 0 : HasPlace);
+        var kind = (int)message.State | (message.Priority << PriorityShift) | (message.HasHeaders ? HasHeaders : 0);
+        (_offset, _order, _place) = (message.Offset, message.Order, place);
+        field[0] = (byte)flags;
+        var at = Put(field, 1, message.Offset, (flags & HasOffset) != 0);
+        field[at] = (byte)(kind | (message.IsDelivered ? IsDelivered : 0));
+        at = Put(field, at + 1, message.Order, (flags & HasOrder) != 0);
+        at = Put(field, at, message.PayloadHash | ((ulong)place.Length << 32));
+        at = Put(field, at, place.Chunk | ((ulong)place.Start << 32), (flags & HasPlace) != 0);
+        if (message.IsDelivered)
+        {
+            at = Put(field, at, message.At);
+            at = Put(field, at, message.Lease | ((ulong)message.Attempts << 32));
+            at = Put(field, at, message.Expires);
+            at = Put(field, at, message.Group);
+        }
+
+        return at;
+    }
+
+    /// <summary>Reads the next message.</summary>
+    /// <param name="reader">The snapshot.</param>
+    /// <param name="format">The number of its format, at least 4.</param>
+    /// <param name="place">Where the payload is. The caller must validate it.</param>
+    public SavedMessage Read(SnapshotReader reader, int format, out RecordLocation place)
+    {
+        var flags = format >= 6 ? reader.Byte() : HasOffset | HasOrder;
+        SnapshotReader.Require(flags <= (HasOffset | HasOrder | HasPlace), "the snapshot contains a message with unknown fields");
+        _offset = (flags & HasOffset) == 0 ? _offset + 1 : reader.UInt64();
+        var kind = reader.Byte();
+        _order = (flags & HasOrder) == 0 ? _order + 1 : reader.UInt64();
+        var (hash, length) = (reader.UInt32(), reader.UInt32());
+        place = _place = (flags & HasPlace) == 0 ? _place.Next(length) : new(reader.UInt32(), reader.UInt32(), length);
+        var message = new SavedMessage(
+            _offset,
+            (MessageState)(kind & StateMask),
+            _order,
+            At: 0,
+            Lease: 0,
+            Attempts: 0,
+            hash,
+            Expires: 0,
+            (kind >> PriorityShift) & StateMask,
+            (kind & HasHeaders) != 0
+        );
+        if ((kind & IsDelivered) == 0)
+        {
+            return message;
+        }
+
+        message = message with { At = reader.UInt64(), Lease = reader.UInt32(), Attempts = reader.UInt32() };
+        message = format >= 5 ? message with { Expires = reader.UInt64(), Group = reader.UInt64() } : message;
+        SnapshotReader.Require(message.IsDelivered, "the snapshot contains a message in an impossible state");
+        return message;
+    }
+
+    private static int Put(Span<byte> field, int at, ulong value, bool isPresent = true)
+    {
+        BinaryPrimitives.WriteUInt64LittleEndian(field[at..], value);
+        return isPresent ? at + sizeof(ulong) : at;
+    }
+}

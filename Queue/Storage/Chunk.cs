@@ -1,0 +1,70 @@
+using Wetware.Core;
+using Wetware.Queue.Repair;
+
+namespace Wetware.Queue.Storage;
+
+/// <summary>
+/// Payloads that are stored together, in memory, on a disk, or both. Invariant: a chunk that is in use has <see cref="Bytes"/> or is
+/// stored.
+/// </summary>
+internal sealed class Chunk(int number)
+{
+    public readonly int Number = number;
+
+    /// <summary>The number of frozen copies that were made before it came into use; the largest number while it is unused.</summary>
+    public volatile int UsedSince = int.MaxValue;
+
+    /// <summary>Where the chunk is in the snapshot from which the machine was loaded; -1 if it is not there.</summary>
+    public long SnapshotPlace = -1;
+
+    /// <summary>The content, if it is in memory.</summary>
+    public byte[]? Bytes;
+
+    /// <summary>The file with the content; null if there is none.</summary>
+    public IStoredBytes? File;
+
+    /// <summary>The number of the write that is in progress; 0 if there is none.</summary>
+    public long Write;
+
+    /// <summary>Whether a frozen copy reads <see cref="Bytes"/>, so that this memory cannot be used again.</summary>
+    public bool IsShared;
+
+    /// <summary>Whether its file has failed a read. Then each record is read and verified alone, and compaction skips it.</summary>
+    public volatile bool IsDamaged;
+
+    /// <summary>Whether the next <see cref="DamageSearch"/> looks at it.</summary>
+    public bool IsSuspect;
+
+    /// <summary>Whether the current one does.</summary>
+    public bool IsSearched;
+
+    /// <summary>Bytes of all its records.</summary>
+    public int Used;
+
+    /// <summary>Bytes of the records that were not freed.</summary>
+    public int Live;
+
+    /// <summary>The chunk that was filled after this one, and is probably read after it.</summary>
+    public Chunk? Next;
+
+    /// <summary>When it was last used, as counted by the cache.</summary>
+    public long LastUse;
+
+    /// <summary>Whether the content can be read from a disk.</summary>
+    public bool IsStored => SnapshotPlace >= 0 || File is not null;
+
+    public bool IsWriting => Write != 0;
+
+    /// <summary>Can be called on any thread while the chunk is in use. Returns whether the damage is new.</summary>
+    public bool MarkDamaged()
+    {
+        if (IsDamaged)
+        {
+            return false;
+        }
+
+        IsDamaged = true;
+        Volatile.Write(ref IsSuspect, true);
+        return true;
+    }
+}

@@ -1,0 +1,290 @@
+using Wetware.Core;
+
+namespace Wetware.Queue.Storage;
+
+/// <summary>
+/// Decides which chunks are in memory. Beyond the configured size, it writes the chunks that were unused for longest to files. If a file
+/// cannot be written, its chunk stays in memory, and the write is repeated later.
+/// Invariant: <see cref="BytesHeld"/> is the memory of the chunks in memory.
+/// </summary>
+internal sealed class ChunkCache(PayloadOptions options) : IDisposable
+{
+    private const int SpareMax = 4;
+
+    private readonly List<Chunk> _inMemory = [];
+    private readonly List<Chunk> _writing = [];
+    private readonly Stack<byte[]> _spare = new(SpareMax);
+    private long _writingBytes;
+    private long _lastWrite;
+    private long _uses;
+    private bool _isFailing;
+
+    /// <summary>The files; null if everything stays in memory.</summary>
+    public IPayloadFiles? Files { get; } = options.Open?.Invoke();
+
+    /// <summary>The chunks that are in memory.</summary>
+    public IReadOnlyList<Chunk> InMemory => _inMemory;
+
+    /// <summary>The snapshot from which the machine was loaded; null if no chunk is there.</summary>
+    public IStoredBytes? Snapshot { get; set; }
+
+    /// <summary>Bytes of memory that the chunks take.</summary>
+    public long BytesHeld { get; private set; }
+
+    /// <summary>Bytes of memory beyond which chunks leave.</summary>
+    public long BytesMax { get; set; } = options.CacheBytes;
+
+    /// <inheritdoc cref="PayloadOptions.Damaged"/>
+    public Action? Damaged => options.Damaged;
+
+    public void Dispose()
+    {
+        Files?.Dispose();
+        Snapshot?.Dispose();
+        Snapshot = null;
+    }
+
+    /// <summary>Gives an unused chunk memory of its own.</summary>
+    public void Begin(Chunk chunk, int bytes, Chunk? filling)
+    {
+        Invariant.Check(chunk is { Bytes: null, IsStored: false, Used: 0, Live: 0 });
+        Hold(chunk, TakeMemory(bytes));
+        Shrink(chunk, filling);
+    }
+
+    /// <summary>Writes full chunks before their memory is needed, so that a snapshot finds most of them in files.</summary>
+    public void WriteEarly(Chunk begun, Chunk? filling)
+    {
+        for (
+            var i = 0;
+            i < _inMemory.Count
+                && Files is not null
+                && _writing.Count < (_isFailing ? 1 : Limits.EarlyWritesMax)
+                && _writingBytes < Limits.EarlyWritesMax * options.ChunkBytes;
+            i++
+        )
+        {
+            if (
+                _inMemory[i] is { IsStored: false, IsWriting: false, IsShared: false, Live: > 0 } chunk
+                && chunk != begun
+                && chunk != filling
+            )
+            {
+                BeginWriting(chunk);
+            }
+        }
+    }
+
+    /// <summary>Bytes of memory that wait for the next chunks.</summary>
+    public long SpareBytes => (long)_spare.Count * options.ChunkBytes;
+
+    /// <summary>Releases spare memory, and what exceeds a share that has become smaller.</summary>
+    public void Trim(Chunk? filling)
+    {
+        BytesMax = Math.Min(BytesMax, options.CacheBytes);
+        Shrink(filling, null);
+        _spare.Clear();
+    }
+
+    public void Use(Chunk chunk) => chunk.LastUse = _uses;
+
+    /// <summary>Reads a chunk from the disk.</summary>
+    /// <param name="chunk">The chunk.</param>
+    /// <param name="filling">The chunk that is being filled, which stays in memory.</param>
+    /// <exception cref="IOException">It cannot be read.</exception>
+    public void Load(Chunk chunk, Chunk? filling)
+    {
+        Invariant.Check(chunk is { Bytes: null, IsStored: true });
+        var bytes = TakeMemory(chunk.Used);
+        Read(chunk, 0, bytes.AsMemory(0, chunk.Used));
+        Hold(chunk, bytes);
+        if (chunk.Next is { Bytes: null, File: { } next })
+        {
+            Files?.Expect(next);
+        }
+
+        Shrink(chunk, filling);
+    }
+
+    /// <summary>Reads a range of a stored chunk from the disk.</summary>
+    /// <exception cref="IOException">It cannot be read.</exception>
+    public void Read(Chunk chunk, int start, Memory<byte> destination)
+    {
+        Invariant.Check(start + destination.Length <= chunk.Used);
+        var (source, position) = SourceOf(chunk);
+        Read(source, position + start, destination);
+    }
+
+    /// <summary>Reads a range of a stored chunk whose file is damaged. Returns whether the file has it.</summary>
+    /// <exception cref="IOException">The disk fails in another way.</exception>
+    public bool TryReadUnverified(Chunk chunk, int start, Memory<byte> destination)
+    {
+        Invariant.Check(start + destination.Length <= chunk.Used);
+        var (source, position) = SourceOf(chunk);
+        using var remains = new UnverifiedBytes(source);
+        Read(remains, position + start, destination);
+        return remains.IsPresent;
+    }
+
+    /// <summary>Where a stored chunk is.</summary>
+    public (IStoredBytes Source, long Position) SourceOf(Chunk chunk)
+    {
+        Invariant.Check(chunk.IsStored);
+        return chunk.File is null ? (Snapshot!, chunk.SnapshotPlace) : (chunk.File, 0);
+    }
+
+    /// <summary>Releases the memory and the file of a chunk.</summary>
+    public void Forget(Chunk chunk)
+    {
+        chunk.File?.Dispose();
+        if (chunk.Bytes is not null)
+        {
+            Leave(chunk);
+        }
+
+        if (chunk.IsWriting)
+        {
+            EndWriting(chunk);
+        }
+
+        (chunk.File, chunk.SnapshotPlace, chunk.Used, chunk.Next) = (null, -1, 0, null);
+        (chunk.IsDamaged, chunk.IsSuspect, chunk.IsSearched) = (false, false, false);
+    }
+
+    /// <summary>Gives the chunks their files, as far as these are written.</summary>
+    public void EndWrites()
+    {
+        while (Files is not null && Files.TryEnd(out var write, out var file))
+        {
+            _isFailing = file is null;
+            // The chunk may have been freed in the meantime, or have got a file from a snapshot.
+            var chunk = FindWriting(write);
+            if (chunk is not null)
+            {
+                EndWriting(chunk);
+                chunk.File ??= file;
+            }
+
+            if (chunk?.File != file)
+            {
+                file?.Dispose();
+            }
+        }
+    }
+
+    private void Read(IStoredBytes source, long position, Memory<byte> destination)
+    {
+        if (Files is null)
+        {
+            source.Read(position, destination.Span);
+        }
+        else
+        {
+            Files.Read(source, position, destination);
+        }
+    }
+
+    private byte[] TakeMemory(int bytes) =>
+        bytes <= options.ChunkBytes && _spare.TryPop(out var spare)
+            ? spare
+            : GC.AllocateUninitializedArray<byte>(Math.Max(options.ChunkBytes, bytes));
+
+    private void Hold(Chunk chunk, byte[] bytes)
+    {
+        chunk.Bytes = bytes;
+        chunk.LastUse = ++_uses;
+        BytesHeld += chunk.Bytes.Length;
+        _inMemory.Add(chunk);
+    }
+
+    private void Leave(Chunk chunk)
+    {
+        var bytes = chunk.Bytes!;
+        BytesHeld -= bytes.Length;
+        if (
+            bytes.Length == options.ChunkBytes
+            && _spare.Count < Math.Max(1, SpareMax / options.Sharers())
+            && !chunk.IsShared
+            && !chunk.IsWriting
+        )
+        {
+            _spare.Push(bytes);
+        }
+
+        chunk.Bytes = null;
+        var place = _inMemory.IndexOf(chunk);
+        _inMemory[place] = _inMemory[^1];
+        _inMemory.RemoveAt(_inMemory.Count - 1);
+    }
+
+    private void BeginWriting(Chunk chunk)
+    {
+        Invariant.Check(chunk is { IsStored: false, IsWriting: false, Used: > 0 });
+        chunk.Write = ++_lastWrite;
+        _writing.Add(chunk);
+        _writingBytes += chunk.Used;
+        Files!.Write(chunk.Write, chunk.Bytes.AsMemory(0, chunk.Used));
+    }
+
+    private void EndWriting(Chunk chunk)
+    {
+        chunk.Write = 0;
+        _writingBytes -= chunk.Used;
+        Invariant.Check(_writing.Remove(chunk) && _writingBytes >= 0);
+    }
+
+    /// <summary>Removes chunks from memory until the rest fits. Those without a file are written first, and removed later.</summary>
+    private void Shrink(Chunk? kept, Chunk? alsoKept)
+    {
+        EndWrites();
+        // If the disk is full, one attempt for each new chunk is enough.
+        var writesMax =
+            Files is null ? 0
+            : _isFailing ? 1
+            : int.MaxValue;
+        while (BytesHeld - _writingBytes > BytesMax && Coldest(kept, alsoKept) is { } coldest)
+        {
+            if (coldest.IsStored)
+            {
+                Leave(coldest);
+            }
+            else if (writesMax-- == 0)
+            {
+                return;
+            }
+            else
+            {
+                BeginWriting(coldest);
+            }
+        }
+    }
+
+    private Chunk? FindWriting(long write)
+    {
+        foreach (var chunk in _writing)
+        {
+            if (chunk.Write == write)
+            {
+                return chunk;
+            }
+        }
+
+        return null;
+    }
+
+    private Chunk? Coldest(Chunk? kept, Chunk? alsoKept)
+    {
+        Chunk? coldest = null;
+        foreach (var chunk in _inMemory)
+        {
+            // Without files, a chunk that is not stored can never leave, and must not keep the others in memory.
+            var canLeave = !chunk.IsWriting && (Files is not null || chunk.IsStored);
+            if (canLeave && chunk != kept && chunk != alsoKept && (coldest is null || chunk.LastUse < coldest.LastUse))
+            {
+                coldest = chunk;
+            }
+        }
+
+        return coldest;
+    }
+}

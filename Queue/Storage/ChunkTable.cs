@@ -1,0 +1,41 @@
+using Wetware.Core;
+
+namespace Wetware.Queue.Storage;
+
+/// <summary>The chunks by their numbers. Unused ones are taken again.</summary>
+internal sealed class ChunkTable
+{
+    private readonly Stack<Chunk> _free = new();
+    private AppendList<Chunk> _all;
+    private int _freezes;
+
+    /// <summary>All chunks, also unused ones.</summary>
+    public IEnumerable<Chunk> All => Enumerable.Range(0, _all.Count).Select(number => this[number]);
+
+    public ReadOnlySpan<Chunk> Items => _all.Items;
+
+    public Chunk this[int number] => _all.Items[number];
+
+    public Chunk Take()
+    {
+        if (!_free.TryPop(out var chunk))
+        {
+            Invariant.Check(_all.Count < Limits.PayloadChunksMax);
+            chunk = new Chunk(_all.Count);
+            _all.Add(chunk);
+        }
+
+        chunk.UsedSince = _freezes;
+        return chunk;
+    }
+
+    public void Return(Chunk chunk)
+    {
+        Invariant.Check(chunk.UsedSince <= _freezes && chunk is { Bytes: null, IsStored: false });
+        chunk.UsedSince = int.MaxValue;
+        _free.Push(chunk);
+    }
+
+    /// <summary>No chunk may be returned until the copy is released.</summary>
+    public FrozenPayloads Freeze(Chunk? filling, ChunkCache cache, bool isLarge) => new(_all, _freezes++, filling, cache, isLarge);
+}

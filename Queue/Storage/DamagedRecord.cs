@@ -1,0 +1,8 @@
+namespace Wetware.Queue.Storage;
+
+/// <summary>The record of a payload that this replica cannot read.</summary>
+/// <param name="Queue">The queue in its header.</param>
+/// <param name="Offset">The offset in its header.</param>
+/// <param name="Place">Where it is.</param>
+/// <param name="Health">What is left of it.</param>
+internal readonly record struct DamagedRecord(int Queue, ulong Offset, PayloadLocation Place, PayloadHealth Health);

@@ -1,0 +1,26 @@
+using Wetware.Core;
+
+namespace Wetware.Queue.Storage;
+
+/// <summary>Tracks which pages a structure shares with a frozen copy of itself. It must not change those.</summary>
+internal sealed class PageOwner
+{
+    private int _sharedUntil;
+
+    /// <summary>The mark for new pages.</summary>
+    public int Epoch { get; private set; } = 1;
+
+    public bool IsShared(int epoch) => epoch <= _sharedUntil;
+
+    public void Freeze()
+    {
+        Invariant.Check(_sharedUntil == 0);
+        _sharedUntil = Epoch++;
+    }
+
+    public void Release()
+    {
+        Invariant.Check(_sharedUntil != 0);
+        _sharedUntil = 0;
+    }
+}

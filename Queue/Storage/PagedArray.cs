@@ -1,0 +1,81 @@
+using Wetware.Core;
+
+namespace Wetware.Queue.Storage;
+
+/// <summary>
+/// An array in pages, of which a frozen copy can be taken. Any thread can read the copy while the original changes. The first change of a
+/// page after a freeze copies the page, and the first of all the list of pages. Otherwise a change costs one comparison more than in an
+/// array.
+/// Invariant: while a frozen copy is held, no page that it shares is written.
+/// </summary>
+internal sealed class PagedArray<T>
+{
+    public const int PageLength = 1 << PageLog;
+    private const int PageLog = 8;
+
+    private readonly PageOwner _owner;
+    private Page[] _pages;
+    private int _pagesEpoch = 1;
+
+    /// <param name="length">A multiple of the length of a page.</param>
+    public PagedArray(int length)
+    {
+        (_owner, _pages) = (new PageOwner(), []);
+        Grow(length);
+    }
+
+    private PagedArray(Page[] pages) => (_owner, _pages) = (new PageOwner(), pages);
+
+    public int Length => _pages.Length << PageLog;
+
+    /// <summary>An element, for reading.</summary>
+    public ref readonly T this[int place] => ref _pages[place >> PageLog].Items[place & (PageLength - 1)];
+
+    /// <summary>An element, for writing. The reference is valid until the next freeze.</summary>
+    public ref T Own(int place)
+    {
+        var page = _pages[place >> PageLog];
+        if (_owner.IsShared(page.Epoch))
+        {
+            if (_owner.IsShared(_pagesEpoch))
+            {
+                (_pages, _pagesEpoch) = ([.. _pages], _owner.Epoch);
+            }
+
+            _pages[place >> PageLog] = page = new Page([.. page.Items], _owner.Epoch);
+        }
+
+        return ref page.Items[place & (PageLength - 1)];
+    }
+
+    /// <summary>Appends cleared pages.</summary>
+    public void Grow(int length)
+    {
+        Invariant.Check(length % PageLength == 0 && length >= Length);
+        var before = _pages.Length;
+        Array.Resize(ref _pages, length >> PageLog);
+        for (var i = before; i < _pages.Length; i++)
+        {
+            _pages[i] = new Page(new T[PageLength], _owner.Epoch);
+        }
+    }
+
+    /// <summary>Appends an eighth of the current length, so that little memory is unused.</summary>
+    public void Extend() => Grow(Length + Math.Max(PageLength, Length / 8 / PageLength * PageLength));
+
+    /// <summary>Returns a copy that can be read until <see cref="Release"/>. There can be one copy at a time.</summary>
+    public PagedArray<T> Freeze()
+    {
+        _owner.Freeze();
+        return new(_pages);
+    }
+
+    /// <summary>Ends the use of the frozen copy.</summary>
+    public void Release() => _owner.Release();
+
+    private sealed class Page(T[] items, int epoch)
+    {
+        public readonly T[] Items = items;
+        public readonly int Epoch = epoch;
+    }
+}

@@ -1,0 +1,487 @@
+using Wetware.Core;
+using Wetware.Queue.Repair;
+
+namespace Wetware.Queue.Storage;
+
+/// <summary>
+/// The payloads of all messages and the large values of keys, in chunks that are filled one after another. So the messages of a backlog
+/// leave a chunk together. The place of a payload is not replicated state.
+/// Invariant: a chunk without live records is reused at once, unless a frozen copy can read it.
+/// </summary>
+internal sealed class PayloadStore(PayloadOptions options) : IDisposable
+{
+    /// <summary>Damaged records that are listed at a time. Others fail like them, and are listed when there is room.</summary>
+    private const int DamagedMax = 64 << 10;
+
+    private readonly Dictionary<(int Chunk, int Start), DamagedRecord> _damaged = [];
+    private readonly ChunkCache _cache = new(options);
+    private readonly ChunkTable _chunks = new();
+    private readonly List<Chunk> _retired = [];
+    private Chunk? _filling;
+    private Chunk? _attached;
+    private int _snapshotChunks;
+    private FrozenPayloads? _frozen;
+    private byte[] _alone = [];
+    private bool _isDisposed;
+
+    /// <summary>The bytes of all payloads.</summary>
+    public long BytesUsed { get; private set; }
+
+    /// <summary>The part of <see cref="BytesUsed"/> that is read with <see cref="ReadAlone"/>, and so needs little cache.</summary>
+    public long BlockBytes { get; set; }
+
+    /// <summary>The bytes of all records, also of freed ones whose chunk is still needed.</summary>
+    private long _recordBytes;
+
+    /// <summary>The bytes of all payloads with what they are stored with.</summary>
+    public long BytesStored { get; private set; }
+
+    /// <summary>Bytes of memory that the payloads take.</summary>
+    public long BytesHeld => _cache.BytesHeld;
+
+    /// <inheritdoc cref="ChunkCache.SpareBytes"/>
+    public long SpareBytes => _cache.SpareBytes;
+
+    /// <summary>Whether snapshots refer to the files of the chunks, instead of copying each payload.</summary>
+    public bool IsLarge => BytesStored > options.CopiedBytesMax;
+
+    /// <summary>All chunks, also unused ones.</summary>
+    public ChunkTable Chunks => _chunks;
+
+    /// <summary>The records that are known to be damaged. Invariant: none of them is freed.</summary>
+    public IReadOnlyCollection<DamagedRecord> Damaged => _damaged.Values;
+
+    /// <summary>Whether <see cref="Damaged"/> takes no more.</summary>
+    public bool IsDamagedFull => _damaged.Count >= DamagedMax;
+
+    private bool IsFrozen => _frozen is not null;
+
+    /// <summary>Releases the files, as soon as no frozen copy needs them.</summary>
+    public void Dispose()
+    {
+        _isDisposed = true;
+        if (!IsFrozen)
+        {
+            _chunks.All.ToList().ForEach(static chunk => chunk.File?.Dispose());
+            _cache.Dispose();
+        }
+    }
+
+    /// <inheritdoc cref="ChunkCache.EndWrites"/>
+    public void EndWrites() => _cache.EndWrites();
+
+    /// <inheritdoc cref="ChunkCache.Trim"/>
+    public void Trim()
+    {
+        if (_filling is { Live: 0 } empty && !IsFrozen)
+        {
+            _filling = null;
+            Retire(empty);
+        }
+
+        _cache.Trim(_filling);
+    }
+
+    /// <summary>Makes a snapshot available to <see cref="AddStored"/>. Its payloads stay on the disk until they are used.</summary>
+    /// <param name="snapshot">Disposed of when none of its payloads is left, or with this.</param>
+    public void Attach(IStoredBytes snapshot) => _cache.Snapshot = snapshot;
+
+    /// <summary>Adds a whole chunk of the attached snapshot. Its records count as freed until <see cref="Claim"/>.</summary>
+    public Chunk AddChunk(long position, int bytes)
+    {
+        Invariant.Check(bytes > 0 && _attached is null);
+        var chunk = _chunks.Take();
+        (chunk.File, chunk.Used) = (_cache.Snapshot!.OpenPart(position), bytes);
+        _recordBytes += bytes;
+        if (chunk.File is null)
+        {
+            chunk.SnapshotPlace = position;
+            _snapshotChunks++;
+        }
+
+        return chunk;
+    }
+
+    /// <summary>Adds a payload whose record is in a chunk from <see cref="AddChunk"/>.</summary>
+    public PayloadLocation Claim(Chunk chunk, int start, int length, bool hasHeaders)
+    {
+        Invariant.Check(start + PayloadRecord.Bytes(length) <= chunk.Used);
+        Count(chunk, PayloadRecord.Bytes(length), length);
+        return new PayloadLocation(chunk.Number, start, length, hasHeaders);
+    }
+
+    /// <summary>Adds a payload whose record is in the attached snapshot, after the records that were added before.</summary>
+    /// <param name="position">The position of its record in the snapshot.</param>
+    /// <param name="length">Bytes of the payload.</param>
+    /// <param name="hasHeaders">Whether it starts with headers.</param>
+    public PayloadLocation AddStored(long position, int length, bool hasHeaders)
+    {
+        if (length == 0)
+        {
+            return default;
+        }
+
+        var bytes = PayloadRecord.Bytes(length);
+        if (_attached is null || _attached.Used + bytes > options.ChunkBytes)
+        {
+            var before = _attached;
+            _attached = _chunks.Take();
+            _attached.SnapshotPlace = position;
+            _snapshotChunks++;
+            before?.Next = _attached;
+        }
+
+        Invariant.Check(position == _attached.SnapshotPlace + _attached.Used);
+        var place = new PayloadLocation(_attached.Number, _attached.Used, length, hasHeaders);
+        _attached.Used += bytes;
+        _recordBytes += bytes;
+        Count(_attached, bytes, length);
+        return place;
+    }
+
+    /// <summary>Disposes of the attached snapshot if no payload is in it.</summary>
+    public void DetachUnused()
+    {
+        if (_snapshotChunks == 0)
+        {
+            _cache.Snapshot?.Dispose();
+            _cache.Snapshot = null;
+        }
+    }
+
+    /// <summary>Stores a copy of a payload until <see cref="Free"/>.</summary>
+    public PayloadLocation Add(int queue, ulong offset, ReadOnlySpan<byte> payload, bool hasHeaders)
+    {
+        if (payload.IsEmpty)
+        {
+            return default;
+        }
+
+        var bytes = PayloadRecord.Bytes(payload.Length);
+        var chunk = _filling is not null && _filling.Used + bytes <= options.ChunkBytes ? _filling : BeginChunk(bytes);
+        var place = new PayloadLocation(chunk.Number, chunk.Used, payload.Length, hasHeaders);
+        PayloadRecord.Write(chunk.Bytes.AsSpan(chunk.Used, bytes), queue, offset, payload);
+        chunk.Used += bytes;
+        _recordBytes += bytes;
+        Count(chunk, bytes, payload.Length);
+        _cache.Use(chunk);
+        return place;
+    }
+
+    /// <summary>Marks the payload that was just added as lost.</summary>
+    public void MarkLost(PayloadLocation place)
+    {
+        var chunk = _chunks[place.Chunk];
+        Invariant.Check(chunk is { IsStored: false, IsWriting: false } && place.Start + PayloadRecord.Bytes(place.Length) == chunk.Used);
+        var (queue, offset, _) = PayloadRecord.ReadHeader(chunk.Bytes.AsSpan(place.Start));
+        PayloadRecord.MarkLost(chunk.Bytes.AsSpan(place.Start), place.Length);
+        Note(new(queue, offset, place, PayloadHealth.Lost));
+    }
+
+    /// <summary>A payload. Valid until the next call of any method.</summary>
+    /// <exception cref="DamagedRecordException">It is damaged.</exception>
+    /// <exception cref="IOException">The disk fails in another way.</exception>
+    public ReadOnlySpan<byte> Read(scoped in Message message, int queue, ulong offset) =>
+        Inspect(message, queue, offset, out var payload) is not PayloadHealth.Sound and var health
+            ? throw new DamagedRecordException(new(queue, offset, message.Payload, health))
+            : payload;
+
+    /// <summary>Reads a payload, or as many bytes of what is left of it. They are valid until the next call of any method.</summary>
+    /// <exception cref="IOException">The disk fails in another way than by damage.</exception>
+    public PayloadHealth Inspect(scoped in Message message, int queue, ulong offset, out ReadOnlySpan<byte> payload)
+    {
+        var place = message.Payload;
+        if (place.Length == 0)
+        {
+            payload = [];
+            return PayloadHealth.Sound;
+        }
+
+        var chunk = _chunks[place.Chunk];
+        if (!TryLoad(chunk))
+        {
+            return InspectRemains(message, queue, offset, out payload);
+        }
+
+        _cache.Use(chunk);
+        var record = chunk.Bytes.AsSpan(place.Start, PayloadRecord.Bytes(place.Length));
+        payload = record.Slice(PayloadRecord.HeaderBytes, place.Length);
+        return PayloadRecord.IsLost(record, place.Length) ? Note(new(queue, offset, place, PayloadHealth.Lost))
+            : !chunk.IsStored || PayloadRecord.IsSound(record, queue, offset, message) ? PayloadHealth.Sound
+            : Note(new(queue, offset, place, PayloadHealth.Damaged));
+    }
+
+    /// <summary>Like <see cref="Read"/>, for a payload whose neighbours are not needed soon. Its chunk stays on the disk.</summary>
+    public ReadOnlySpan<byte> ReadAlone(scoped in Message message, int queue, ulong offset)
+    {
+        var (chunk, length) = (_chunks[message.Payload.Chunk], message.Payload.Length);
+        try
+        {
+            if (chunk is { Bytes: null, IsDamaged: false })
+            {
+                var record = TakeAlone(length);
+                _cache.Read(chunk, message.Payload.Start, record.AsMemory(0, PayloadRecord.Bytes(length)));
+                _alone = record;
+                if (PayloadRecord.IsSound(record.AsSpan(0, PayloadRecord.Bytes(length)), queue, offset, message))
+                {
+                    return record.AsSpan(PayloadRecord.HeaderBytes, length);
+                }
+            }
+        }
+        catch (IOException)
+        {
+            Suspect(chunk, isDamaged: true);
+        }
+
+        // A file notices and reports its damage when it is read as a whole.
+        return Read(message, queue, offset);
+    }
+
+    /// <summary>Brings a chunk into memory. Returns false if its file is damaged.</summary>
+    public bool TryLoad(Chunk chunk)
+    {
+        try
+        {
+            if (chunk is { Bytes: null, IsDamaged: false })
+            {
+                _cache.Load(chunk, _filling);
+            }
+        }
+        catch (IOException)
+        {
+            Suspect(chunk, isDamaged: true);
+        }
+
+        return chunk.Bytes is not null;
+    }
+
+    /// <summary>Lets the next <see cref="DamageSearch"/> look at a chunk.</summary>
+    /// <param name="chunk">The chunk.</param>
+    /// <param name="isDamaged">Whether its file has failed a read. Otherwise, it has records that are marked as lost.</param>
+    public void Suspect(Chunk chunk, bool isDamaged)
+    {
+        if (isDamaged ? chunk.MarkDamaged() : !Interlocked.Exchange(ref chunk.IsSuspect, true))
+        {
+            options.Damaged?.Invoke();
+        }
+    }
+
+    /// <inheritdoc cref="ChunkCache.SourceOf"/>
+    public (IStoredBytes Source, long Position) SourceOf(Chunk chunk) => _cache.SourceOf(chunk);
+
+    /// <summary>
+    /// Finds a chunk whose payloads should move: one of a few that keep a snapshot on the disk, or the one with most freed bytes if a third
+    /// of all records is freed. Null while a frozen copy exists.
+    /// </summary>
+    public Chunk? FindSparse()
+    {
+        var areFewLeft = _snapshotChunks > 0 && (!IsLarge || _snapshotChunks <= Limits.SparseChunks);
+        if (
+            !IsFrozen
+            && areFewLeft
+            && _chunks.All.FirstOrDefault(static chunk => chunk is { SnapshotPlace: >= 0, IsDamaged: false }) is { } left
+        )
+        {
+            return left;
+        }
+
+        if (IsFrozen || _recordBytes <= (BytesStored * 3 / 2) + (Limits.SparseChunks * (long)options.ChunkBytes))
+        {
+            return null;
+        }
+
+        Chunk? sparsest = null;
+        foreach (var chunk in _chunks.Items)
+        {
+            if (
+                chunk != _filling
+                && chunk is { Live: > 0, IsDamaged: false }
+                && chunk.Used - chunk.Live > ((sparsest?.Used - sparsest?.Live) ?? 0)
+            )
+            {
+                sparsest = chunk;
+            }
+        }
+
+        return sparsest;
+    }
+
+    /// <summary>Reads whose payload is in a record, and the bytes of the record.</summary>
+    /// <exception cref="IOException">It cannot be read, or is damaged.</exception>
+    public (int Queue, ulong Offset, int Bytes) ReadHeader(Chunk chunk, int start)
+    {
+        if (chunk.Bytes is null)
+        {
+            _cache.Load(chunk, _filling);
+        }
+
+        var (queue, offset, length) =
+            start + PayloadRecord.HeaderBytes < chunk.Used ? PayloadRecord.ReadHeader(chunk.Bytes.AsSpan(start)) : default;
+        return length is > 0 and <= Protocol.Queues.QueueLimits.StoredBytesMax
+            ? (queue, offset, PayloadRecord.Bytes(length))
+            : throw new IOException("a file with queued messages is damaged");
+    }
+
+    public void Free(PayloadLocation place)
+    {
+        if (place.Length == 0)
+        {
+            return;
+        }
+
+        if (_damaged.Count > 0)
+        {
+            _damaged.Remove((place.Chunk, place.Start));
+        }
+
+        var chunk = _chunks[place.Chunk];
+        Count(chunk, -PayloadRecord.Bytes(place.Length), -place.Length);
+        if (chunk.Live == 0)
+        {
+            Retire(chunk);
+        }
+    }
+
+    /// <summary>
+    /// Returns a copy of the current payloads that another thread can read until <see cref="Release"/>. There can be one copy at a time.
+    /// </summary>
+    public FrozenPayloads Freeze()
+    {
+        Invariant.Check(!IsFrozen);
+        _cache.EndWrites();
+        return _frozen = _chunks.Freeze(_filling, _cache, IsLarge);
+    }
+
+    /// <summary>Ends the use of the frozen copy.</summary>
+    public void Release()
+    {
+        Invariant.Check(_frozen is not null);
+        foreach (var (number, file) in _frozen.Written)
+        {
+            var chunk = _chunks[number];
+            Invariant.Check(chunk != _filling && chunk.Used == file.Length);
+            chunk.File?.Dispose();
+            _snapshotChunks -= chunk.SnapshotPlace < 0 ? 0 : 1;
+            (chunk.File, chunk.SnapshotPlace) = (file, -1);
+        }
+
+        _frozen.Release();
+        _frozen = null;
+        DetachUnused();
+        if (_isDisposed)
+        {
+            Dispose();
+            return;
+        }
+
+        foreach (var chunk in _retired)
+        {
+            // It may have been filled again, or be here twice.
+            if (chunk.Live == 0 && (chunk.Bytes is not null || chunk.IsStored))
+            {
+                Retire(chunk);
+            }
+        }
+
+        _retired.Clear();
+    }
+
+    /// <summary>Reads one record of a damaged file. Only its hash counts, so a damaged header or neighbour costs nothing.</summary>
+    private PayloadHealth InspectRemains(scoped in Message message, int queue, ulong offset, out ReadOnlySpan<byte> payload)
+    {
+        var (place, record) = (message.Payload, TakeAlone(message.Payload.Length));
+        var isPresent = _cache.TryReadUnverified(
+            _chunks[place.Chunk],
+            place.Start,
+            record.AsMemory(0, PayloadRecord.HeaderBytes + place.Length)
+        );
+        _alone = record;
+        payload = record.AsSpan(PayloadRecord.HeaderBytes, place.Length);
+        if (!isPresent)
+        {
+            Array.Clear(record, PayloadRecord.HeaderBytes, place.Length);
+            return Note(new(queue, offset, place, PayloadHealth.Missing));
+        }
+
+        return PayloadRecord.Matches(payload, message)
+            ? PayloadHealth.Sound
+            : Note(new(queue, offset, place, PayloadRecord.IsLost(record, place.Length) ? PayloadHealth.Lost : PayloadHealth.Damaged));
+    }
+
+    /// <summary>Takes the memory for one record. A read that has failed can still write to it, so only a successful one returns it.</summary>
+    private byte[] TakeAlone(int length)
+    {
+        (var record, _alone) = (_alone.Length < PayloadRecord.Bytes(length) ? new byte[PayloadRecord.Bytes(length)] : _alone, []);
+        return record;
+    }
+
+    private PayloadHealth Note(DamagedRecord record)
+    {
+        var address = (record.Place.Chunk, record.Place.Start);
+        if (_damaged.ContainsKey(address))
+        {
+            _damaged[address] = record;
+        }
+        else if (!IsDamagedFull)
+        {
+            _damaged.Add(address, record);
+            options.Damaged?.Invoke();
+        }
+
+        return record.Health;
+    }
+
+    private Chunk BeginChunk(int bytes)
+    {
+        var (before, chunk) = (_filling, _chunks.Take());
+        // A large payload has a chunk of its own. So every full chunk is at least half used.
+        if (bytes <= options.ChunkBytes / 2)
+        {
+            _filling = chunk;
+            before?.Next = chunk;
+            if (before is { Live: 0 })
+            {
+                Retire(before);
+            }
+        }
+
+        var useful = (4 * (BytesUsed - BlockBytes)) + (Limits.BlockChunksMax * (long)options.ChunkBytes);
+        _cache.BytesMax = BlockBytes > BytesUsed / 2 ? Math.Min(useful, options.CacheBytes) : options.CacheBytes;
+        _cache.Begin(chunk, bytes, _filling);
+        if (IsLarge)
+        {
+            _cache.WriteEarly(chunk, _filling);
+        }
+
+        return chunk;
+    }
+
+    private void Count(Chunk chunk, int bytes, int payloadBytes)
+    {
+        chunk.Live += bytes;
+        BytesStored += bytes;
+        BytesUsed += payloadBytes;
+        Invariant.Check(chunk.Live >= 0 && BytesUsed >= 0);
+    }
+
+    private void Retire(Chunk chunk)
+    {
+        if (IsFrozen)
+        {
+            _retired.Add(chunk);
+        }
+        else if (chunk == _filling)
+        {
+            _recordBytes -= chunk.Used;
+            chunk.Used = 0;
+        }
+        else
+        {
+            _recordBytes -= chunk.Used;
+            _snapshotChunks -= chunk.SnapshotPlace < 0 ? 0 : 1;
+            _cache.Forget(chunk);
+            _chunks.Return(chunk);
+            DetachUnused();
+        }
+    }
+}
