@@ -36,10 +36,9 @@ internal sealed class SecurityGuard
         (_options, _folder, _key, _logger) = (options, folder, key, logger);
         (_now, _stored) = (SecurityRecord.Of(options), Load(folder));
 
-        // Release 0.1.0 keeps no record. But only in a closed cluster does it save a policy or revocations, and use a certificate.
-        var hasEvidence = folder.HasAdmissionFiles || (_stored is null && history.HasHeldLog && !key.Certificate.IsEmpty);
-        var known = _stored ?? new();
-        Require(known with { IsClosed = known.IsClosed || (hasEvidence && !known.IsOpened) });
+        // Only the nodes of a closed cluster save these files. Release 0.1.0 may have done so after the record was written.
+        var known = _stored ?? (history.HasHeldLog ? Infer() : new());
+        Require(known with { IsClosed = known.IsClosed || (!known.IsOpened && (folder.HasPolicy || folder.HasRevocations)) });
     }
 
     /// <summary>The values of <see cref="WetwareOptions.DropSecurity"/>.</summary>
@@ -137,6 +136,16 @@ internal sealed class SecurityGuard
 
     private static WetwareOptionsException StillClosed(string what) =>
         new($"{what}, and this node would let every peer in. Start it with the cluster's --authority or --allow, or reopen it with --open");
+
+    /// <summary>The record of a folder from release 0.1.0, which keeps none, as far as its files tell.</summary>
+    private SecurityRecord Infer() =>
+        new()
+        {
+            IsClosed = !_key.Certificate.IsEmpty,
+            Authority = MembershipCertificate.TryRead(_key.Certificate.Span, _options.Namespace, out var own) ? own.Issuer : PeerId.None,
+            // A node saves the cluster's policy before any revocation, unless it has a policy file.
+            HasPolicy = _folder.HasRevocations && !_folder.HasPolicy,
+        };
 
     private void Require(SecurityRecord known)
     {

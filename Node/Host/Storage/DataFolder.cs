@@ -49,8 +49,10 @@ internal sealed class DataFolder : IDisposable
     /// <summary>Whether a node ran with this folder before.</summary>
     public bool WasUsed => _before.Contains(LogFolder);
 
-    /// <summary>Whether the folder has a policy or revocations, which only the nodes of a closed cluster save.</summary>
-    public bool HasAdmissionFiles => File.Exists(PolicyFile) || File.Exists(RevocationsFile);
+    /// <summary>Whether the node has saved the cluster's policy, or that there is none.</summary>
+    public bool HasPolicy => File.Exists(PolicyFile);
+
+    public bool HasRevocations => File.Exists(RevocationsFile);
 
     /// <summary>The damaged logs that were set aside. Only an operator deletes them.</summary>
     public string[] DamagedLogs => Directory.GetDirectories(FullPath, "log.damaged-*");

@@ -12,8 +12,8 @@ internal sealed class FolderHistory
 {
     private const string FileName = "new";
 
-    /// <summary>The key, its certificate and the lock exist before a first start, so they prove nothing.</summary>
-    private static readonly string[] s_traces = ["sequence", "peers", "alone", "policy", "revocations", "security", "superseded"];
+    /// <summary>The key, its certificate, the lock and a list of peers can exist before a first start, so they prove nothing.</summary>
+    private static readonly string[] s_traces = ["sequence", "alone", "policy", "revocations", "security", "superseded"];
 
     private readonly string _folder;
 

@@ -34,10 +34,10 @@ public sealed class RememberedSecurityTests : IDisposable
     }
 
     [Theory]
-    [InlineData("policy")]
-    [InlineData("revocations")]
-    [InlineData("identity.cert")]
-    public async Task A_folder_without_a_record_is_judged_by_its_evidence(string evidence)
+    [InlineData("policy", null)]
+    [InlineData("revocations", "--drop-security policy")]
+    [InlineData("identity.cert", "--drop-security authority")]
+    public async Task A_folder_without_a_record_is_judged_by_its_evidence(string evidence, string? withList)
     {
         var open = Open("one");
         await RunAsync(open);
@@ -52,6 +52,11 @@ public sealed class RememberedSecurityTests : IDisposable
         }
 
         await RefusedAsync(open, "closed cluster");
+        if (withList is not null)
+        {
+            await RefusedAsync(open with { Allow = [Authority] }, withList);
+        }
+
         await RunAsync(open with { Open = true });
         await RunAsync(open);
     }
@@ -122,7 +127,10 @@ public sealed class RememberedSecurityTests : IDisposable
     private static async Task RunAsync(WetwareOptions options)
     {
         await using var node = await WetwareNode.StartAsync(options, cancellationToken: Limit);
-        await node.WhenReadyAsync(Limit);
+        if (node.Consensus.IsFresh)
+        {
+            await node.WhenReadyAsync(Limit);
+        }
     }
 
     private static async Task RefusedAsync(WetwareOptions options, string reason)
