@@ -179,7 +179,7 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal("after", Text(lease.Payload));
     }
 
-    /// <summary>The numbers protect whoever cannot notice incarnations: stored revisions, typed ids, and clients of earlier releases.</summary>
+    /// <summary>The gaps protect what cannot notice incarnations: stored revisions, typed ids, and clients of earlier releases.</summary>
     [Fact]
     public async Task Numbers_from_after_the_backup_name_nothing_in_any_restore_of_it()
     {

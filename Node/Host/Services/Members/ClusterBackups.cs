@@ -12,7 +12,7 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Members;
 
-/// <summary>Opens backups of all groups and pinned blobs, with copies from other members where necessary. Safe for concurrent use.</summary>
+/// <summary>Opens backups of all groups and pinned blobs, from other members where necessary. Safe for concurrent use.</summary>
 internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, GroupPeers peers, IGroupQueues queues) : IDisposable
 {
     /// <summary>Groups that store their state at the same time, so that clients keep most of the disks.</summary>
