@@ -227,7 +227,7 @@ public sealed class Verifier
         }
     }
 
-    /// <summary>Loads a state, names its damaged payloads, and returns its digest. What does not fit in memory goes to temporary files.</summary>
+    /// <summary>Loads a state with the help of temporary files, names its damaged payloads, and returns its digest.</summary>
     private ulong VerifyPayloads(IStoredBytes state)
     {
         using var scratch = new ScratchFolder();

@@ -87,8 +87,8 @@ internal sealed class DamageRepair : IAsyncDisposable
     private static string Advise(List<DamagedPayload> left)
     {
         var names = string.Join(", ", left.Take(NamedMax).Select(static damaged => damaged.Name));
-        return $"damaged, and no member has provided a sound copy: {names}{(left.Count > NamedMax ? $" and {left.Count - NamedMax} more" : "")} "
-            + $"({Advise(left[0])})";
+        var more = left.Count > NamedMax ? $" and {left.Count - NamedMax} more" : "";
+        return $"damaged, and no member has provided a sound copy: {names}{more} ({Advise(left[0])})";
     }
 
     private static string Advise(DamagedPayload damaged) =>
