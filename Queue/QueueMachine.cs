@@ -84,7 +84,7 @@ public sealed class QueueMachine : IDisposable
         _state.Payloads.BytesHeld
         + _state.Cold.BytesHeld
         + _state.IndexBytes
-        + _state.PackedBytes
+        + _state.Dirty.PackedBytes
         + _state.Keys.BytesHeld
         + _sessions.BytesHeld
         + _state.Payloads.SpareBytes;
@@ -96,10 +96,10 @@ public sealed class QueueMachine : IDisposable
     public long BytesNeeded => _state.Keys.BytesNeeded + _state.IndexBytes;
 
     /// <summary>About how many bytes of memory lanes and packed queues need, beside <see cref="BytesNeeded"/>.</summary>
-    public long PackedBytes => _state.PackedBytes;
+    public long PackedBytes => _state.Dirty.PackedBytes;
 
     /// <summary>The queues that the last command changed. Valid until the next command.</summary>
-    public IReadOnlyList<QueueId> Changed => _state.Changed;
+    public IReadOnlyList<QueueId> Changed => _state.Dirty.Sealed;
 
     /// <summary>The number of keys with values. Any thread can read it.</summary>
     public int KeyCount => _state.Keys.Count;

@@ -10,10 +10,10 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The queues and their messages, and the transitions between the states of a message. It does not depend on commands, sessions or
-/// encodings. The state depends only on the sequence of calls and their arguments.
+/// The replicated state without the command sessions: the clock, the queues, their messages and the keys, with the stores that hold them.
+/// <see cref="MessageLifecycle"/> changes the messages. The state depends only on the sequence of calls and their arguments.
 /// </summary>
-internal sealed partial class QueueState : IDisposable
+internal sealed class QueueState : IDisposable
 {
     public readonly MessageStore Messages;
     public readonly ColdStore Cold;
@@ -21,13 +21,11 @@ internal sealed partial class QueueState : IDisposable
     public readonly QueueTable Queues = new();
     public readonly TimerSchedule Timers = new();
     public readonly KeySetReclaimer ForgottenKeys = new();
-    private readonly List<LiveQueue> _dirty = [];
+    public readonly DirtyQueues Dirty = new();
+    public readonly MessageLifecycle Lifecycle;
     private readonly List<LiveQueue> _withLanes = [];
     private readonly List<LaneSet> _lanes = [];
     private readonly BlockCodec _codec = new();
-    private byte[] _scratch = [];
-    private ulong _queueHash;
-    private long _dedupeKeys;
 
     /// <param name="payloads">Where the payloads of messages are stored.</param>
     public QueueState(PayloadOptions payloads)
@@ -40,6 +38,7 @@ internal sealed partial class QueueState : IDisposable
             Math.Max(payloads.CacheBytes / Limits.IndexCachePart, payloads.CacheBytes - Payloads.BytesHeld)
         );
         Keys = new KeyTable(leaves, new LargeValues(Payloads), new ChangeLog(payloads));
+        Lifecycle = new MessageLifecycle(this);
     }
 
     /// <summary>About how many bytes of memory the messages and the dedupe keys take, without payloads.</summary>
@@ -47,16 +46,10 @@ internal sealed partial class QueueState : IDisposable
         Messages.Bytes
         + ((long)Messages.Cache.Count * Limits.ColdPageBytes)
         + ((long)Timers.Count * sizeof(int))
-        + (_dedupeKeys * Limits.DedupeKeyBytes);
-
-    /// <summary>The sum of <see cref="LiveQueue.PackedBytes"/> after the last command.</summary>
-    public long PackedBytes { get; private set; }
+        + (Dirty.DedupeKeys * Limits.DedupeKeyBytes);
 
     /// <summary>The keys with values.</summary>
     public KeyTable Keys { get; }
-
-    /// <summary>The queues that the last command changed.</summary>
-    public List<QueueId> Changed { get; } = [];
 
     /// <summary>When the next message or key changes with time, in Unix milliseconds; 0 if there is none.</summary>
     public ulong NextDue
@@ -87,9 +80,9 @@ internal sealed partial class QueueState : IDisposable
     {
         get
         {
-            Invariant.Check(_dirty.Count == 0);
+            Invariant.Check(Dirty.IsEmpty);
             // The numbers of deleted queues are state too: they decide the number of the next queue.
-            var queues = _queueHash + (ulong)(Queues.LastNumber - Queues.All.Count);
+            var queues = Dirty.HashSum + (ulong)(Queues.LastNumber - Queues.All.Count);
             var level = (ulong)(Level - ClusterLevel.First);
             return StateHash.Mix(Clock, Messages.HashSum) + queues + StateHash.Mix(Keys.Revision, Keys.HashSum) + (level << 48);
         }
@@ -140,10 +133,9 @@ internal sealed partial class QueueState : IDisposable
         return Content.Split(ReadPayload(slot), hasHeaders);
     }
 
-    /// <summary>Updates the digest and <see cref="Changed"/>. Must be called at the end of each command.</summary>
+    /// <summary>Updates the digest and <see cref="DirtyQueues.Sealed"/>. Must be called at the end of each command.</summary>
     public void Seal()
     {
-        Changed.Clear();
         foreach (var queue in _withLanes)
         {
             queue.Lanes!.EndRound(
@@ -152,20 +144,11 @@ internal sealed partial class QueueState : IDisposable
             );
             if (queue.Lanes.IsDirty)
             {
-                Touch(queue);
+                Dirty.Add(queue);
             }
         }
 
-        foreach (var queue in _dirty)
-        {
-            var keys = queue.IsRemoved ? 0 : queue.Keys?.Count ?? 0;
-            (_dedupeKeys, queue.KeysSealed) = (_dedupeKeys + keys - queue.KeysSealed, keys);
-            (PackedBytes, queue.PackedBytesSealed) = (PackedBytes + queue.PackedBytes - queue.PackedBytesSealed, queue.PackedBytes);
-            _queueHash += queue.Seal();
-            Changed.Add(new QueueId((uint)queue.Number));
-        }
-
-        _dirty.Clear();
+        Dirty.Seal();
         Keys.EndChange();
     }
 
@@ -187,7 +170,7 @@ internal sealed partial class QueueState : IDisposable
         }
 
         Queues.Add(queue);
-        Touch(queue);
+        Dirty.Add(queue);
         return queue;
     }
 
@@ -198,145 +181,8 @@ internal sealed partial class QueueState : IDisposable
         Invariant.Check(queue.Lanes is null || (_lanes.Remove(queue.Lanes) && _withLanes.Remove(queue)));
         queue.IsRemoved = true;
         queue.Keys?.Free(ForgottenKeys);
-        Touch(queue);
+        Dirty.Add(queue);
         Queues.Remove(queue);
-    }
-
-    /// <summary>Adds a message at the queue's next offset.</summary>
-    public ulong Enqueue(LiveQueue queue, in NewMessage added)
-    {
-        if (queue.Backlog is { } backlog)
-        {
-            backlog.Add(queue.Lanes is null ? 0 : (int)added.Group, added.Priority, added.Payload);
-            queue.Lanes?.Pack((int)added.Group, 1);
-            Touch(queue);
-            return queue.Accepted - 1;
-        }
-
-        var stored = Content.Join(added.Headers, added.Payload, ref _scratch);
-        return Enqueue(queue, stored, !added.Headers.IsEmpty, added);
-    }
-
-    /// <summary>The slot of the message that is leased next, which leaves the backlog for this; 0 if there is none.</summary>
-    /// <exception cref="IOException">It cannot be read from the disk.</exception>
-    public int Offer(LiveQueue queue)
-    {
-        if (queue.Backlog is { } backlog && Messages.Count < Limits.SlotsMax && queue.Lanes?.Unpack() is > 0 and int lane)
-        {
-            var message = backlog.Take(lane);
-            Enqueue(queue, message.Payload, hasHeaders: false, message);
-        }
-
-        return queue.First;
-    }
-
-    /// <summary>Leases the first ready message, which must exist. Returns its slot.</summary>
-    public int LeaseNext(LiveQueue queue, ulong visibility)
-    {
-        var slot = queue.First;
-        Invariant.Check(slot != 0);
-        Messages.Unseal(slot);
-        if (queue.Lanes?.Lease() is { } lane)
-        {
-            Messages.SetGroup(slot, lane);
-        }
-        else
-        {
-            queue.Line.Remove(slot);
-        }
-
-        var (tries, isTimed) = (Messages.TriesOf(slot), Messages.DueOf(slot) > 0);
-        Messages.SetTries(slot, new(tries.Lease + 1, tries.Attempts + 1));
-        Become(queue, slot, MessageState.Leased, Clock + visibility);
-        if (isTimed)
-        {
-            Timers.Update(queue, slot);
-        }
-        else
-        {
-            Timers.Add(queue, slot);
-        }
-
-        return slot;
-    }
-
-    public void Extend(LiveQueue queue, int slot, ulong visibility)
-    {
-        Invariant.Check(Messages.Read(slot).State == MessageState.Leased);
-        Messages.Unseal(slot);
-        Messages[slot].Turn = Clock + visibility;
-        Timers.Update(queue, slot);
-        Messages.Seal(slot);
-        Touch(queue);
-    }
-
-    /// <summary>Removes a leased message, whose work is done.</summary>
-    public void Ack(LiveQueue queue, int slot)
-    {
-        Invariant.Check(Messages.Read(slot).State == MessageState.Leased);
-        Timers.Remove(queue, slot);
-        queue.Acked++;
-        Remove(queue, slot);
-    }
-
-    /// <summary>Ends a lease before its deadline. If it gives back its attempt, the lease does not count towards the limit.</summary>
-    public void Nack(LiveQueue queue, int slot, ulong delay, bool givesBack)
-    {
-        var tries = Messages.TriesOf(slot);
-        Invariant.Check(Messages.Read(slot).State == MessageState.Leased && tries.Attempts > 0);
-        Timers.Remove(queue, slot);
-        Messages.Unseal(slot);
-        queue.Nacked++;
-        if (givesBack)
-        {
-            Messages.SetTries(slot, tries with { Attempts = tries.Attempts - 1 });
-        }
-
-        EndLease(queue, slot, delay);
-    }
-
-    /// <summary>Makes a dead message ready and resets its attempts. It does not expire any more.</summary>
-    public void Revive(LiveQueue queue, int slot)
-    {
-        Invariant.Check(Messages.Read(slot).State == MessageState.Dead);
-        Messages.Unseal(slot);
-        Messages.SetTries(slot, Messages.TriesOf(slot) with { Attempts = 0 });
-        Messages.SetExpiry(slot, 0);
-        Admit(queue, slot, delay: 0);
-    }
-
-    /// <summary>Removes a dead message.</summary>
-    public void Drop(LiveQueue queue, int slot)
-    {
-        Invariant.Check(Messages.Read(slot).State == MessageState.Dead);
-        queue.Dropped++;
-        Remove(queue, slot);
-    }
-
-    /// <summary>Removes the oldest messages below an offset, whatever their state.</summary>
-    /// <returns>The number of removed messages and blocks.</returns>
-    public int Purge(LiveQueue queue, ulong below, int most)
-    {
-        var count = 0;
-        for (; count < most && queue.Index.FindFrom(0) is not 0 and var slot && Messages.OffsetOf(slot) < below; count++)
-        {
-            Discard(queue, slot);
-        }
-
-        if (queue is not { Backlog: { } backlog, Live: 0 } || below < queue.Accepted)
-        {
-            return count;
-        }
-
-        if (backlog.Count > 0)
-        {
-            queue.Lanes?.DropPacked();
-            (queue.NextOffset, queue.Dropped) = (queue.Accepted, queue.Dropped + backlog.Count);
-        }
-
-        backlog.Clear();
-        Touch(queue);
-        return count + backlog.Blocks.Purge(most - count);
     }
 
     /// <summary>Stores a copy of a message's payload, and frees its old place.</summary>
@@ -346,35 +192,5 @@ internal sealed partial class QueueState : IDisposable
         var old = message.Payload;
         message.Payload = Payloads.Add(Messages.QueueOf(slot), Messages.OffsetOf(slot), payload, old.HasHeaders);
         Payloads.Free(old);
-    }
-
-    public void Touch(LiveQueue queue)
-    {
-        if (!queue.Dirty)
-        {
-            queue.Dirty = true;
-            _dirty.Add(queue);
-        }
-    }
-
-    private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, in NewMessage added)
-    {
-        Invariant.Check(stored.Length <= QueueLimits.StoredBytesMax && (ulong)stored.Length <= queue.BytesMax);
-        var offset = queue.NextOffset++;
-        var slot = queue.Index.Add(offset);
-        ref var message = ref Messages[slot];
-        message.Payload = Payloads.Add(queue.Number, offset, stored, hasHeaders);
-        message.PayloadHash = (uint)StateHash.Of(stored);
-        message.Priority = added.Priority;
-        queue.Bytes += (uint)stored.Length;
-        queue.Timeline.Add(Clock, offset);
-        if (added.TimeToLive > 0 || added.Group > 0)
-        {
-            Messages.SetExpiry(slot, added.TimeToLive == 0 ? 0 : Clock + added.TimeToLive);
-            Messages.SetGroup(slot, added.Group);
-        }
-
-        Admit(queue, slot, added.Delay);
-        return offset;
     }
 }

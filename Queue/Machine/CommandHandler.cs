@@ -210,7 +210,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
     {
         if (state.Queues.Find(id) is { } queue)
         {
-            reply.Purged((uint)state.Purge(queue, below, QueueLimits.PurgeCountMax), state.Clock);
+            reply.Purged((uint)state.Lifecycle.Purge(queue, below, QueueLimits.PurgeCountMax), state.Clock);
         }
         else
         {
@@ -229,7 +229,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         var slot = queue.Index.Find(offset);
         if (slot != 0)
         {
-            state.Discard(queue, slot);
+            state.Lifecycle.Discard(queue, slot);
         }
 
         reply.Purged(slot == 0 ? 0U : 1U, state.Clock);
@@ -247,7 +247,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         }
         else
         {
-            state.Purge(queue, queue.Accepted, QueueLimits.PurgeCountMax);
+            state.Lifecycle.Purge(queue, queue.Accepted, QueueLimits.PurgeCountMax);
             state.RemoveQueue(queue);
             reply.Status(QueueStatus.Ok, 0, state.Clock);
         }

@@ -44,12 +44,12 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             count < command.LeaseCount
             && skipped < QueueLimits.LeaseCountMax
             && !(command.LeaseIdleOnly && queue.Lanes?.HasIdle == false)
-            && state.Offer(queue) is not 0 and var first
+            && state.Lifecycle.Offer(queue) is not 0 and var first
         )
         {
             if (state.Messages.OffsetOf(first) < visible || TimerProcessor.HasExpired(state, first))
             {
-                state.Discard(queue, first);
+                state.Lifecycle.Discard(queue, first);
                 skipped++;
                 continue;
             }
@@ -60,7 +60,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
                 break;
             }
 
-            _leased[count++] = state.LeaseNext(queue, visibility);
+            _leased[count++] = state.Lifecycle.LeaseNext(queue, visibility);
         }
 
         var isBare = command.Session != 0 && state.Level > ClusterLevel.First;

@@ -36,7 +36,7 @@ internal static class Retention
             state.Queues.Retaining,
             step,
             static (state, queue) => HasOld(queue, state.Clock),
-            static (state, queue, most) => state.Purge(queue, FirstKept(queue, state.Clock), most)
+            static (state, queue, most) => state.Lifecycle.Purge(queue, FirstKept(queue, state.Clock), most)
         );
 
     /// <summary>Whether a queue has messages that it does not keep.</summary>
@@ -62,7 +62,7 @@ internal static class Retention
         {
             if (queue.IsServing && queue.Keys?.Forget(state.Clock, state.ForgottenKeys) == true)
             {
-                state.Touch(queue);
+                state.Dirty.Add(queue);
             }
         }
     }
@@ -96,10 +96,10 @@ internal static class Retention
 
     private static int Remove(QueueState state, LiveQueue queue, int most)
     {
-        var count = state.Purge(queue, FirstKept(queue, state.Clock), most);
+        var count = state.Lifecycle.Purge(queue, FirstKept(queue, state.Clock), most);
         while (count < most && queue.Options.DropsOldest && IsOver(queue))
         {
-            count += state.Purge(queue, queue.NextOffset, 1);
+            count += state.Lifecycle.Purge(queue, queue.NextOffset, 1);
         }
 
         return count;

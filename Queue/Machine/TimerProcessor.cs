@@ -104,9 +104,9 @@ internal static class TimerProcessor
     {
         var slot = queue.Timers.First;
         ref readonly var message = ref state.Messages.Read(slot);
-        var isCopied = queue.DeadLetters.Length > 0 && message.State == MessageState.Leased && state.IsLastAttempt(queue, slot);
+        var isCopied = queue.DeadLetters.Length > 0 && message.State == MessageState.Leased && state.Lifecycle.IsLastAttempt(queue, slot);
         var cost = isCopied ? Limits.TreeItemCost + (message.Payload.Length / Limits.StepItemBytes) : 1;
-        state.Due(queue, slot);
+        state.Lifecycle.Due(queue, slot);
         return cost;
     }
 }

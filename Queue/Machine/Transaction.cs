@@ -147,14 +147,14 @@ internal sealed class Transaction(QueueState state)
         if (hasKey && queue.Knows(key))
         {
             queue.Duplicates++;
-            state.Touch(queue);
+            state.Dirty.Add(queue);
             return OperationOutcome.Duplicate;
         }
 
         if (LimitReached(queue, hasKey, message.Group))
         {
             queue.Refused++;
-            state.Touch(queue);
+            state.Dirty.Add(queue);
             return OperationOutcome.LimitReached;
         }
 
@@ -166,39 +166,39 @@ internal sealed class Transaction(QueueState state)
 
         var isHeld = message.IsHeld && queue.Backlog is not null;
         offset = queue.Lanes is { } lanes
-            ? state.Enqueue(queue, message with { Group = lanes.Enter(message.Group, hasKey, label, isHeld) })
-            : state.Enqueue(queue, message);
+            ? state.Lifecycle.Enqueue(queue, message with { Group = lanes.Enter(message.Group, hasKey, label, isHeld) })
+            : state.Lifecycle.Enqueue(queue, message);
         return OperationOutcome.Done;
     }
 
     public void Ack(QueueId id, LeaseToken token)
     {
         var queue = state.Queues.Find(id)!;
-        state.Ack(queue, queue.Index.Find(token.Offset));
+        state.Lifecycle.Ack(queue, queue.Index.Find(token.Offset));
     }
 
     public void Nack(QueueId id, LeaseToken token, ulong delay, bool givesBack)
     {
         var queue = state.Queues.Find(id)!;
-        state.Nack(queue, queue.Index.Find(token.Offset), delay, givesBack);
+        state.Lifecycle.Nack(queue, queue.Index.Find(token.Offset), delay, givesBack);
     }
 
     public void Extend(QueueId id, LeaseToken token, ulong visibility)
     {
         var queue = state.Queues.Find(id)!;
-        state.Extend(queue, queue.Index.Find(token.Offset), visibility);
+        state.Lifecycle.Extend(queue, queue.Index.Find(token.Offset), visibility);
     }
 
     public void Revive(QueueId id, ulong offset)
     {
         var queue = state.Queues.Find(id)!;
-        state.Revive(queue, queue.Index.Find(offset));
+        state.Lifecycle.Revive(queue, queue.Index.Find(offset));
     }
 
     public void Drop(QueueId id, ulong offset)
     {
         var queue = state.Queues.Find(id)!;
-        state.Drop(queue, queue.Index.Find(offset));
+        state.Lifecycle.Drop(queue, queue.Index.Find(offset));
     }
 
     private static bool LimitReached(LiveQueue queue, bool hasKey, ulong group) =>

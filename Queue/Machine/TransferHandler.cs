@@ -123,7 +123,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         }
 
         var reader = Read(wire.Fields.Memory);
-        state.Touch(queue);
+        state.Dirty.Add(queue);
         switch (step)
         {
             case TransferStep.Draft or TransferStep.Messages:
@@ -208,7 +208,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
             }
 
             from = state.Messages.OffsetOf(slot);
-            state.Discard(queue, slot);
+            state.Lifecycle.Discard(queue, slot);
         }
 
         return true;
@@ -276,7 +276,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         // After a failure, the queue starts again.
         var opening = queue.Opening ?? new(state.Messages, queue);
         queue.Opening = null;
-        state.Touch(queue);
+        state.Dirty.Add(queue);
         for (; items > 0 && opening.Next != 0; items--)
         {
             Resume(queue, opening.Next, grace);
@@ -319,7 +319,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
             return QueueStatus.Ok;
         }
 
-        if (state.Purge(queue, ulong.MaxValue, most) == most)
+        if (state.Lifecycle.Purge(queue, ulong.MaxValue, most) == most)
         {
             return QueueStatus.QueueNotEmpty;
         }

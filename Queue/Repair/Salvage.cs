@@ -44,11 +44,11 @@ internal static class Salvage
         if (damaged.IsNeededByCommands)
         {
             // Blocks refer to each other, so a packed queue cannot do without one.
-            state.Purge(queue, ulong.MaxValue, int.MaxValue);
+            state.Lifecycle.Purge(queue, ulong.MaxValue, int.MaxValue);
         }
         else if (queue.Index.Find(damaged.Offset) is not 0 and var slot)
         {
-            state.Discard(queue, slot);
+            state.Lifecycle.Discard(queue, slot);
         }
 
         return queue;

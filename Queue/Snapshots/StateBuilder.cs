@@ -54,7 +54,7 @@ internal sealed class StateBuilder(QueueState state)
         opening.Advance(left);
         state.Timers.Start(queue);
         queue.Phase = QueuePhase.Serving;
-        state.Touch(queue);
+        state.Dirty.Add(queue);
     }
 
     /// <summary>Takes a queue out of service.</summary>
@@ -63,7 +63,7 @@ internal sealed class StateBuilder(QueueState state)
         Invariant.Check(queue is { IsServing: true, Lanes: null, Backlog: null });
         state.Timers.Stop(queue);
         queue.Phase = QueuePhase.Leaving;
-        state.Touch(queue);
+        state.Dirty.Add(queue);
     }
 
     private void Set(LiveQueue queue, int slot, in SavedMessage saved, bool hasColumns)

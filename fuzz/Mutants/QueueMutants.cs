@@ -39,9 +39,9 @@ internal static class QueueMutants
         (
             new(
                 "payload-freed-while-leased",
-                "Queue/QueueState.cs",
-                "queue.Line.Remove(slot);",
-                "queue.Line.Remove(slot); Payloads.Free(Messages.Read(slot).Payload);"
+                "Queue/MessageLifecycle.cs",
+                "else { queue.Line.Remove(slot);",
+                "else { queue.Line.Remove(slot); _payloads.Free(_messages.Read(slot).Payload);"
             ),
             Model
         ),
@@ -49,7 +49,7 @@ internal static class QueueMutants
         (
             new(
                 "group-overtakes-itself",
-                "Queue/QueueState.Transitions.cs",
+                "Queue/MessageLifecycle.cs",
                 "Stand(queue, slot, MessageState.Waiting);",
                 "Schedule(queue, slot, 0);"
             ),

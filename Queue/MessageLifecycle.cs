@@ -1,0 +1,374 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Frontier;
+using Wetware.Queue.Messages;
+using Wetware.Queue.Repair;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Queue;
+
+/// <summary>
+/// The state machine of a message, from its enqueue to its removal: delayed, waiting for its group, ready, leased, dead. Each transition
+/// updates the counts, lists and timers of the queue, and the digest. Callers check first that it is allowed.
+/// </summary>
+internal sealed class MessageLifecycle(QueueState owner)
+{
+    private readonly MessageStore _messages = owner.Messages;
+    private readonly PayloadStore _payloads = owner.Payloads;
+    private readonly TimerSchedule _timers = owner.Timers;
+    private readonly DirtyQueues _dirty = owner.Dirty;
+    private byte[] _scratch = [];
+
+    /// <summary>Adds a message at the queue's next offset.</summary>
+    public ulong Enqueue(LiveQueue queue, in NewMessage added)
+    {
+        if (queue.Backlog is { } backlog)
+        {
+            backlog.Add(queue.Lanes is null ? 0 : (int)added.Group, added.Priority, added.Payload);
+            queue.Lanes?.Pack((int)added.Group, 1);
+            _dirty.Add(queue);
+            return queue.Accepted - 1;
+        }
+
+        var stored = Content.Join(added.Headers, added.Payload, ref _scratch);
+        return Enqueue(queue, stored, !added.Headers.IsEmpty, added);
+    }
+
+    /// <summary>The slot of the message that is leased next, which leaves the backlog for this; 0 if there is none.</summary>
+    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    public int Offer(LiveQueue queue)
+    {
+        if (queue.Backlog is { } backlog && _messages.Count < Limits.SlotsMax && queue.Lanes?.Unpack() is > 0 and int lane)
+        {
+            var message = backlog.Take(lane);
+            Enqueue(queue, message.Payload, hasHeaders: false, message);
+        }
+
+        return queue.First;
+    }
+
+    /// <summary>Leases the first ready message, which must exist. Returns its slot.</summary>
+    public int LeaseNext(LiveQueue queue, ulong visibility)
+    {
+        var slot = queue.First;
+        Invariant.Check(slot != 0);
+        _messages.Unseal(slot);
+        if (queue.Lanes?.Lease() is { } lane)
+        {
+            _messages.SetGroup(slot, lane);
+        }
+        else
+        {
+            queue.Line.Remove(slot);
+        }
+
+        var (tries, isTimed) = (_messages.TriesOf(slot), _messages.DueOf(slot) > 0);
+        _messages.SetTries(slot, new(tries.Lease + 1, tries.Attempts + 1));
+        Become(queue, slot, MessageState.Leased, owner.Clock + visibility);
+        if (isTimed)
+        {
+            _timers.Update(queue, slot);
+        }
+        else
+        {
+            _timers.Add(queue, slot);
+        }
+
+        return slot;
+    }
+
+    public void Extend(LiveQueue queue, int slot, ulong visibility)
+    {
+        Invariant.Check(_messages.Read(slot).State == MessageState.Leased);
+        _messages.Unseal(slot);
+        _messages[slot].Turn = owner.Clock + visibility;
+        _timers.Update(queue, slot);
+        _messages.Seal(slot);
+        _dirty.Add(queue);
+    }
+
+    /// <summary>Removes a leased message, whose work is done.</summary>
+    public void Ack(LiveQueue queue, int slot)
+    {
+        Invariant.Check(_messages.Read(slot).State == MessageState.Leased);
+        _timers.Remove(queue, slot);
+        queue.Acked++;
+        Remove(queue, slot);
+    }
+
+    /// <summary>Ends a lease before its deadline. If it gives back its attempt, the lease does not count towards the limit.</summary>
+    public void Nack(LiveQueue queue, int slot, ulong delay, bool givesBack)
+    {
+        var tries = _messages.TriesOf(slot);
+        Invariant.Check(_messages.Read(slot).State == MessageState.Leased && tries.Attempts > 0);
+        _timers.Remove(queue, slot);
+        _messages.Unseal(slot);
+        queue.Nacked++;
+        if (givesBack)
+        {
+            _messages.SetTries(slot, tries with { Attempts = tries.Attempts - 1 });
+        }
+
+        EndLease(queue, slot, delay);
+    }
+
+    /// <summary>Makes a dead message ready and resets its attempts. It does not expire any more.</summary>
+    public void Revive(LiveQueue queue, int slot)
+    {
+        Invariant.Check(_messages.Read(slot).State == MessageState.Dead);
+        _messages.Unseal(slot);
+        _messages.SetTries(slot, _messages.TriesOf(slot) with { Attempts = 0 });
+        _messages.SetExpiry(slot, 0);
+        Admit(queue, slot, delay: 0);
+    }
+
+    /// <summary>Removes a dead message.</summary>
+    public void Drop(LiveQueue queue, int slot)
+    {
+        Invariant.Check(_messages.Read(slot).State == MessageState.Dead);
+        queue.Dropped++;
+        Remove(queue, slot);
+    }
+
+    /// <summary>Removes the oldest messages below an offset, whatever their state.</summary>
+    /// <returns>The number of removed messages and blocks.</returns>
+    public int Purge(LiveQueue queue, ulong below, int most)
+    {
+        var count = 0;
+        for (; count < most && queue.Index.FindFrom(0) is not 0 and var slot && _messages.OffsetOf(slot) < below; count++)
+        {
+            Discard(queue, slot);
+        }
+
+        if (queue is not { Backlog: { } backlog, Live: 0 } || below < queue.Accepted)
+        {
+            return count;
+        }
+
+        if (backlog.Count > 0)
+        {
+            queue.Lanes?.DropPacked();
+            (queue.NextOffset, queue.Dropped) = (queue.Accepted, queue.Dropped + backlog.Count);
+        }
+
+        backlog.Clear();
+        _dirty.Add(queue);
+        return count + backlog.Blocks.Purge(most - count);
+    }
+
+    /// <summary>Removes a message in any state, without an ack.</summary>
+    public void Discard(LiveQueue queue, int slot)
+    {
+        var state = _messages.Read(slot).State;
+        Invariant.Check(state != MessageState.None);
+        queue.Opening = null;
+        if (state == MessageState.Ready && queue is { IsServing: true, Lanes: null })
+        {
+            queue.Line.Remove(slot);
+        }
+
+        if (queue.IsServing && _messages.DueOf(slot) > 0)
+        {
+            _timers.Remove(queue, slot);
+        }
+
+        queue.Dropped++;
+        Remove(queue, slot);
+    }
+
+    /// <summary>Whether a leased message is dead when its lease ends.</summary>
+    public bool IsLastAttempt(LiveQueue queue, int slot) =>
+        queue.Options.AttemptsMax > 0 && _messages.TriesOf(slot).Attempts >= queue.Options.AttemptsMax;
+
+    /// <summary>Runs the timer of a message.</summary>
+    public void Due(LiveQueue queue, int slot)
+    {
+        var state = _messages.Read(slot).State;
+        if (state is MessageState.Ready or MessageState.Waiting)
+        {
+            Discard(queue, slot);
+            return;
+        }
+
+        _timers.Remove(queue, slot);
+        _messages.Unseal(slot);
+        if (state == MessageState.Delayed)
+        {
+            Schedule(queue, slot, delay: 0);
+            return;
+        }
+
+        Invariant.Check(state == MessageState.Leased);
+        queue.Expired++;
+        EndLease(queue, slot, delay: 0);
+    }
+
+    private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, in NewMessage added)
+    {
+        Invariant.Check(stored.Length <= QueueLimits.StoredBytesMax && (ulong)stored.Length <= queue.BytesMax);
+        var offset = queue.NextOffset++;
+        var slot = queue.Index.Add(offset);
+        ref var message = ref _messages[slot];
+        message.Payload = _payloads.Add(queue.Number, offset, stored, hasHeaders);
+        message.PayloadHash = (uint)StateHash.Of(stored);
+        message.Priority = added.Priority;
+        queue.Bytes += (uint)stored.Length;
+        queue.Timeline.Add(owner.Clock, offset);
+        if (added.TimeToLive > 0 || added.Group > 0)
+        {
+            _messages.SetExpiry(slot, added.TimeToLive == 0 ? 0 : owner.Clock + added.TimeToLive);
+            _messages.SetGroup(slot, added.Group);
+        }
+
+        Admit(queue, slot, added.Delay);
+        return offset;
+    }
+
+    private void EndLease(LiveQueue queue, int slot, ulong delay)
+    {
+        queue.Lanes?.EndLease(slot);
+        if (IsLastAttempt(queue, slot))
+        {
+            Become(queue, slot, MessageState.Dead, turn: 0);
+            Pass(queue, slot);
+            Bury(queue, slot);
+        }
+        else
+        {
+            Schedule(queue, slot, delay);
+        }
+    }
+
+    /// <summary>Makes a message ready, unless another one of its group comes first. It is not in the digest at the moment.</summary>
+    private void Admit(LiveQueue queue, int slot, ulong delay)
+    {
+        if (queue.Lanes is null && _messages.GroupOf(slot) is not 0 and var group && !queue.Groups.Enter(group, slot))
+        {
+            Stand(queue, slot, MessageState.Waiting);
+        }
+        else
+        {
+            Schedule(queue, slot, delay);
+        }
+    }
+
+    /// <summary>Lets the next message of a group lead, because the first one leaves.</summary>
+    private void Pass(LiveQueue queue, int slot)
+    {
+        var next = queue.Lanes is null && _messages.GroupOf(slot) is not 0 and var group ? queue.Groups.Pass(group, slot) : 0;
+        if (next == 0)
+        {
+            return;
+        }
+
+        _messages.Unseal(next);
+        if (_messages.DueOf(next) > 0)
+        {
+            _timers.Remove(queue, next);
+        }
+
+        Schedule(queue, next, delay: 0);
+    }
+
+    /// <summary>Makes a message ready, at once or after a delay. It is not in the digest at the moment.</summary>
+    private void Schedule(LiveQueue queue, int slot, ulong delay)
+    {
+        if (delay > 0)
+        {
+            Become(queue, slot, MessageState.Delayed, owner.Clock + delay);
+            _timers.Add(queue, slot);
+        }
+        else
+        {
+            Stand(queue, slot, MessageState.Ready);
+            queue.Append(slot);
+        }
+    }
+
+    /// <summary>Gives a message a place in the queue, which it keeps until it expires.</summary>
+    private void Stand(LiveQueue queue, int slot, MessageState state)
+    {
+        var order = queue.NextOrder;
+        queue.NextOrder += queue.Lanes is null ? 1 : LaneSet.OrderStep;
+        if (queue.Lanes is not null)
+        {
+            order += _messages.GroupOf(slot);
+            _messages.SetGroup(slot, 0);
+        }
+
+        Become(queue, slot, state, order);
+        if (_messages.DueOf(slot) > 0)
+        {
+            _timers.Add(queue, slot);
+        }
+    }
+
+    /// <summary>Moves a dead message to the queue for dead messages, if this has room.</summary>
+    private void Bury(LiveQueue queue, int slot)
+    {
+        var place = _messages.Read(slot).Payload;
+        if (
+            queue.DeadLetters.Length == 0
+            || owner.Queues.Find(queue.DeadLetters) is not { } other
+            || other == queue
+            || _messages.Count >= QueueLimits.MessagesMax
+            || !other.CanTake((uint)place.Length)
+        )
+        {
+            return;
+        }
+
+        var letter = new NewMessage
+        {
+            Payload = default,
+            Priority = _messages.Read(slot).Priority,
+            Group = _messages.GroupOf(slot),
+        };
+        var message = _messages.Read(slot);
+        var health = _payloads.Inspect(message, queue.Number, _messages.OffsetOf(slot), out var stored);
+        var offset = Enqueue(other, stored, place.HasHeaders, letter);
+        if (health != PayloadHealth.Sound)
+        {
+            PayloadOwner.InheritDamage(owner, other.Index.Find(offset), message.PayloadHash);
+        }
+
+        queue.Dropped++;
+        Remove(queue, slot);
+    }
+
+    /// <summary>Changes the state of a message, and adds it to the digest.</summary>
+    private void Become(LiveQueue queue, int slot, MessageState state, ulong turn)
+    {
+        ref var message = ref _messages[slot];
+        if (message.State != MessageState.None)
+        {
+            queue.CountOf(message.State)--;
+        }
+
+        queue.CountOf(state)++;
+        message.State = state;
+        message.Turn = turn;
+        _messages.Seal(slot);
+        _dirty.Add(queue);
+    }
+
+    private void Remove(LiveQueue queue, int slot)
+    {
+        var (state, payload) = (_messages.Read(slot).State, _messages.Read(slot).Payload);
+        if (queue.IsServing && state == MessageState.Waiting)
+        {
+            queue.Groups.Remove(_messages.GroupOf(slot), slot);
+        }
+        else if (queue.IsServing && state != MessageState.Dead)
+        {
+            Pass(queue, slot);
+        }
+
+        queue.Lanes?.Remove(slot);
+        queue.CountOf(state)--;
+        queue.Bytes -= (uint)payload.Length;
+        _payloads.Free(payload);
+        queue.Index.Remove(slot);
+        _dirty.Add(queue);
+    }
+}
