@@ -33,9 +33,6 @@ internal struct KeyLeaf
     /// <summary>Tells whether a frozen copy reads <see cref="Bytes"/>.</summary>
     public int Epoch;
 
-    /// <summary>Whether the cache has its number. That outlasts the leaf.</summary>
-    public bool IsListed;
-
-    /// <summary>Whether it was used since the cache has looked at it.</summary>
-    public bool IsRecent;
+    /// <summary>Its handle in the list of the <see cref="LeafCache"/>; 0 without <see cref="Bytes"/>.</summary>
+    public int LruHandle;
 }

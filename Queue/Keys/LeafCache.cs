@@ -4,10 +4,10 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The leaves of keys by their numbers, which start at 1. It decides by the clock algorithm which are in memory.
-/// Invariant: <see cref="BytesHeld"/> is the memory of their contents, and each leaf in memory is listed.
+/// A write-back cache of the leaves of the <see cref="KeyTree"/>, by their numbers, which start at 1. An evicted leaf is written only if it
+/// has changed. Invariant: a leaf is listed if and only if its content is in memory.
 /// </summary>
-/// <param name="cold">Stores the others.</param>
+/// <param name="cold">Stores the evicted leaves.</param>
 /// <param name="leafBytes">The usual room of a leaf.</param>
 /// <param name="bytesMax">Returns the memory beyond which leaves are moved out.</param>
 internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesMax)
@@ -16,14 +16,15 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
 
     private readonly PagedArray<KeyLeaf> _leaves = new(0);
     private readonly PageOwner _owner = new();
-    private readonly Queue<int> _listed = new();
+    private readonly LruList<int> _lru = new();
     private readonly Stack<int> _free = new();
     private readonly Stack<byte[]> _spare = new(SpareMax);
     private int _last;
 
     public int LeafBytes => leafBytes;
 
-    public long BytesHeld { get; private set; }
+    /// <summary>Bytes of the contents in memory.</summary>
+    public long BytesHeld => _lru.Bytes;
 
     /// <summary>Bytes of memory that the leaves need without their contents, and without the first one.</summary>
     public long BytesNeeded { get; private set; } = -Limits.LeafOverheadBytes;
@@ -54,7 +55,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         Drop(ref leaf);
         FreeBlock(ref leaf);
         BytesNeeded -= Limits.LeafOverheadBytes + leaf.First.Length;
-        leaf = new KeyLeaf { IsListed = leaf.IsListed };
+        leaf = default;
         _free.Push(number);
     }
 
@@ -66,12 +67,10 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         {
             Hold(number, cold.Read(_leaves[number].Block), _leaves[number].Used);
         }
-        else if (!_leaves[number].IsRecent)
-        {
-            Own(number).IsRecent = true;
-        }
 
-        return _leaves[number].Bytes.AsSpan(0, _leaves[number].Used);
+        ref readonly var leaf = ref _leaves[number];
+        _lru.Touch(leaf.LruHandle);
+        return leaf.Bytes.AsSpan(0, leaf.Used);
     }
 
     /// <summary>Replaces a range of a leaf's content by room that the caller fills.</summary>
@@ -98,18 +97,8 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     {
         while (BytesHeld > leafBytes && cold.HasFiles && BytesHeld > bytesMax())
         {
-            var number = _listed.Dequeue();
-            ref var leaf = ref Own(number);
-            Invariant.Check(leaf.IsListed);
-            if (leaf is { IsRecent: true, Bytes: not null })
-            {
-                leaf.IsRecent = false;
-                _listed.Enqueue(number);
-                continue;
-            }
-
+            ref var leaf = ref Own(_lru.Oldest);
             leaf.Block = leaf is { Block: 0, Used: > 0 } ? cold.Add(leaf.Bytes.AsSpan(0, leaf.Used)) : leaf.Block;
-            leaf.IsListed = false;
             Drop(ref leaf);
 
             // At level 1, a command can expire millions of keys. It must not fill the disk with old leaves.
@@ -137,12 +126,8 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         start.CopyTo(bytes);
         ref var leaf = ref Own(number);
         Drop(ref leaf);
-        (leaf.Bytes, leaf.Epoch, BytesHeld) = (bytes, _owner.Epoch, BytesHeld + bytes.Length);
-        if (!leaf.IsListed)
-        {
-            leaf.IsListed = true;
-            _listed.Enqueue(number);
-        }
+        (leaf.Bytes, leaf.Epoch) = (bytes, _owner.Epoch);
+        _lru.Add(ref leaf.LruHandle, number, bytes.Length);
     }
 
     private void Drop(ref KeyLeaf leaf)
@@ -152,8 +137,8 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
             _spare.Push(leaf.Bytes);
         }
 
-        (BytesHeld, leaf.Bytes) = (BytesHeld - (leaf.Bytes?.Length ?? 0), null);
-        Invariant.Check(BytesHeld >= 0);
+        leaf.Bytes = null;
+        _lru.Remove(ref leaf.LruHandle);
     }
 
     private void FreeBlock(ref KeyLeaf leaf)

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -9,7 +10,7 @@ namespace Wetware.Queue.Messages;
 /// page needs them. A page that has few left takes less memory.
 /// Invariant: the places of removed messages are cleared.
 /// </summary>
-internal sealed partial class MessagePage
+internal sealed class MessagePage
 {
     public const int Length = 1 << LengthLog;
     public const int LengthLog = 8;
@@ -19,6 +20,9 @@ internal sealed partial class MessagePage
 
     /// <summary>Bytes of this object, of the heads of its arrays, and of the references to it.</summary>
     private const int OverheadBytes = 280;
+
+    /// <summary>Its handle in the list of the <see cref="PageCache"/>. A copy takes it over.</summary>
+    public int LruHandle;
 
     private Message[] _messages = new Message[Length];
     private ulong[]? _expiries;
@@ -153,6 +157,67 @@ internal sealed partial class MessagePage
         (_places, Bytes) = (places, OverheadBytes + Length);
         (_messages, _expiries, _links) = (Gather(_messages, before)!, Gather(_expiries, before), Gather(_links, before));
         (_tries, _manyTries) = (Gather(_tries, before), Gather(_manyTries, before));
+    }
+
+    /// <summary>Writes the image, which only this process reads: the arrays, each after its length.</summary>
+    /// <returns>Its length, which is less than <see cref="Bytes"/>.</returns>
+    public int Save(Span<byte> image)
+    {
+        var rest = Write(Write(Write(image, _places), _messages), _expiries);
+        return image.Length - Write(Write(Write(rest, _links), _tries), _manyTries).Length;
+    }
+
+    /// <summary>Fills an empty page from an image.</summary>
+    public void Load(ColdPage page, ReadOnlySpan<byte> image, int epoch)
+    {
+        Begin(page.Queue, page.First, epoch);
+        if (MemoryMarshal.Read<int>(image) > 0)
+        {
+            (_messages, _expiries, _links, _tries, _manyTries, Bytes) = (null!, null, null, null, null, OverheadBytes);
+        }
+
+        Read(ref image, ref _places);
+        Read(ref image, ref _messages!);
+        Read(ref image, ref _expiries);
+        Read(ref image, ref _links);
+        Read(ref image, ref _tries);
+        Read(ref image, ref _manyTries);
+        foreach (ref readonly var message in _messages.AsSpan())
+        {
+            Count += message.State == MessageState.None ? 0 : 1;
+        }
+
+        IsClosed = true;
+        Invariant.Check(image.IsEmpty && Count > 0);
+    }
+
+    /// <summary>Removes all messages, so that a whole page can be used again.</summary>
+    public void Clear()
+    {
+        _messages.AsSpan().Clear();
+        _expiries.AsSpan().Clear();
+        _links.AsSpan().Clear();
+        _tries.AsSpan().Clear();
+        _manyTries.AsSpan().Clear();
+        Count = 0;
+    }
+
+    private static Span<byte> Write<T>(Span<byte> image, T[]? column)
+        where T : unmanaged
+    {
+        var bytes = MemoryMarshal.AsBytes(column.AsSpan());
+        MemoryMarshal.Write(image, column?.Length ?? 0);
+        bytes.CopyTo(image[sizeof(int)..]);
+        return image[(sizeof(int) + bytes.Length)..];
+    }
+
+    private void Read<T>(ref ReadOnlySpan<byte> image, ref T[]? column)
+        where T : unmanaged
+    {
+        var length = MemoryMarshal.Read<int>(image);
+        var bytes = MemoryMarshal.AsBytes(length == 0 ? [] : (column ??= NewColumn<T>(length)).AsSpan());
+        image.Slice(sizeof(int), bytes.Length).CopyTo(bytes);
+        image = image[(sizeof(int) + bytes.Length)..];
     }
 
     private int PlaceOf(int index) => _places is null ? index : _places[index];

@@ -101,7 +101,7 @@ internal sealed class MessageStore(PageCache cache)
         (Count, _unswept, Bytes) = (Count - 1, _lastPage, Bytes + page.Bytes - before);
         if (page.Count > 0)
         {
-            if (page.Bytes != before || (!page.IsWhole && page.Node.List is null))
+            if (page.Bytes != before || (!page.IsWhole && page.LruHandle == 0))
             {
                 cache.Offer(number, page);
             }
@@ -165,20 +165,18 @@ internal sealed class MessageStore(PageCache cache)
     /// <returns>Whether another call can free more.</returns>
     public bool Compact()
     {
-        for (var left = Limits.LeavingPagesMax; left > 0 && cache.Excess is not 0 and var number; left--)
+        for (var left = Limits.LeavingPagesMax; left > 0 && cache.Victim is not 0 and var number; left--)
         {
             var page = Page(number);
-            cache.Withdraw(page);
-            if (page.IsCold)
+            if (cache.TryEvict(number, page))
             {
-                cache.Store(number, page);
                 Drop(number, page);
             }
         }
 
         if (Bytes <= ((long)Count * Limits.PageBytesPerMessage) + Limits.LoosePageBytes)
         {
-            return cache.Excess != 0;
+            return cache.Victim != 0;
         }
 
         for (var left = Math.Min(_unswept, Limits.SweptPagesMax); left > 0; left--, _unswept--)
@@ -195,7 +193,7 @@ internal sealed class MessageStore(PageCache cache)
         }
 
         Invariant.Check(Bytes > 0);
-        return _unswept > 0 || cache.Excess != 0;
+        return _unswept > 0 || cache.Victim != 0;
     }
 
     /// <summary>Releases the empty pages that wait for the next messages.</summary>

@@ -4,58 +4,54 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// Decides which pages of messages are in memory. Pages that can leave wait in a line, and the first ones leave when the
-/// line takes too much memory. Invariant: a page is in the line only while it is in memory.
+/// Swaps pages of messages out to the <see cref="ColdStore"/> and back in. A page counts as used when it is closed, loaded or made smaller.
+/// Invariant: a page is either in memory or on disk, and is listed only while it is in memory.
 /// </summary>
-/// <param name="cold">Stores the others.</param>
-/// <param name="bytesMax">Returns the memory that the line can take.</param>
+/// <param name="cold">Stores the evicted pages.</param>
+/// <param name="bytesMax">Returns the memory that the listed pages can take.</param>
 internal sealed class PageCache(ColdStore cold, Func<long> bytesMax)
 {
-    private readonly LinkedList<(int Number, int Bytes)> _line = [];
+    private readonly LruList<int> _lru = new();
     private readonly PagedArray<ColdPage> _cold = new(0);
     private byte[] _image = [];
-    private long _lineBytes;
 
     /// <summary>The number of pages on disk.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The number of the page that should leave next; 0 if the line fits.</summary>
-    public int Excess => _lineBytes > 0 && _lineBytes > bytesMax() ? _line.First!.Value.Number : 0;
+    /// <summary>The number of the page to evict next; 0 if the listed ones fit.</summary>
+    public int Victim => _lru.Bytes > 0 && _lru.Bytes > bytesMax() ? _lru.Oldest : 0;
 
-    /// <summary>Puts a page at the end of the line. The last page of a queue and those of blocks are used too often.</summary>
+    /// <summary>Lists a page as the most recently used. The last page of a queue and those of blocks are never evicted.</summary>
     public void Offer(int number, MessagePage page)
     {
         Withdraw(page);
         if (cold.HasFiles && page is { IsClosed: true, Queue: > 0 })
         {
-            page.Node.Value = (number, page.Bytes);
-            _line.AddLast(page.Node);
-            _lineBytes += page.Bytes;
+            _lru.Add(ref page.LruHandle, number, page.Bytes);
         }
     }
 
-    public void Withdraw(MessagePage page)
+    public void Withdraw(MessagePage page) => _lru.Remove(ref page.LruHandle);
+
+    /// <summary>Takes a page off the list, and stores a copy of it unless it must stay in memory. Returns whether it has.</summary>
+    public bool TryEvict(int number, MessagePage page)
     {
-        if (page.Node.List is not null)
+        Withdraw(page);
+        if (IsPinned(page))
         {
-            _line.Remove(page.Node);
-            _lineBytes -= page.Node.Value.Bytes;
-            Invariant.Check(_lineBytes >= 0);
+            return false;
         }
-    }
 
-    /// <summary>Stores a copy of a page that leaves memory.</summary>
-    public void Store(int number, MessagePage page)
-    {
         while (number >= _cold.Length)
         {
             _cold.Extend();
         }
 
-        Invariant.Check(_cold[number].Block == 0 && page.Node.List is null);
+        Invariant.Check(_cold[number].Block == 0);
         _image = _image.Length < page.Bytes ? new byte[page.Bytes] : _image;
         _cold.Own(number) = new(page.First, page.Queue, cold.Add(_image.AsSpan(0, page.Save(_image))));
         Count++;
+        return true;
     }
 
     /// <summary>Takes a page back into an empty one.</summary>
@@ -74,4 +70,19 @@ internal sealed class PageCache(ColdStore cold, Func<long> bytesMax)
     public PagedArray<ColdPage> Freeze() => _cold.Freeze();
 
     public void Release() => _cold.Release();
+
+    /// <summary>Timers and groups reach their messages at random, so their pages stay in memory unless they take too much.</summary>
+    private static bool IsPinned(MessagePage page)
+    {
+        var isDense = page.IsWhole || page.Bytes <= page.Count * Limits.PageBytesPerMessage;
+        for (var i = isDense ? page.FindFrom(0) : -1; i >= 0; i = page.FindFrom(i + 1))
+        {
+            if (page.DueOf(i) > 0 || page.ReadLink(i).Group > 0)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

@@ -47,8 +47,8 @@ internal sealed class Chunk(int number)
     /// <summary>The chunk that was filled after this one, and is probably read after it.</summary>
     public Chunk? Next;
 
-    /// <summary>When it was last used, as counted by the cache.</summary>
-    public long LastUse;
+    /// <summary>Its handle in the list of the <see cref="ChunkCache"/>; 0 without <see cref="Bytes"/>.</summary>
+    public int LruHandle;
 
     /// <summary>Whether the content can be read from a disk.</summary>
     public bool IsStored => SnapshotPlace >= 0 || File is not null;

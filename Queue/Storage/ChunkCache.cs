@@ -3,33 +3,29 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// Decides which chunks are in memory. Beyond the configured size, it writes the chunks that were unused for longest to files. If a file
-/// cannot be written, its chunk stays in memory, and the write is repeated later.
-/// Invariant: <see cref="BytesHeld"/> is the memory of the chunks in memory.
+/// A write-back cache of chunks, which writes in the background. Beyond the configured size, it evicts the least recently used chunks to
+/// files. If a file cannot be written, its chunk stays in memory, and the write is retried later.
+/// Invariant: a chunk is listed if and only if it is in memory.
 /// </summary>
 internal sealed class ChunkCache(PayloadOptions options) : IDisposable
 {
     private const int SpareMax = 4;
 
-    private readonly List<Chunk> _inMemory = [];
+    private readonly LruList<Chunk> _lru = new();
     private readonly List<Chunk> _writing = [];
     private readonly Stack<byte[]> _spare = new(SpareMax);
     private long _writingBytes;
     private long _lastWrite;
-    private long _uses;
     private bool _isFailing;
 
     /// <summary>The files; null if everything stays in memory.</summary>
     public IPayloadFiles? Files { get; } = options.Open?.Invoke();
 
-    /// <summary>The chunks that are in memory.</summary>
-    public IReadOnlyList<Chunk> InMemory => _inMemory;
-
     /// <summary>The snapshot from which the machine was loaded; null if no chunk is there.</summary>
     public IStoredBytes? Snapshot { get; set; }
 
     /// <summary>Bytes of memory that the chunks take.</summary>
-    public long BytesHeld { get; private set; }
+    public long BytesHeld => _lru.Bytes;
 
     /// <summary>Bytes of memory beyond which chunks leave.</summary>
     public long BytesMax { get; set; } = options.CacheBytes;
@@ -37,11 +33,25 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <inheritdoc cref="PayloadOptions.Damaged"/>
     public Action? Damaged => options.Damaged;
 
+    private bool CanWriteEarly =>
+        Files is not null
+        && _writing.Count < (_isFailing ? 1 : Limits.EarlyWritesMax)
+        && _writingBytes < Limits.EarlyWritesMax * options.ChunkBytes;
+
     public void Dispose()
     {
         Files?.Dispose();
         Snapshot?.Dispose();
         Snapshot = null;
+    }
+
+    /// <summary>The chunks that are in memory.</summary>
+    public IEnumerable<Chunk> InMemory()
+    {
+        for (var chunk = _lru.Oldest; chunk is not null; chunk = _lru.After(chunk.LruHandle))
+        {
+            yield return chunk;
+        }
     }
 
     /// <summary>Gives an unused chunk memory of its own.</summary>
@@ -55,20 +65,9 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>Writes full chunks before their memory is needed, so that a snapshot finds most of them in files.</summary>
     public void WriteEarly(Chunk begun, Chunk? filling)
     {
-        for (
-            var i = 0;
-            i < _inMemory.Count
-                && Files is not null
-                && _writing.Count < (_isFailing ? 1 : Limits.EarlyWritesMax)
-                && _writingBytes < Limits.EarlyWritesMax * options.ChunkBytes;
-            i++
-        )
+        for (var chunk = _lru.Oldest; chunk is not null && CanWriteEarly; chunk = _lru.After(chunk.LruHandle))
         {
-            if (
-                _inMemory[i] is { IsStored: false, IsWriting: false, IsShared: false, Live: > 0 } chunk
-                && chunk != begun
-                && chunk != filling
-            )
+            if (chunk is { IsStored: false, IsWriting: false, IsShared: false, Live: > 0 } && chunk != begun && chunk != filling)
             {
                 BeginWriting(chunk);
             }
@@ -86,7 +85,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         _spare.Clear();
     }
 
-    public void Use(Chunk chunk) => chunk.LastUse = _uses;
+    public void Use(Chunk chunk) => _lru.Touch(chunk.LruHandle);
 
     /// <summary>Reads a chunk from the disk.</summary>
     /// <param name="chunk">The chunk.</param>
@@ -139,7 +138,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         chunk.File?.Dispose();
         if (chunk.Bytes is not null)
         {
-            Leave(chunk);
+            Evict(chunk);
         }
 
         if (chunk.IsWriting)
@@ -192,15 +191,12 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     private void Hold(Chunk chunk, byte[] bytes)
     {
         chunk.Bytes = bytes;
-        chunk.LastUse = ++_uses;
-        BytesHeld += chunk.Bytes.Length;
-        _inMemory.Add(chunk);
+        _lru.Add(ref chunk.LruHandle, chunk, bytes.Length);
     }
 
-    private void Leave(Chunk chunk)
+    private void Evict(Chunk chunk)
     {
         var bytes = chunk.Bytes!;
-        BytesHeld -= bytes.Length;
         if (
             bytes.Length == options.ChunkBytes
             && _spare.Count < Math.Max(1, SpareMax / options.Sharers())
@@ -212,9 +208,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         }
 
         chunk.Bytes = null;
-        var place = _inMemory.IndexOf(chunk);
-        _inMemory[place] = _inMemory[^1];
-        _inMemory.RemoveAt(_inMemory.Count - 1);
+        _lru.Remove(ref chunk.LruHandle);
     }
 
     private void BeginWriting(Chunk chunk)
@@ -242,11 +236,11 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
             Files is null ? 0
             : _isFailing ? 1
             : int.MaxValue;
-        while (BytesHeld - _writingBytes > BytesMax && Coldest(kept, alsoKept) is { } coldest)
+        while (BytesHeld - _writingBytes > BytesMax && FindVictim(kept, alsoKept) is { } victim)
         {
-            if (coldest.IsStored)
+            if (victim.IsStored)
             {
-                Leave(coldest);
+                Evict(victim);
             }
             else if (writesMax-- == 0)
             {
@@ -254,7 +248,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
             }
             else
             {
-                BeginWriting(coldest);
+                BeginWriting(victim);
             }
         }
     }
@@ -272,19 +266,18 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         return null;
     }
 
-    private Chunk? Coldest(Chunk? kept, Chunk? alsoKept)
+    private Chunk? FindVictim(Chunk? kept, Chunk? alsoKept)
     {
-        Chunk? coldest = null;
-        foreach (var chunk in _inMemory)
+        for (var chunk = _lru.Oldest; chunk is not null; chunk = _lru.After(chunk.LruHandle))
         {
             // Without files, a chunk that is not stored can never leave, and must not keep the others in memory.
             var canLeave = !chunk.IsWriting && (Files is not null || chunk.IsStored);
-            if (canLeave && chunk != kept && chunk != alsoKept && (coldest is null || chunk.LastUse < coldest.LastUse))
+            if (canLeave && chunk != kept && chunk != alsoKept)
             {
-                coldest = chunk;
+                return chunk;
             }
         }
 
-        return coldest;
+        return null;
     }
 }

@@ -29,7 +29,7 @@ internal sealed class FrozenPayloads
     {
         (_chunks, _number, _snapshot, _isLarge, _damaged) = (chunks, number, cache.Snapshot, isLarge, cache.Damaged);
         Invariant.Check(filling is not { IsStored: true });
-        foreach (var chunk in cache.InMemory.Where(static chunk => !chunk.IsStored))
+        foreach (var chunk in cache.InMemory().Where(static chunk => !chunk.IsStored))
         {
             chunk.IsShared = true;
             _unstored.Add(chunk, new(chunk.Bytes, _snapshot, 0, chunk.Used, isLarge && chunk != filling && chunk.Live > 0));

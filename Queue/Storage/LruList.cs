@@ -1,0 +1,89 @@
+using Wetware.Core;
+
+namespace Wetware.Queue.Storage;
+
+/// <summary>
+/// The eviction policy of all caches of the storage engine: what is in memory, from the least to the most recently used, and its size. The
+/// owner of an item keeps its handle, which is 0 while it is not listed. All operations take constant time, and only growth allocates.
+/// Invariant: the listed entries form a ring with entry 0, whose item is the default value.
+/// </summary>
+internal sealed class LruList<T>
+{
+    private Entry[] _entries = new Entry[1];
+    private int _last;
+    private int _free;
+    private uint _additions;
+
+    /// <summary>The sum of the sizes of the items.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>The least recently used item; the default value if there is none.</summary>
+    public T? Oldest => After(0);
+
+    /// <summary>The item that was used after another one; the default value if there is none.</summary>
+    public T? After(int handle) => _entries[_entries[handle].Next].Item;
+
+    /// <summary>Lists an item as the most recently used.</summary>
+    public void Add(ref int handle, T item, int bytes)
+    {
+        Invariant.Check(handle == 0);
+        handle = _free == 0 ? ++_last : _free;
+        if (handle == _entries.Length)
+        {
+            Array.Resize(ref _entries, 2 * handle);
+        }
+
+        ref var entry = ref _entries[handle];
+        (_free, entry.Item, entry.Bytes) = (entry.Next, item, bytes);
+        (Bytes, _additions) = (Bytes + bytes, unchecked(_additions + 1));
+        Append(handle);
+    }
+
+    /// <summary>Records a use. Between two additions only the first one counts, so a hit in a warm cache writes nothing.</summary>
+    public void Touch(int handle)
+    {
+        if (handle != 0 && _entries[handle].Additions != _additions)
+        {
+            Unlink(handle);
+            Append(handle);
+        }
+    }
+
+    /// <summary>Removes an item, if it is listed.</summary>
+    public void Remove(ref int handle)
+    {
+        if (handle != 0)
+        {
+            Unlink(handle);
+            Bytes -= _entries[handle].Bytes;
+            _entries[handle] = new Entry { Next = _free };
+            (_free, handle) = (handle, 0);
+        }
+    }
+
+    private void Append(int handle)
+    {
+        ref var entry = ref _entries[handle];
+        (entry.Previous, entry.Next, entry.Additions) = (_entries[0].Previous, 0, _additions);
+        _entries[entry.Previous].Next = _entries[0].Previous = handle;
+    }
+
+    private void Unlink(int handle)
+    {
+        var (previous, next) = (_entries[handle].Previous, _entries[handle].Next);
+        (_entries[previous].Next, _entries[next].Previous) = (next, previous);
+    }
+
+    private struct Entry
+    {
+        public T? Item;
+        public int Bytes;
+        public int Previous;
+
+        /// <summary>The next entry of the ring, or the next free one.</summary>
+        public int Next;
+
+        /// <summary>The number of additions when it moved to the end.</summary>
+        public uint Additions;
+    }
+}
