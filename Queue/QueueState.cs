@@ -158,7 +158,7 @@ internal sealed class QueueState : IDisposable
         var queue = new LiveQueue(number, name.ToArray(), options, account, Messages, Cold)
         {
             Backlog = options.IsPacked
-                ? new Backlog(new BlockStore(number, Messages, Payloads, options.IsCompressed ? _codec : null))
+                ? new Backlog(new ReplicatedBlockStore(number, Messages, Payloads, options.IsCompressed ? _codec : null))
                 : null,
         };
         if (options.Lanes is { } lanes)

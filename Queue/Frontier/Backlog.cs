@@ -10,14 +10,14 @@ namespace Wetware.Queue.Frontier;
 /// The keys and the waiting messages of a packed queue, in blocks. With lanes, a message gets its slot and offset when its
 /// turn comes. Without lanes, messages can only be scanned. Invariant: no list is empty, and <see cref="Count"/> is the sum of theirs.
 /// </summary>
-internal sealed class Backlog(BlockStore blocks)
+internal sealed class Backlog(ReplicatedBlockStore blocks)
 {
     public const int Priorities = QueueLimits.PriorityMax + 1;
 
-    public BlockStore Blocks { get; } = blocks;
+    public ReplicatedBlockStore Blocks { get; } = blocks;
 
     /// <summary>The memory of the lists' tails.</summary>
-    public CellStore Tails { get; private set; } = new(Limits.TailCellBytes);
+    public SlabAllocator Tails { get; private set; } = new(Limits.TailCellBytes);
 
     public KeySet Keys { get; private set; } = new(blocks, Limits.RecentKeysMax);
 

@@ -9,7 +9,7 @@ namespace Wetware.Queue.Frontier;
 /// </summary>
 /// <param name="milliseconds">How long a key is remembered; 0 for no limit.</param>
 /// <param name="store">Stores the keys.</param>
-internal sealed class DedupeWindow(ulong milliseconds, IBlocks store)
+internal sealed class DedupeWindow(ulong milliseconds, IBlockStore store)
 {
     /// <summary>The keys since <see cref="Since"/>.</summary>
     public KeySet New { get; private set; } = new(store, Limits.RecentDedupeKeysMax);

@@ -11,9 +11,9 @@ internal sealed class FrozenKeys(KeySet keys)
 
     public readonly int BucketCount = keys.BucketCount;
 
-    private readonly (PagedArray<KeyBucket> Buckets, CellStore Cells) _copy = keys.Freeze();
+    private readonly (PagedArray<KeyBucket> Buckets, SlabAllocator Cells) _copy = keys.Freeze();
 
-    public CellStore Cells => _copy.Cells;
+    public SlabAllocator Cells => _copy.Cells;
 
     public IEnumerable<KeyBucket> Buckets =>
         Enumerable.Range(0, BucketCount).Select(i => i < _copy.Buckets.Length ? _copy.Buckets[i] : default);

@@ -22,7 +22,7 @@ internal struct KeyBucket
 
     /// <summary>Reads only the blocks with a matching tag. The whole key decides.</summary>
     /// <exception cref="IOException">A block cannot be read from the disk.</exception>
-    public readonly bool Contains(UInt128 key, CellStore cells, IBlocks store)
+    public readonly bool Contains(UInt128 key, SlabAllocator cells, IBlockStore store)
     {
         var first = 0;
         foreach (var piece in Tags.Read(Tags.Count, cells))
@@ -45,7 +45,7 @@ internal struct KeyBucket
         return false;
     }
 
-    public void Add(ReadOnlySpan<UInt128> keys, CellStore cells, IBlocks store)
+    public void Add(ReadOnlySpan<UInt128> keys, SlabAllocator cells, IBlockStore store)
     {
         foreach (ref readonly var key in keys)
         {
@@ -62,7 +62,7 @@ internal struct KeyBucket
 
     /// <summary>Returns all keys.</summary>
     /// <exception cref="IOException">A block cannot be read from the disk.</exception>
-    public readonly UInt128[] ReadAll(CellStore cells, IBlocks store)
+    public readonly UInt128[] ReadAll(SlabAllocator cells, IBlockStore store)
     {
         var keys = new UInt128[Count];
         var rest = MemoryMarshal.AsBytes(keys.AsSpan());
@@ -77,7 +77,7 @@ internal struct KeyBucket
     }
 
     /// <summary>Removes all keys.</summary>
-    public void Clear(CellStore cells, IBlocks store)
+    public void Clear(SlabAllocator cells, IBlockStore store)
     {
         foreach (var block in Blocks.Items)
         {
@@ -93,7 +93,7 @@ internal struct KeyBucket
 
     private static ReadOnlySpan<UInt128> KeysOf(ReadOnlySpan<byte> bytes) => MemoryMarshal.Cast<byte, UInt128>(bytes);
 
-    private readonly bool IsNewest(UInt128 key, CellStore cells)
+    private readonly bool IsNewest(UInt128 key, SlabAllocator cells)
     {
         foreach (var piece in Newest.Read(Newest.Count, cells))
         {
@@ -106,7 +106,7 @@ internal struct KeyBucket
         return false;
     }
 
-    private void StoreNewest(CellStore cells, IBlocks store)
+    private void StoreNewest(SlabAllocator cells, IBlockStore store)
     {
         Span<byte> block = stackalloc byte[BlockBytes];
         Newest.Take(block, cells);

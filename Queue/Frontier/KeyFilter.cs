@@ -12,7 +12,7 @@ internal sealed class KeyFilter
 {
     private const int WordLog = 6;
 
-    private readonly CellStore _filters = new(Limits.FilterBytes);
+    private readonly SlabAllocator _filters = new(Limits.FilterBytes);
     private int _count;
 
     /// <summary>Begins the filter of a bucket again, or adds that of the next bucket.</summary>

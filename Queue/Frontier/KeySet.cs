@@ -12,7 +12,7 @@ namespace Wetware.Queue.Frontier;
 /// </summary>
 /// <param name="store">Stores the keys.</param>
 /// <param name="recentMax">The number of answers that it remembers, a power of two.</param>
-internal sealed class KeySet(IBlocks store, int recentMax)
+internal sealed class KeySet(IBlockStore store, int recentMax)
 {
     /// <summary>A new one for each key would take longer than the hash.</summary>
     [ThreadStatic]
@@ -30,7 +30,7 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     public int BucketCount { get; private set; } = 1;
 
     /// <summary>The memory of the tags and of the newest keys.</summary>
-    public CellStore Cells { get; } = new(Limits.KeyCellBytes);
+    public SlabAllocator Cells { get; } = new(Limits.KeyCellBytes);
 
     /// <summary>About how many bytes of memory it takes.</summary>
     public long BytesHeld =>
@@ -106,7 +106,7 @@ internal sealed class KeySet(IBlocks store, int recentMax)
     public void Free(int bucket) => Own(bucket).Clear(Cells, store);
 
     /// <summary>Returns a copy that can be read until <see cref="Release"/>. It can lack empty buckets.</summary>
-    public (PagedArray<KeyBucket> Buckets, CellStore Cells) Freeze() => (_buckets.Freeze(), Cells.Freeze());
+    public (PagedArray<KeyBucket> Buckets, SlabAllocator Cells) Freeze() => (_buckets.Freeze(), Cells.Freeze());
 
     public void Release()
     {

@@ -37,7 +37,7 @@ internal struct PackedList
     /// <param name="cells">Has the tail.</param>
     /// <param name="store">Stores the blocks.</param>
     /// <param name="blockBytesMax">The size at which blocks stop growing.</param>
-    public void Add(ReadOnlySpan<byte> payload, CellStore cells, BlockStore store, int blockBytesMax)
+    public void Add(ReadOnlySpan<byte> payload, SlabAllocator cells, ReplicatedBlockStore store, int blockBytesMax)
     {
         Invariant.Check(Added < uint.MaxValue);
         Span<byte> length = stackalloc byte[LengthBytes];
@@ -61,7 +61,7 @@ internal struct PackedList
 
     /// <summary>Removes the oldest payload, and returns a copy.</summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
-    public byte[] Take(CellStore cells, BlockStore store)
+    public byte[] Take(SlabAllocator cells, ReplicatedBlockStore store)
     {
         Invariant.Check(Count > 0);
         var payload = Blocks.Count == 0 ? TakeFromTail(cells) : TakeFromBlock(store);
@@ -71,7 +71,7 @@ internal struct PackedList
 
     /// <summary>The payloads from an index to the end of its block, for <see cref="Next"/>. None must have been taken.</summary>
     /// <exception cref="IOException">They cannot be read from the disk.</exception>
-    public readonly ReadOnlySpan<byte> ReadFrom(uint index, CellStore cells, BlockStore store)
+    public readonly ReadOnlySpan<byte> ReadFrom(uint index, SlabAllocator cells, ReplicatedBlockStore store)
     {
         Invariant.Check(Taken == 0 && index < Added);
         var (low, high) = (0, Blocks.Count);
@@ -90,14 +90,14 @@ internal struct PackedList
         return rest;
     }
 
-    private readonly byte[] CopyTail(CellStore cells)
+    private readonly byte[] CopyTail(SlabAllocator cells)
     {
         var copy = GC.AllocateUninitializedArray<byte>(Tail.Count);
         Tail.CopyTo(copy, cells);
         return copy;
     }
 
-    private byte[] TakeFromTail(CellStore cells)
+    private byte[] TakeFromTail(SlabAllocator cells)
     {
         Span<byte> field = stackalloc byte[LengthBytes];
         Tail.CopyTo(field[..Math.Min(Tail.Count, LengthBytes)], cells);
@@ -107,7 +107,7 @@ internal struct PackedList
         return payload;
     }
 
-    private byte[] TakeFromBlock(BlockStore store)
+    private byte[] TakeFromBlock(ReplicatedBlockStore store)
     {
         var rest = store.ReadMessages(Blocks.Items[0].Number);
         rest = rest[Math.Min(Position, rest.Length)..];

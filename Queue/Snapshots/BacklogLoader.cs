@@ -87,7 +87,7 @@ internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, Lane
         return bucket;
     }
 
-    private CellList Read(CellStore cells)
+    private CellList Read(SlabAllocator cells)
     {
         var (list, bytes) = (default(CellList), reader.Count(Array.MaxLength, bytesEach: 1));
         while (list.Count < bytes)

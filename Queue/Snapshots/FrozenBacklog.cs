@@ -13,7 +13,7 @@ internal sealed class FrozenBacklog(Backlog backlog)
     public readonly uint BlockCount = (uint)backlog.Blocks.Count;
 
     private readonly FrozenKeys _keys = new(backlog.Keys);
-    private readonly (CellStore Live, CellStore Copy) _tails = (backlog.Tails, backlog.Tails.Freeze());
+    private readonly (SlabAllocator Live, SlabAllocator Copy) _tails = (backlog.Tails, backlog.Tails.Freeze());
     private readonly uint _nextBlock = backlog.Blocks.Next;
     private readonly ulong[] _counters = [backlog.Bytes, backlog.KeysAccepted, backlog.History];
     private readonly KeyValuePair<int, PackedList>[] _lists = [.. backlog.Lists];
@@ -58,7 +58,7 @@ internal sealed class FrozenBacklog(Backlog backlog)
         _tails.Live.Release();
     }
 
-    private static void Write(ref SnapshotWriter writer, in CellList list, int count, CellStore cells)
+    private static void Write(ref SnapshotWriter writer, in CellList list, int count, SlabAllocator cells)
     {
         writer.UInt32((uint)count);
         writer.Put(list.Read(count, cells));

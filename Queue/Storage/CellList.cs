@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// Bytes in cells of a <see cref="CellStore"/>. They are added at the end and taken from the start. A copy of this struct can be read with
-/// a copy of the store that was frozen at the same time. Invariant: each of its cells has at least one of its bytes.
+/// A queue of bytes in linked cells of a <see cref="SlabAllocator"/>. A copy of this struct can be read with a copy of the allocator that
+/// was frozen at the same time. Invariant: each of its cells has at least one of its bytes.
 /// </summary>
 internal struct CellList
 {
@@ -15,7 +15,7 @@ internal struct CellList
     /// <summary>The number of bytes.</summary>
     public int Count { readonly get; private set; }
 
-    public void Add(ReadOnlySpan<byte> bytes, CellStore cells)
+    public void Add(ReadOnlySpan<byte> bytes, SlabAllocator cells)
     {
         while (!bytes.IsEmpty)
         {
@@ -35,14 +35,14 @@ internal struct CellList
     }
 
     /// <summary>Fills the destination with the first bytes, and removes them.</summary>
-    public void Take(Span<byte> destination, CellStore cells)
+    public void Take(Span<byte> destination, SlabAllocator cells)
     {
         CopyTo(destination, cells);
         Remove(destination.Length, cells);
     }
 
     /// <summary>Fills the destination with the first bytes.</summary>
-    public readonly void CopyTo(Span<byte> destination, CellStore cells)
+    public readonly void CopyTo(Span<byte> destination, SlabAllocator cells)
     {
         foreach (var piece in Read(destination.Length, cells))
         {
@@ -52,14 +52,14 @@ internal struct CellList
     }
 
     /// <summary>The first bytes, in one piece for each cell.</summary>
-    public readonly Pieces Read(int count, CellStore cells)
+    public readonly Pieces Read(int count, SlabAllocator cells)
     {
         Invariant.Check(count <= Count);
         return new(cells, _first, _start, count);
     }
 
     /// <summary>Removes the first bytes.</summary>
-    public void Remove(int count, CellStore cells)
+    public void Remove(int count, SlabAllocator cells)
     {
         Invariant.Check(count <= Count);
         Count -= count;
@@ -73,7 +73,7 @@ internal struct CellList
         _start = Count == 0 ? 0 : unused;
     }
 
-    internal ref struct Pieces(CellStore cells, int cell, int start, int count)
+    internal ref struct Pieces(SlabAllocator cells, int cell, int start, int count)
     {
         private int _cell = cell;
         private int _start = start;

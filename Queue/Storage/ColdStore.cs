@@ -8,7 +8,7 @@ namespace Wetware.Queue.Storage;
 /// decides alone what is here, and no snapshot refers to these files. Numbers start at 1.
 /// Invariant: a number is free if and only if its place is empty.
 /// </summary>
-internal sealed class ColdStore(PayloadOptions options) : IBlocks, IDisposable
+internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposable
 {
     /// <summary>The queue in their records. No real one has this number.</summary>
     public const int Queue = int.MinValue;
@@ -125,7 +125,7 @@ internal sealed class ColdStore(PayloadOptions options) : IBlocks, IDisposable
     /// <summary>The blocks as they were at a freeze.</summary>
     internal sealed class Frozen(PagedArray<Entry> entries, FrozenPayloads payloads)
     {
-        /// <inheritdoc cref="IBlocks.Read"/>
+        /// <inheritdoc cref="IBlockStore.Read"/>
         public ReadOnlySpan<byte> Read(uint number)
         {
             var entry = entries[(int)number];

@@ -33,7 +33,7 @@ public sealed class CellListTests
     [Fact]
     public void A_long_freeze_keeps_only_the_cells_that_it_can_read()
     {
-        var (cells, list, bytes) = (new CellStore(CellBytes), default(CellList), new byte[2 * CellBytes]);
+        var (cells, list, bytes) = (new SlabAllocator(CellBytes), default(CellList), new byte[2 * CellBytes]);
         list.Add(bytes, cells);
         cells.Freeze();
         for (var i = 0; i < 100; i++)
@@ -48,7 +48,7 @@ public sealed class CellListTests
     [Fact]
     public void An_empty_store_releases_its_pages()
     {
-        var (cells, list) = (new CellStore(CellBytes), default(CellList));
+        var (cells, list) = (new SlabAllocator(CellBytes), default(CellList));
         list.Add(new byte[4 << 20], cells);
         cells.Freeze();
         list.Remove(list.Count, cells);
@@ -59,9 +59,9 @@ public sealed class CellListTests
 
     private static void Run((Kind Kind, int List, int Bytes)[] steps)
     {
-        var (cells, lists, random) = (new CellStore(CellBytes), new CellList[Lists], new Prng(1));
+        var (cells, lists, random) = (new SlabAllocator(CellBytes), new CellList[Lists], new Prng(1));
         var model = Array.ConvertAll(lists, static _ => Array.Empty<byte>());
-        (CellStore Cells, CellList[] Lists, byte[][] Model)? frozen = null;
+        (SlabAllocator Cells, CellList[] Lists, byte[][] Model)? frozen = null;
         foreach (var (kind, list, count) in steps)
         {
             var bytes = new byte[kind == Kind.Add ? count : Math.Min(count, model[list].Length)];
@@ -92,7 +92,7 @@ public sealed class CellListTests
         Require(cells, lists, model);
     }
 
-    private static void Require(CellStore cells, CellList[] lists, byte[][] model)
+    private static void Require(SlabAllocator cells, CellList[] lists, byte[][] model)
     {
         foreach (var (list, expected) in lists.Zip(model))
         {

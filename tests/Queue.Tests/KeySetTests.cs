@@ -63,7 +63,7 @@ public sealed class KeySetTests : IDisposable
         Assert.Equal(all[..2200], all.Where(keys.Contains));
     }
 
-    private sealed class CountedBlocks : IBlocks
+    private sealed class CountedBlocks : IBlockStore
     {
         private readonly List<byte[]> _blocks = [];
 

@@ -4,11 +4,11 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// The memory of <see cref="CellList"/>s: cells of one size in large pages. Any free cell fits any list, so there are no
-/// holes, and the garbage collector has no work for a list. Invariant: a cell that a frozen copy can read is not taken again.
+/// Allocates cells of one size from large pages, for <see cref="CellList"/>s. Any free cell fits any list, so memory does not fragment, and
+/// the garbage collector has no work for a list. Invariant: a cell that a frozen copy can read is not taken again.
 /// </summary>
 /// <param name="cellBytes">Bytes of a cell, a power of two.</param>
-internal sealed class CellStore(int cellBytes)
+internal sealed class SlabAllocator(int cellBytes)
 {
     /// <summary>Pages are so few that their headers stay in the processor's cache. The first one grows to this size.</summary>
     private const int PageLog = 20;
@@ -53,7 +53,7 @@ internal sealed class CellStore(int cellBytes)
     }
 
     /// <summary>Returns a copy that any thread can read until <see cref="Release"/>. There can be one copy at a time.</summary>
-    public CellStore Freeze()
+    public SlabAllocator Freeze()
     {
         _owner.Freeze();
         return new(cellBytes) { _pages = [.. _pages], _links = _links };

@@ -1,7 +1,10 @@
 namespace Wetware.Queue.Storage;
 
-/// <summary>Blocks of bytes that never change and can be on disk, by their numbers.</summary>
-internal interface IBlocks
+/// <summary>
+/// Immutable blocks of bytes that can be on disk, by their numbers. Those of the <see cref="ColdStore"/> are local to a replica, and those
+/// of a packed queue are replicated state.
+/// </summary>
+internal interface IBlockStore
 {
     /// <summary>Stores a copy of at least one byte, and returns its number.</summary>
     uint Add(ReadOnlySpan<byte> bytes);

@@ -9,7 +9,7 @@ namespace Wetware.Queue.Frontier;
 /// The blocks of a packed queue, which never change. Each is stored like a message, under the negative number of the queue. So files,
 /// compaction, digests, snapshots and repair treat it like any payload. Invariant: all replicas have the same blocks with the same numbers.
 /// </summary>
-internal sealed class BlockStore(int queue, MessageStore messages, PayloadStore payloads, BlockCodec? codec) : IBlocks
+internal sealed class ReplicatedBlockStore(int queue, MessageStore messages, PayloadStore payloads, BlockCodec? codec) : IBlockStore
 {
     public OffsetIndex Index { get; } = new(messages, -queue);
 
