@@ -10,7 +10,8 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class Dialer(Func<IPAddress, int, bool> allows, Network network, TimeProvider time)
 {
-    private readonly HostCache<Lookup> _names = new(Limits.NamesCachedMax, _ => 1);
+    private readonly Lock _lock = new();
+    private readonly LruCache<string, (IPAddress[] Addresses, long At)> _names = new(Limits.NamesCachedMax);
 
     public async ValueTask<Stream> ConnectAsync(DnsEndPoint server, CancellationToken cancellationToken)
     {
@@ -37,9 +38,12 @@ internal sealed class Dialer(Func<IPAddress, int, bool> allows, Network network,
 
     private async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
     {
-        if (_names.Find(host) is { } known && time.GetElapsedTime(known.At).TotalMilliseconds < Limits.NameCacheMilliseconds)
+        lock (_lock)
         {
-            return known.Addresses;
+            if (_names.TryGet(host, out var known) && time.GetElapsedTime(known.At).TotalMilliseconds < Limits.NameCacheMilliseconds)
+            {
+                return known.Addresses;
+            }
         }
 
         IPAddress[] found;
@@ -54,9 +58,15 @@ internal sealed class Dialer(Func<IPAddress, int, bool> allows, Network network,
 
         // The families take turns, so that one without a route does not use up the time (RFC 8305, section 4).
         var ordered = found.GroupBy(address => address.AddressFamily).SelectMany(family => family.Index()).OrderBy(one => one.Index);
-        var lookup = new Lookup([.. ordered.Take(Limits.AddressesPerNameMax).Select(one => one.Item)], time.GetTimestamp());
-        return found.Length > 0 ? _names.Update(host, _ => lookup).Addresses : throw new FetchException(FetchProblem.NameUnknown);
-    }
+        IPAddress[] addresses =
+            found.Length > 0
+                ? [.. ordered.Take(Limits.AddressesPerNameMax).Select(one => one.Item)]
+                : throw new FetchException(FetchProblem.NameUnknown);
+        lock (_lock)
+        {
+            _names.Set(host, (addresses, time.GetTimestamp()), weight: 1);
+        }
 
-    private sealed record Lookup(IPAddress[] Addresses, long At);
+        return addresses;
+    }
 }

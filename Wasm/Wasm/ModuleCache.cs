@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Wetware.Core;
 
 namespace Wetware.Wasm;
 
@@ -8,12 +9,12 @@ namespace Wetware.Wasm;
 /// </summary>
 public sealed class ModuleCache
 {
-    private readonly long _bytesMax;
     private readonly CompileOptions _options;
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, LinkedListNode<Entry>> _entries = new(StringComparer.Ordinal);
-    private readonly LinkedList<Entry> _byUse = [];
-    private long _bytes;
+    private readonly LruCache<string, IModule> _modules;
+
+    // The result is null if the compilation has failed.
+    private readonly Dictionary<string, TaskCompletionSource<IModule?>> _compiling = new(StringComparer.Ordinal);
     private long _compilations;
 
     /// <param name="bytesMax">The limit for the sum of <see cref="IModule.SizeBytes"/> in the cache.</param>
@@ -21,7 +22,7 @@ public sealed class ModuleCache
     public ModuleCache(long bytesMax, CompileOptions? options = null)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(bytesMax);
-        _bytesMax = bytesMax;
+        _modules = new(bytesMax);
         _options = options ?? CompileOptions.Default;
     }
 
@@ -32,7 +33,7 @@ public sealed class ModuleCache
         {
             lock (_lock)
             {
-                return _bytes;
+                return _modules.Weight;
             }
         }
     }
@@ -53,47 +54,46 @@ public sealed class ModuleCache
     public IModule Get(IEngine engine, string contentId, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(contentId);
+        var key = KeyOf(engine, contentId);
         while (true)
         {
-            var (node, isNew) = Touch($"{engine.Name}/{contentId}");
-            if (isNew)
+            TaskCompletionSource<IModule?>? other;
+            lock (_lock)
             {
-                return Compile(node, engine, bytes, cancellationToken);
+                if (_modules.TryGet(key, out var cached))
+                {
+                    return cached;
+                }
+
+                if (!_compiling.TryGetValue(key, out other))
+                {
+                    _compiling.Add(key, new());
+                    break;
+                }
             }
 
-            if (node.Value.Done.Task.WaitAsync(cancellationToken).GetAwaiter().GetResult() is { } module)
+            if (other.Task.WaitAsync(cancellationToken).GetAwaiter().GetResult() is { } module)
             {
                 return module;
             }
         }
+
+        return Compile(key, engine, bytes, cancellationToken);
     }
 
     /// <summary>Returns a module without waiting; null unless it is compiled and in the cache.</summary>
     public IModule? Find(IEngine engine, string contentId)
     {
-        var key = $"{engine.Name}/{contentId}";
+        var key = KeyOf(engine, contentId);
         lock (_lock)
         {
-            return _entries.ContainsKey(key) ? Touch(key).Node.Value.Module : null;
+            return _modules.TryGet(key, out var module) ? module : null;
         }
     }
 
-    private (LinkedListNode<Entry> Node, bool IsNew) Touch(string key)
-    {
-        lock (_lock)
-        {
-            if (!_entries.TryGetValue(key, out var known))
-            {
-                return (_entries[key] = _byUse.AddFirst(new Entry(key)), true);
-            }
+    private static string KeyOf(IEngine engine, string contentId) => $"{engine.Name}/{contentId}";
 
-            _byUse.Remove(known);
-            _byUse.AddFirst(known);
-            return (known, false);
-        }
-    }
-
-    private IModule Compile(LinkedListNode<Entry> node, IEngine engine, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    private IModule Compile(string key, IEngine engine, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _compilations);
         IModule? module = null;
@@ -103,53 +103,17 @@ public sealed class ModuleCache
         }
         finally
         {
-            Account(node, module);
-            node.Value.Done.SetResult(module);
-        }
-    }
-
-    private void Account(LinkedListNode<Entry> node, IModule? module)
-    {
-        lock (_lock)
-        {
-            Core.Invariant.Check(node.List is not null && node.Value.Module is null);
-            node.Value.Module = module;
-            _bytes += module?.SizeBytes ?? 0;
-            if (module is null)
+            TaskCompletionSource<IModule?>? done;
+            lock (_lock)
             {
-                Drop(node);
-            }
-
-            for (var last = _byUse.Last; _bytes > _bytesMax && last is not null; )
-            {
-                var before = last.Previous;
-                if (last.Value.Module is not null)
+                _compiling.Remove(key, out done);
+                if (module is not null)
                 {
-                    Drop(last);
+                    _modules.Set(key, module, module.SizeBytes);
                 }
-
-                last = before;
             }
+
+            done!.SetResult(module);
         }
-    }
-
-    private void Drop(LinkedListNode<Entry> node)
-    {
-        _byUse.Remove(node);
-        _entries.Remove(node.Value.ContentId);
-        _bytes -= node.Value.Module?.SizeBytes ?? 0;
-        Core.Invariant.Check(_bytes >= 0 && (_entries.Count > 0 || _bytes == 0));
-        Core.Invariant.Check(_entries.Count == _byUse.Count);
-    }
-
-    private sealed class Entry(string contentId)
-    {
-        public string ContentId { get; } = contentId;
-
-        /// <summary>Its result is null if the compilation has failed.</summary>
-        public TaskCompletionSource<IModule?> Done { get; } = new();
-
-        /// <summary>Invariant: if it is set, its size is included in the sum.</summary>
-        public IModule? Module { get; set; }
     }
 }

@@ -17,12 +17,12 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
     private static readonly SemaphoreSlim s_fetches = new(Limits.CompilationsMax);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<Cid, LinkedListNode<Entry>> _entries = [];
-    private readonly LinkedList<Entry> _byUse = [];
-    private readonly long _bytesMax = Heap.Limit(options.BytecodeBytesMax, share: 8);
+    private readonly long _bytesMax = BytesMax(options);
+
+    // One entry's overhead is free, so that the largest bytecode fits. IsBlob: it came only from blobs, which not every client may read.
+    private readonly LruCache<Cid, (byte[] Bytecode, bool IsBlob)> _entries = new(BytesMax(options) + Limits.BytecodeOverheadBytes);
     private readonly HashSet<Cid> _preparing = [];
     private Task _prepared = Task.CompletedTask;
-    private long _bytes;
 
     public ProgramCompiler Compiler { get; } = new(options, logger ?? NullLogger.Instance);
 
@@ -80,24 +80,8 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
     {
         lock (_lock)
         {
-            if (!Touch(cid, out _))
-            {
-                var copy = bytecode.ToArray();
-                _entries.Add(cid, _byUse.AddFirst(new Entry(cid, copy)));
-                _bytes += copy.Length;
-                while (_bytes + ((_entries.Count - 1L) * Limits.BytecodeOverheadBytes) > _bytesMax)
-                {
-                    var last = _byUse.Last!;
-                    _byUse.Remove(last);
-                    _entries.Remove(last.Value.Cid);
-                    _bytes -= last.Value.Bytecode.Length;
-                }
-
-                // The new entry fits in the cache, so others were removed.
-                Invariant.Check(_byUse.First?.Value.Cid == cid && _entries.Count == _byUse.Count);
-            }
-
-            _entries[cid].Value.IsBlob &= isBlob;
+            var entry = _entries.TryGet(cid, out var known) ? (known.Bytecode, known.IsBlob && isBlob) : (bytecode.ToArray(), isBlob);
+            _entries.Set(cid, entry, (long)bytecode.Length + Limits.BytecodeOverheadBytes);
         }
 
         return cid;
@@ -107,7 +91,8 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
     {
         lock (_lock)
         {
-            return Touch(cid, out bytecode) && (readsBlobs || !_entries[cid].Value.IsBlob);
+            bytecode = _entries.TryGet(cid, out var entry) && (readsBlobs || !entry.IsBlob) ? entry.Bytecode : null;
+            return bytecode is not null;
         }
     }
 
@@ -149,24 +134,5 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
         }
     }
 
-    private bool Touch(Cid cid, [NotNullWhen(true)] out byte[]? bytecode)
-    {
-        bytecode = null;
-        if (!_entries.TryGetValue(cid, out var node))
-        {
-            return false;
-        }
-
-        _byUse.Remove(node);
-        _byUse.AddFirst(node);
-        Invariant.Check(node.Value.Cid == cid);
-        bytecode = node.Value.Bytecode;
-        return true;
-    }
-
-    private sealed record Entry(Cid Cid, byte[] Bytecode)
-    {
-        /// <summary>Whether it came only from the blobs, which not every client may read.</summary>
-        public bool IsBlob { get; set; } = true;
-    }
+    private static long BytesMax(ProcessOptions options) => Heap.Limit(options.BytecodeBytesMax, share: 8);
 }
