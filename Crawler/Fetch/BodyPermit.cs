@@ -10,13 +10,15 @@ namespace Wetware.Crawler.Fetch;
 /// <param name="stop">Ends the wait for decoding. The time for a request does not, because the server is not at fault.</param>
 internal sealed class BodyPermit(CancellationToken stop) : IDisposable
 {
-    private static readonly SemaphoreSlim s_overdraft = new(1);
     private static readonly SemaphoreSlim s_decoder = new(1);
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    // The lock guards the waiters, the holder of the overdraft and the bytes. Invariant: no waiter could be admitted.
+    private static readonly Lock s_lock = new();
+    private static readonly List<(BodyPermit Permit, int Bytes, TaskCompletionSource Admitted)> s_waiting = [];
+    private static BodyPermit? s_overdraft;
     private static long s_bytes;
     private readonly List<byte[]> _buffers = [];
     private long _bytes;
-    private bool _hasOverdraft;
     private bool _isDecoding;
 
     /// <summary>The time of the current request.</summary>
@@ -26,29 +28,37 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
     public RunningVisit? Visit { get; init; }
 
     /// <summary>Whether a buffer may grow now.</summary>
-    public bool TryGrow(int bytes) => _isDecoding || _hasOverdraft || TryCharge(bytes);
+    public bool TryGrow(int bytes)
+    {
+        lock (s_lock)
+        {
+            return _isDecoding || s_overdraft == this || TryCharge(bytes);
+        }
+    }
 
     /// <summary>Waits until the buffer of a download may grow. The wait ends, because each download before it has a deadline.</summary>
     public async Task GrowAsync(int bytes, CancellationToken cancellationToken)
     {
         Invariant.Check(!_isDecoding && bytes >= 0);
-        if (TryGrow(bytes))
+        TaskCompletionSource admitted;
+        lock (s_lock)
         {
-            return;
+            if (TryAdmit(bytes))
+            {
+                return;
+            }
+
+            admitted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            s_waiting.Add((this, bytes, admitted));
         }
 
-        // It keeps its place in the line for the overdraft while it looks for room in the budget.
         Deadline?.Pause();
-        using var leave = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var turn = s_overdraft.WaitAsync(leave.Token);
-        while (!turn.IsCompleted && !TryCharge(bytes))
+        await admitted.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (s_lock)
         {
-            await turn.WaitAsync(s_pause, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            s_waiting.Remove((this, bytes, admitted));
         }
 
-        await leave.CancelAsync().ConfigureAwait(false);
-        await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _hasOverdraft = turn.IsCompletedSuccessfully;
         Deadline?.Resume();
         cancellationToken.ThrowIfCancellationRequested();
     }
@@ -84,21 +94,28 @@ internal sealed class BodyPermit(CancellationToken stop) : IDisposable
     {
         _buffers.ForEach(PageBuffers.Return);
         _buffers.Clear();
-        Invariant.Check(Interlocked.Add(ref s_bytes, -_bytes) >= 0);
-        Invariant.Check((!_hasOverdraft || s_overdraft.Release() == 0) && (!_isDecoding || s_decoder.Release() == 0));
-        (_bytes, _hasOverdraft, _isDecoding) = (0, false, false);
+        Invariant.Check(!_isDecoding || s_decoder.Release() == 0);
+        lock (s_lock)
+        {
+            s_bytes -= _bytes;
+            Invariant.Check(s_bytes >= 0);
+            (s_overdraft, _bytes, _isDecoding) = (s_overdraft == this ? null : s_overdraft, 0, false);
+            s_waiting.RemoveAll(static waiter => waiter.Permit.TryAdmit(waiter.Bytes) && waiter.Admitted.TrySetResult());
+        }
     }
+
+    /// <summary>Charges the budget, or else takes the overdraft if it is free.</summary>
+    private bool TryAdmit(int bytes) => s_overdraft == this || TryCharge(bytes) || (s_overdraft ??= this) == this;
 
     private bool TryCharge(int bytes)
     {
         // Large bodies leave half of the budget to ordinary pages.
-        if (Interlocked.Add(ref s_bytes, bytes) > Limits.DownloadBytesMax / (_bytes + bytes > Limits.SmallBodyBytesMax ? 2 : 1))
+        if (s_bytes + bytes > Limits.DownloadBytesMax / (_bytes + bytes > Limits.SmallBodyBytesMax ? 2 : 1))
         {
-            Interlocked.Add(ref s_bytes, -bytes);
             return false;
         }
 
-        _bytes += bytes;
+        (s_bytes, _bytes) = (s_bytes + bytes, _bytes + bytes);
         return true;
     }
 }

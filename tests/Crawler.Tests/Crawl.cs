@@ -16,9 +16,11 @@ internal sealed class Crawl : IAsyncDisposable
         uint depthMax = uint.MaxValue,
         ulong pagesMax = 0,
         RetryPolicy? retry = null,
-        CrawlRequest? rules = null
+        CrawlRequest? rules = null,
+        Func<ulong>? now = null
     )
     {
+        Queue = new(now);
         options ??= FetcherOptions.Default;
         _options = options with { Settings = options.Settings.AllowingLoopbackOf([seed.Text]) };
         _fetcher = new HttpFetcher(_options);
@@ -27,7 +29,7 @@ internal sealed class Crawl : IAsyncDisposable
         Queue.Seed(Plan, seed);
     }
 
-    public LocalQueue Queue { get; } = new();
+    public LocalQueue Queue { get; }
 
     public CrawlPlan Plan { get; }
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Threading.Channels;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
@@ -15,11 +14,12 @@ public class PolitenessTests
     [Fact]
     public async Task The_delay_holds_between_all_requests_also_for_redirects_from_other_hosts()
     {
-        var times = new ConcurrentQueue<long>();
+        // The clock of the queue advances by a millisecond with each command.
+        var (times, clock) = (new ConcurrentQueue<ulong>(), 1_000UL);
         await using var slow = await TestSite.StartAsync(
             (context, _) =>
             {
-                times.Enqueue(Stopwatch.GetTimestamp());
+                times.Enqueue(Volatile.Read(ref clock));
                 return context.Request.Path.Value switch
                 {
                     "/robots.txt" => TestSite.Text(context, "User-agent: *\nCrawl-delay: 0.05\n"),
@@ -34,14 +34,16 @@ public class PolitenessTests
                 : context.Request.Path == "/robots.txt" ? TestSite.Redirect(context, slow.Origin + "/robots.txt")
                 : TestSite.Html(context, "a", "b", "c", "d")
         );
-        await using var crawl = new Crawl(fast.Url("/"), Loopback, pagesMax: 5, rules: new([]) { Hosts = ["*"] });
+        await using var crawl = new Crawl(fast.Url("/"), Loopback, pagesMax: 5, rules: new([]) { Hosts = ["*"] }, now: () =>
+            Interlocked.Increment(ref clock)
+        );
         crawl.AddWorker();
         crawl.AddWorker();
         crawl.AddWorker();
         var results = await crawl.FinishAsync();
         Assert.Equal((PageOutcome.Page, slow.Origin + "/d/", 2), (results["/d"].Outcome, results["/d"].FinalUrl, results["/d"].Redirects));
         Assert.Equal(10, times.Count);
-        Assert.All(times.Zip(times.Skip(1), Stopwatch.GetElapsedTime), gap => Assert.True(gap.TotalMilliseconds >= 50, $"{gap}"));
+        Assert.All(times.Zip(times.Skip(1), static (before, after) => after - before), gap => Assert.True(gap >= 50, $"{gap}"));
     }
 
     [Fact]
