@@ -43,7 +43,7 @@ public struct TokenBucket
     public bool TryTake(long tokens, TimeSpan now)
     {
         Fill(now);
-        var cost = Cost(tokens);
+        var cost = WithinCapacity(tokens) * TimeSpan.TicksPerSecond;
         if (_level < cost)
         {
             return false;
@@ -57,10 +57,13 @@ public struct TokenBucket
     /// <param name="tokens">The number of tokens, from 1 to the capacity.</param>
     /// <param name="now">The current time.</param>
     /// <returns>How long the caller must wait before it continues.</returns>
-    public TimeSpan Take(long tokens, TimeSpan now)
+    public TimeSpan Take(long tokens, TimeSpan now) => Reserve(WithinCapacity(tokens), now, TimeSpan.MaxValue);
+
+    /// <summary>Takes any number of tokens in advance. The debt that would take longer than the longest wait is forgiven.</summary>
+    internal TimeSpan Reserve(long tokens, TimeSpan now, TimeSpan waitMax)
     {
         Fill(now);
-        _level = checked(_level - Cost(tokens));
+        _level = checked((long)Int128.Max(_level - (tokens * TimeSpan.TicksPerSecond), -(Int128)waitMax.Ticks * _tokensPerSecond));
         return _level >= 0 ? TimeSpan.Zero : TimeSpan.FromTicks(DivideUp(-_level, _tokensPerSecond));
     }
 
@@ -77,10 +80,10 @@ public struct TokenBucket
         return passed >= DivideUp(_levelMax - _level, _tokensPerSecond) ? _levelMax : _level + (passed * _tokensPerSecond);
     }
 
-    private readonly long Cost(long tokens)
+    private readonly long WithinCapacity(long tokens)
     {
         Invariant.Check(tokens > 0 && tokens <= _levelMax / TimeSpan.TicksPerSecond);
-        return tokens * TimeSpan.TicksPerSecond;
+        return tokens;
     }
 
     private static long DivideUp(long dividend, long divisor) => (dividend / divisor) + (dividend % divisor == 0 ? 0 : 1);

@@ -120,7 +120,7 @@ internal sealed class HttpServer : IAsyncDisposable
     private sealed class Forwarded(ILoggerFactory logs) : ILoggerProvider, ILogger
     {
         private readonly ILogger _logger = logs.CreateLogger("Microsoft.AspNetCore");
-        private readonly Host.Net.LogPace _pace = new(linesAtOnce: 5, secondsEach: 60, TimeProvider.System);
+        private readonly Host.Net.LogThrottle _throttle = new(linesAtOnce: 5, secondsEach: 60, TimeProvider.System);
 
         public ILogger CreateLogger(string categoryName) => this;
 
@@ -137,7 +137,7 @@ internal sealed class HttpServer : IAsyncDisposable
             Func<TState, Exception?, string> formatter
         )
         {
-            if (_pace.TryTake(out _))
+            if (_throttle.TryTake(out _))
             {
                 _logger.Log(logLevel, eventId, state, exception, formatter);
             }

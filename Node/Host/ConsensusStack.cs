@@ -283,7 +283,7 @@ internal sealed class ConsensusStack : IDisposable
             Heap.Compact();
         }
 
-        var backups = new Backups(loop, log.Snapshots, options.ProposalTimeout, options.SnapshotBytesPerSecond);
+        var backups = new Backups(loop, log.Snapshots, options.ProposalTimeout, options.SnapshotBytesPerSecond, TimeProvider.System);
         return new ConsensusStack(log, loop, group, founding, machines, thread, election, self, links, isFresh)
         {
             LastAtStart = last,

@@ -36,7 +36,7 @@ internal sealed class MembershipStack : IAsyncDisposable
     private readonly List<ListenerPair> _listeners = [];
     private readonly BootLoop _boot;
     private readonly Lock _saying = new();
-    private readonly LogPace _unsaved = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+    private readonly LogThrottle _unsaved = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
     private Lineage? _lineage;
     private GossipLoop? _gossip;
     private IReadOnlyList<Multiaddr> _remembered = [];

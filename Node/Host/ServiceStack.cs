@@ -149,7 +149,7 @@ internal sealed class ServiceStack : IAsyncDisposable
                 new CrawlsService(book, _bytecode),
                 NewMemberAdmin(desk, consensus),
                 new ProcessesService(_processes, _bytecode),
-                new PubSubService(_topics, _options.PublishesPerSecondMax),
+                new PubSubService(_topics, _options.PublishesPerSecondMax, TimeProvider.System),
                 new ChannelsService(),
                 new RegistryService(hosts),
                 .. NamesAndBlobs(server, hosts, service => new ReservedKeys(service, queues, query =>

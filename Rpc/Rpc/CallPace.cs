@@ -1,4 +1,4 @@
-using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc;
 
@@ -21,7 +21,7 @@ public sealed class CallPace
     /// <summary>The connection notices its end after this time at the latest, and answers checks.</summary>
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(0.5);
 
-    private readonly Credit _credit;
+    private readonly RateLimiter _rate;
     private int _failed;
 
     // Only the receiver uses these.
@@ -35,7 +35,7 @@ public sealed class CallPace
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(callsPerSecond);
         ArgumentNullException.ThrowIfNull(time);
-        _credit = new Credit(callsPerSecond, time);
+        _rate = new RateLimiter(callsPerSecond, burst: callsPerSecond, time);
     }
 
     /// <summary>A pace for a further connection of the same peer. Both share one rate. Each has its own free calls.</summary>
@@ -43,7 +43,7 @@ public sealed class CallPace
     public CallPace(CallPace other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        _credit = other._credit;
+        _rate = other._rate;
     }
 
     /// <summary>Called on the receiving thread before each pause. It returns false for a peer that must not wait.</summary>
@@ -67,27 +67,7 @@ public sealed class CallPace
             (_openMost, _bytesMost) = (open, Math.Max(_bytesMost, bytes));
         }
 
-        var debt = _credit.Spend(piled + Interlocked.Exchange(ref _failed, 0));
+        var debt = _rate.Reserve(piled + Interlocked.Exchange(ref _failed, 0), s_pauseMax);
         return debt >= s_pauseMin && MayPause() ? debt : TimeSpan.Zero;
-    }
-
-    private sealed class Credit(int rate, TimeProvider time)
-    {
-        private readonly Lock _gate = new();
-        private double _calls = rate;
-        private long _countedAt = time.GetTimestamp();
-
-        /// <returns>The time until the credit is no longer negative.</returns>
-        public TimeSpan Spend(long calls)
-        {
-            Invariant.Check(calls > 0);
-            lock (_gate)
-            {
-                var now = time.GetTimestamp();
-                var left = Math.Min(rate, _calls + (time.GetElapsedTime(_countedAt, now).TotalSeconds * rate)) - calls;
-                (_calls, _countedAt) = (Math.Max(left, -rate * s_pauseMax.TotalSeconds), now);
-                return TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, -_calls) * 1000 / rate));
-            }
-        }
     }
 }

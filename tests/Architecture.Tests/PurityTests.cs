@@ -23,7 +23,7 @@ public class PurityTests
     public static TheoryData<string, string[]> Pure() =>
         new()
         {
-            { "Wetware.Core", ["Wetware.Core.Files"] },
+            { "Wetware.Core", ["Wetware.Core.Files", "Wetware.Core.Threading"] },
             { "Wetware.Capnp", [] },
             { "Wetware.Rpc.Vat", [] },
             { "Wetware.Rpc.Flow", [] },

@@ -33,7 +33,7 @@ internal sealed class AdmissionWatch(
     /// <summary>The pause while clients of a new node wait for the policy.</summary>
     private static readonly TimeSpan s_pauseAtFirst = TimeSpan.FromMilliseconds(50);
 
-    private readonly LogPace _failures = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+    private readonly LogThrottle _failures = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
     private int _saved = admission.Authorities.Statements.Count;
     private Task _reading = Task.CompletedTask;
 

@@ -11,9 +11,9 @@ internal sealed class MemberNews(GossipEndpoint endpoint, ILogger logger)
     public static readonly string[] Kinds = ["joined", "left", "suspected", "died"];
 
     /// <summary>A node that enters a large cluster sees thousands of joins at once. They must not use up the lines for deaths.</summary>
-    private readonly Dictionary<string, LogPace> _paces = Kinds.ToDictionary(
+    private readonly Dictionary<string, LogThrottle> _throttles = Kinds.ToDictionary(
         static kind => kind,
-        static _ => new LogPace(linesAtOnce: 50, secondsEach: 2, TimeProvider.System),
+        static _ => new LogThrottle(linesAtOnce: 50, secondsEach: 2, TimeProvider.System),
         StringComparer.Ordinal
     );
     private readonly HashSet<PeerId> _suspected = [];
@@ -57,7 +57,7 @@ internal sealed class MemberNews(GossipEndpoint endpoint, ILogger logger)
     private void Tell(LogLevel level, in PeerId peer, string kind, string text)
     {
         Count(kind, 1);
-        if (_paces[kind].TryTake(out var omitted))
+        if (_throttles[kind].TryTake(out var omitted))
         {
             var (name, news) = (NodeName.Of(peer), omitted > 0 ? $"{text} ({omitted} such lines were omitted)" : text);
             Log.News(logger, level, name, news);

@@ -30,10 +30,10 @@ internal sealed class ConnectionServer(
     private readonly ConcurrentDictionary<RpcConnection, (PeerId Peer, string Remote, CallPace Pace)> _connections = new();
     private readonly Strangers _strangers = new(Limits.StrangersPerAddressMax, Limits.StrangersMax);
     private readonly Offenders _offenders = new(TimeProvider.System);
-    private readonly LogPace _offences = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
-    private readonly LogPace _refusals = new(linesAtOnce: 20, secondsEach: 10, TimeProvider.System);
-    private readonly LogPace _shortages = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
-    private readonly LogPace _pauses = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+    private readonly LogThrottle _offences = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+    private readonly LogThrottle _refusals = new(linesAtOnce: 20, secondsEach: 10, TimeProvider.System);
+    private readonly LogThrottle _shortages = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+    private readonly LogThrottle _pauses = new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
     private int _open;
     private int _clients;
 

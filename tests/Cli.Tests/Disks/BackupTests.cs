@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Wetware.Cli.Tests.Crashes;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
@@ -39,21 +38,6 @@ public sealed class BackupTests : IDisposable
         Assert.NotEqual(old.Peer, fresh.Peer);
         var again = await Ww.RunAsync("restore", backup, "--data", fresh.Data);
         Assert.Equal(ExitCode.Failure, again.Code);
-    }
-
-    [Fact]
-    public async Task A_backup_takes_no_more_than_its_rate()
-    {
-        using var node = new WwNode("node", _folder.FullPath)
-        {
-            Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["WW_SNAPSHOT_BYTES_PER_SECOND"] = "1MiB" },
-        };
-        await node.StartAsync();
-        await FillAsync(node, bytesEach: 150_000);
-        var started = Stopwatch.GetTimestamp();
-        (await Ww.RunAsync("backup", _folder.File("state.backup"), "--join", node.Address)).Succeeded();
-        // Six megabytes. The first one is sent at once.
-        Assert.InRange(Stopwatch.GetElapsedTime(started).TotalSeconds, 4.5, double.MaxValue);
     }
 
     [Theory]

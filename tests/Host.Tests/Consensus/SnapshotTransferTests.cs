@@ -1,9 +1,12 @@
 using Wetware.Core;
 using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Services.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
+using Wetware.Rpc;
 using Wetware.Testing;
+using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Tests.Consensus;
 
@@ -124,6 +127,32 @@ public sealed class SnapshotTransferTests : IDisposable
         return state;
     }
 
+    [Fact]
+    public async Task A_backup_takes_no_more_than_its_rate()
+    {
+        const int Rate = 10 << 20;
+        var clock = new WatchedClock();
+        using var writer = _sender.Snapshots.Begin(s_group, s_metadata);
+        writer.Write(new byte[Rate / 10]);
+        using var reader = _sender.Snapshots.Open(s_group, writer.Complete());
+        var backups = new Backups(loop: null!, _sender.Snapshots, TimeSpan.Zero, Rate, clock);
+        using var backup = Wire.Backup.Client.Serve(new Borrowed(new BackupServer(backups, s_group, reader)));
+
+        // A tenth of a second's worth is sent at once.
+        await ReadAsync(Rate / 10).WaitAsync(TimeSpan.FromSeconds(60));
+        var second = ReadAsync(Rate / 20);
+        Assert.Equal(TimeSpan.FromMilliseconds(50), await clock.NextTimerAsync());
+        Assert.False(second.IsCompleted);
+        clock.Advance(TimeSpan.FromMilliseconds(50));
+        await second.WaitAsync(TimeSpan.FromSeconds(60));
+
+        async Task ReadAsync(uint count)
+        {
+            using var answer = backup.Read(0, count);
+            await answer;
+        }
+    }
+
     private WriteAheadLog Open(string name, ulong node)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder, name)).FullName;
@@ -149,5 +178,12 @@ public sealed class SnapshotTransferTests : IDisposable
         }
 
         return [.. state];
+    }
+
+    /// <summary>Serves a backup without disposing it, because it was not opened through a Raft loop.</summary>
+    private sealed class Borrowed(BackupServer server) : Wire.Backup.IServer
+    {
+        public ValueTask ReadAsync(CallContext<Wire.Backup.ReadParams.Reader, Wire.Backup.ReadResults.Builder> call) =>
+            server.ReadAsync(call);
     }
 }

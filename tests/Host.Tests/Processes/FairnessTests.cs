@@ -1,7 +1,6 @@
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
-using Wetware.Host.Loops;
 using Wetware.Host.Services.Processes;
 using Wetware.Testing;
 using Wetware.Wasm;
@@ -28,21 +27,6 @@ public class FairnessTests
             Assert.True(plan[^1].Start.Value >= Math.Min(reserved, processors - 1));
             Assert.True(2 * loads[0] >= loads[^1] || plan[0].End.Value <= plan[^1].Start.Value);
         }
-    }
-
-    [Fact]
-    public async Task Accounts_take_turns_and_a_cancelled_job_takes_none()
-    {
-        var (turns, greedy, modest) = (new AccountTurns(1), Account(), Account());
-        await turns.EnterAsync(greedy, default);
-        var second = turns.EnterAsync(greedy, default);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => turns.EnterAsync(modest, new CancellationToken(true)));
-        var other = turns.EnterAsync(modest, default);
-        turns.Leave(greedy);
-        await other.WaitAsync(Dialogue.Patience);
-        Assert.False(second.IsCompleted);
-        turns.Leave(modest);
-        await second.WaitAsync(Dialogue.Patience);
     }
 
     [Fact]

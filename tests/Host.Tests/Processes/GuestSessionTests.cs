@@ -157,7 +157,7 @@ public abstract class GuestSessionTests : IAsyncDisposable
         const int Messages = 50_000;
         var number = 0ul;
         using var hub = new TopicHub((_, _) => Task.CompletedTask);
-        using var router = Router.Client.Serve(new RouterServer(hub, new Pace(1_000_000), TestRights.All));
+        using var router = Router.Client.Serve(new RouterServer(hub, new(1_000_000, 1_000_000, TimeProvider.System), TestRights.All));
         using var output = new SignalStream();
         using var process = await _processes.StartAsync(
             Roms.Rude,
@@ -193,7 +193,7 @@ public abstract class GuestSessionTests : IAsyncDisposable
     {
         var number = 0ul;
         using var hub = new TopicHub((_, _) => Task.CompletedTask);
-        using var router = Router.Client.Serve(new RouterServer(hub, new Pace(1_000_000), TestRights.All));
+        using var router = Router.Client.Serve(new RouterServer(hub, new(1_000_000, 1_000_000, TimeProvider.System), TestRights.All));
         using var output = new SignalStream();
         using var process = await _processes.StartAsync(
             Roms.Load(rom),
@@ -220,34 +220,24 @@ public abstract class GuestSessionTests : IAsyncDisposable
     public async Task A_program_that_publishes_without_end_is_held_to_its_session_s_pace_and_no_other_session_is()
     {
         const int PerSecond = 50;
-        var published = 0;
-        var enough = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var hub = new TopicHub(
-            (_, _) =>
-            {
-                if (Interlocked.Increment(ref published) == 2 * PerSecond)
-                {
-                    enough.SetResult();
-                }
-
-                return Task.CompletedTask;
-            }
-        );
-        using var router = Router.Client.Serve(new RouterServer(hub, new Pace(PerSecond), TestRights.All));
-        var began = TimeProvider.System.GetTimestamp();
+        var (published, clock) = (0, new WatchedClock());
+        using var hub = new TopicHub((_, _) => Task.FromResult(Interlocked.Increment(ref published)));
+        using var router = Router.Client.Serve(new RouterServer(hub, new(PerSecond, PerSecond, clock), TestRights.All));
         using var process = await _processes.StartAsync(
             Roms.Rude,
             new ProcessRequest("publish") { Session = Session(wire => wire.SetPubSub(router)), Grant = [ServiceNames.PubSub] },
             Limit
         );
-        await enough.Task.WaitAsync(s_patience, Limit);
         // The amount for one second may be sent at once. The next one takes a second.
-        Assert.InRange(TimeProvider.System.GetElapsedTime(began), TimeSpan.FromSeconds(1), s_patience);
+        await clock.NextTimerAsync();
+        Assert.Equal(PerSecond, Volatile.Read(ref published));
+        clock.Advance(TimeSpan.FromSeconds(1));
+        await clock.NextTimerAsync();
+        Assert.Equal(2 * PerSecond, Volatile.Read(ref published));
 
-        using var other = Router.Client.Serve(new RouterServer(hub, new Pace(PerSecond), TestRights.All));
-        var before = Volatile.Read(ref published);
+        using var other = Router.Client.Serve(new RouterServer(hub, new(PerSecond, PerSecond, clock), TestRights.All));
         await new TopicClient(() => other).PublishAsync("quiet", "x"u8.ToArray(), Limit);
-        Assert.True(Volatile.Read(ref published) > before);
+        Assert.Equal((2 * PerSecond) + 1, Volatile.Read(ref published));
         await process.KillAsync(Limit);
         Assert.Equal(ProcessEnding.Killed, (await process.WaitAsync(Limit).WaitAsync(s_patience, Limit)).Ending);
         await UntilAsync(0);

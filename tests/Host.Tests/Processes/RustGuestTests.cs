@@ -27,7 +27,7 @@ public class RustGuestTests
                 return Task.CompletedTask;
             }
         );
-        using var router = Router.Client.Serve(new RouterServer(hub, new Pace(1_000_000), TestRights.All));
+        using var router = Router.Client.Serve(new RouterServer(hub, new(1_000_000, 1_000_000, TimeProvider.System), TestRights.All));
         await using var host = new ProcessHost();
         using var input = new MemoryStream("one\nzwei\n"u8.ToArray());
         using var output = new MemoryStream();

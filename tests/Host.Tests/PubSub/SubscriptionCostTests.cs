@@ -35,7 +35,7 @@ public sealed class SubscriptionCostTests(ITestOutputHelper output)
         var limit = TestContext.Current.CancellationToken;
         using var hub = new TopicHub(static (_, _) => Task.CompletedTask);
         var (here, there) = Transports.InMemory();
-        using var served = Router.Client.Serve(new RouterServer(hub, new Pace(1), TestRights.All));
+        using var served = Router.Client.Serve(new RouterServer(hub, new(1, 1, TimeProvider.System), TestRights.All));
         await using var server = RpcConnection.Start(there, RpcOptions.Inline with { Bootstrap = served.Capability });
         await using var client = RpcConnection.Start(here);
         using var router = client.Bootstrap<Router.Client>();

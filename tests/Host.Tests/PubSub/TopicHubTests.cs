@@ -31,7 +31,7 @@ public sealed class TopicHubTests : IAsyncDisposable
             }
         );
         var (here, there) = Transports.InMemory();
-        using var served = Router.Client.Serve(new RouterServer(_hub, new Pace(1_000_000), TestRights.All));
+        using var served = Router.Client.Serve(new RouterServer(_hub, new(1_000_000, 1_000_000, TimeProvider.System), TestRights.All));
         _server = RpcConnection.Start(there, RpcOptions.Inline with { Bootstrap = served.Capability });
         _client = RpcConnection.Start(here);
         _router = _client.Bootstrap<Router.Client>();
@@ -171,29 +171,6 @@ public sealed class TopicHubTests : IAsyncDisposable
         }
 
         Assert.Equal((0, 0L), (_hub.Count, _hub.BytesKept));
-    }
-
-    [Fact]
-    public async Task A_pace_lets_one_second_s_worth_through_at_once_and_the_rest_evenly()
-    {
-        const int PerSecond = 40;
-        // The pace counts from its creation.
-        var began = TimeProvider.System.GetTimestamp();
-        var pace = new Pace(PerSecond);
-        for (var i = 0; i < PerSecond + (PerSecond / 2); i++)
-        {
-            await pace.WaitAsync(Limit);
-        }
-
-        Assert.True(
-            TimeProvider.System.GetElapsedTime(began) >= TimeSpan.FromMilliseconds(500),
-            "half a second's worth more takes half a second"
-        );
-        using var stop = new CancellationTokenSource();
-        var waiting = Enumerable.Range(0, 100 * PerSecond).Select(_ => pace.WaitAsync(stop.Token)).ToArray()[^1];
-        Assert.False(waiting.IsCompleted);
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
     }
 
     [Fact]

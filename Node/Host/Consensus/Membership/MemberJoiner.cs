@@ -59,7 +59,7 @@ internal sealed class MemberJoiner(
     private readonly ConcurrentDictionary<Multiaddr, PeerId> _unpinned = new();
 
     /// <summary>Two reasons can alternate in every round, such as a timeout and a failed relay.</summary>
-    private readonly LogPace _reasons = new(linesAtOnce: 5, secondsEach: 60, TimeProvider.System);
+    private readonly LogThrottle _reasons = new(linesAtOnce: 5, secondsEach: 60, TimeProvider.System);
     private bool _isVoteTold;
 
     /// <summary>

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
@@ -11,28 +11,15 @@ namespace Wetware.Host.Consensus.Snapshots;
 /// <param name="snapshots">Where the copies are.</param>
 /// <param name="timeout">How long a leader is awaited.</param>
 /// <param name="bytesPerSecond">The maximum rate of all backups together.</param>
-internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan timeout, long bytesPerSecond)
+/// <param name="clock">The clock for that rate.</param>
+internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan timeout, long bytesPerSecond, TimeProvider clock)
 {
-    private readonly SnapshotRate _rate = new(bytesPerSecond);
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly RateLimiter _bytes = new(bytesPerSecond, SnapshotRate.BurstOf(bytesPerSecond), clock);
     private int _open;
     private int _openParts;
 
-    /// <summary>Reserves the next piece of a backup.</summary>
-    /// <returns>How long to wait before it is read.</returns>
-    public TimeSpan Take(int bytes)
-    {
-        lock (_rate)
-        {
-            var wait = TimeSpan.Zero;
-            for (long left = bytes; left > 0; left -= _rate.BurstBytes)
-            {
-                wait = _rate.Take(Math.Min(left, _rate.BurstBytes), _clock.Elapsed);
-            }
-
-            return wait;
-        }
-    }
+    /// <summary>Waits until the rate allows the next piece of a backup.</summary>
+    public Task ThrottleAsync(int bytes, CancellationToken cancellationToken) => _bytes.WaitAsync(bytes, cancellationToken);
 
     /// <summary>Opens a copy that includes everything committed before the call.</summary>
     /// <exception cref="WetwareException">No leader, disk space or such group, or clients already read many copies.</exception>

@@ -15,12 +15,15 @@ internal sealed class SnapshotRate
     public SnapshotRate(long bytesPerSecond)
     {
         Invariant.Check(bytesPerSecond is > 0 and <= Limits.SnapshotBytesPerSecondMax);
-        BurstBytes = Math.Max(bytesPerSecond / 10, LogLimits.SnapshotChunkBytes);
+        BurstBytes = BurstOf(bytesPerSecond);
         _bytes = new TokenBucket(bytesPerSecond, BurstBytes, TimeSpan.Zero);
     }
 
     /// <summary>The number of bytes that are sent at once after a pause.</summary>
     public long BurstBytes { get; }
+
+    /// <summary>The <see cref="BurstBytes"/> of a rate.</summary>
+    public static long BurstOf(long bytesPerSecond) => Math.Max(bytesPerSecond / 10, LogLimits.SnapshotChunkBytes);
 
     /// <inheritdoc cref="TokenBucket.Take"/>
     public TimeSpan Take(long bytes, TimeSpan now) => _bytes.Take(bytes, now);

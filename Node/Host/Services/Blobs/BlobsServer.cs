@@ -11,8 +11,13 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>The blobs of the cluster for one session.</summary>
-internal sealed class BlobsServer(BlockFolder folder, BlockExchange exchange, PinKeeper keeper, AccountTurns turns, SessionRights rights)
-    : BlobStore.IServer
+internal sealed class BlobsServer(
+    BlockFolder folder,
+    BlockExchange exchange,
+    PinKeeper keeper,
+    FairSemaphore<PeerId> pinCalls,
+    SessionRights rights
+) : BlobStore.IServer
 {
     public async ValueTask PutAsync(CallContext<BlobStore.PutParams.Reader, BlobStore.PutResults.Builder> call)
     {
@@ -50,7 +55,7 @@ internal sealed class BlobsServer(BlockFolder folder, BlockExchange exchange, Pi
             ? (int)call.Params.Replicas
             : throw new WetwareException(FailureReason.Invalid, $"a blob has 1 to {Limits.ReplicasMax} replicas");
         var root = Check(call.Params.Root.Span, GrantText.Write);
-        var holders = await turns
+        var holders = await pinCalls
             .RunAsync(rights.Account, () => keeper.PinAsync(root, replicas, rights, call.Cancellation), call.Cancellation)
             .ConfigureAwait(false);
         call.Results.Holders = (uint)holders;
@@ -59,7 +64,7 @@ internal sealed class BlobsServer(BlockFolder folder, BlockExchange exchange, Pi
     public async ValueTask RemoveAsync(CallContext<BlobStore.RemoveParams.Reader, BlobStore.RemoveResults.Builder> call)
     {
         var root = Check(call.Params.Root.Span, GrantText.Write);
-        var wasPinned = await turns
+        var wasPinned = await pinCalls
             .RunAsync(rights.Account, () => keeper.RemoveAsync(root, rights, call.Cancellation), call.Cancellation)
             .ConfigureAwait(false);
         call.Results.WasPinned = wasPinned;

@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Core;
 using Wetware.Host.Loops;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;
@@ -8,13 +9,13 @@ namespace Wetware.Host.Services.Blobs;
 /// <summary>Content by its id. Owns the keeper.</summary>
 internal sealed class BlobsService(BlockFolder folder, BlockExchange exchange, PinKeeper keeper) : IService
 {
-    private readonly AccountTurns _turns = new(Limits.PinCallsMax);
+    private readonly FairSemaphore<PeerId> _pinCalls = new(Limits.PinCallsMax, holdersPerKey: 1);
 
     public string Name => ServiceNames.Blobs;
 
     public IServiceSession Open(SessionOpening session)
     {
-        var served = session.Rights.Serve<BlobStore.Client>(new BlobsServer(folder, exchange, keeper, _turns, session.Rights));
+        var served = session.Rights.Serve<BlobStore.Client>(new BlobsServer(folder, exchange, keeper, _pinCalls, session.Rights));
         return new Lent(wire => wire.SetBlobs(served), served);
     }
 

@@ -14,7 +14,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
 {
     private const string Held = ".held";
 
-    private readonly AccountTurns _turns = new(1);
+    private readonly FairSemaphore<PeerId> _access = new(capacity: 1, holdersPerKey: 1);
     private readonly Lock _lock = new();
     private readonly Dictionary<Cid, (long Bytes, PeerId Account)> _blocks = [];
 
@@ -35,7 +35,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
 
     /// <summary>Runs an operation in the turn of an account, so that a flood does not block the threads of the pool at the lock.</summary>
     public Task<T> InTurnAsync<T>(PeerId account, Func<T> operation, CancellationToken cancellationToken) =>
-        _turns.RunAsync(account, () => Task.Run(operation, cancellationToken), cancellationToken);
+        _access.RunAsync(account, () => Task.Run(operation, cancellationToken), cancellationToken);
 
     /// <summary>Returns a verified block; null if it is missing. A damaged one is deleted, so that it is fetched again.</summary>
     public byte[]? Read(Cid cid) => Locked(() => Load(cid));

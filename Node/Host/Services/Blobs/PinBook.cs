@@ -17,7 +17,7 @@ namespace Wetware.Host.Services.Blobs;
 internal sealed class PinBook(ReservedKeys keys, ReservedKeys version, long nodeBytes)
 {
     // Changes through one node would only make each other start again.
-    private readonly AccountTurns _turns = new(1);
+    private readonly FairSemaphore<PeerId> _writer = new(capacity: 1, holdersPerKey: 1);
 
     public async Task<List<Pin>> ListAsync() => (await keys.ListAsync("").ConfigureAwait(false)).ConvertAll(Pin.Read);
 
@@ -88,7 +88,7 @@ internal sealed class PinBook(ReservedKeys keys, ReservedKeys version, long node
 
     private async Task<Pin?> ChangeAsync(Cid root, SessionRights rights, Func<Pin?, Task<Pin?>> change, CancellationToken cancellationToken)
     {
-        await _turns.EnterAsync(rights.Account, cancellationToken).ConfigureAwait(false);
+        await _writer.AcquireAsync(rights.Account, weight: 1, cancellationToken).ConfigureAwait(false);
         try
         {
             while (true)
@@ -120,7 +120,7 @@ internal sealed class PinBook(ReservedKeys keys, ReservedKeys version, long node
         }
         finally
         {
-            _turns.Leave(rights.Account);
+            _writer.Release(rights.Account);
         }
     }
 }

@@ -49,14 +49,14 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
 
     private static Network NewNetwork(CrawlBook book, ILogger logger)
     {
-        var pace = new LogPace(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+        var throttle = new LogThrottle(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
         return Network.Within(new(Descriptors.Max / 8 * DescriptorEighthsMax, Tell));
 
         void Tell()
         {
             Metrics.DescriptorWaits.Add(1);
             book.NoteDescriptorWait();
-            if (pace.TryTake(out _))
+            if (throttle.TryTake(out _))
             {
                 Log.DescriptorsScarce(logger, Descriptors.Max);
             }

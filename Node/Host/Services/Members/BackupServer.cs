@@ -20,7 +20,7 @@ internal sealed class BackupServer(Backups backups, GroupId group, SnapshotReade
         var size = (ulong)(IsBare ? reader.Reference.Bytes : reader.FileBytes);
         var offset = Math.Min(call.Params.Offset, size);
         var count = Math.Min(Math.Min(call.Params.Count, Consensus.Limits.BackupPieceBytesMax), size - offset);
-        await Task.Delay(backups.Take((int)count), call.Cancellation).ConfigureAwait(false);
+        await backups.ThrottleAsync((int)count, call.Cancellation).ConfigureAwait(false);
         Read(call, offset, (int)count);
     }
 

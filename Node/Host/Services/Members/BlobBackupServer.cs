@@ -17,7 +17,7 @@ internal sealed class BlobBackupServer(Backups backups, BlobArchive archive) : W
     {
         var offset = Math.Min(call.Params.Offset, Size);
         var count = (int)Math.Min(Math.Min(call.Params.Count, Consensus.Limits.BackupPieceBytesMax), Size - offset);
-        await Task.Delay(backups.Take(count), call.Cancellation).ConfigureAwait(false);
+        await backups.ThrottleAsync(count, call.Cancellation).ConfigureAwait(false);
         var (start, bytes) = _file.DataFor((long)offset, count);
         var data = await archive.ReadAsync(start, bytes, call.Cancellation).ConfigureAwait(false);
         _file.Frame((long)offset, data, call.Results.InitBytes(count).Span);

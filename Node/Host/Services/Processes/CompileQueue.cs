@@ -10,19 +10,19 @@ namespace Wetware.Host.Services.Processes;
 /// </summary>
 internal sealed class CompileQueue(TimeSpan shortTime)
 {
-    private readonly AccountTurns _short = new(Limits.CompilationsMax);
-    private readonly AccountTurns _long = new(Limits.CompilationsMax);
+    private readonly FairSemaphore<PeerId> _short = new(Limits.CompilationsMax, holdersPerKey: 1);
+    private readonly FairSemaphore<PeerId> _long = new(Limits.CompilationsMax, holdersPerKey: 1);
 
     public async Task<IModule> RunAsync(PeerId account, Func<CancellationToken, IModule> compile, CancellationToken cancellationToken)
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<IModule>? running;
-        await _short.EnterAsync(account, cancellationToken).ConfigureAwait(false);
+        await _short.AcquireAsync(account, weight: 1, cancellationToken).ConfigureAwait(false);
         try
         {
             running = StartAsync(compile, attempt.Token);
             await ((Task)running).WaitAsync(shortTime, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (running.IsCompleted || !_long.TryEnter(account))
+            if (running.IsCompleted || !_long.TryAcquire(account))
             {
                 await attempt.CancelAsync().ConfigureAwait(false);
                 return await running.ConfigureAwait(false);
@@ -34,12 +34,12 @@ internal sealed class CompileQueue(TimeSpan shortTime)
         }
         finally
         {
-            _short.Leave(account);
+            _short.Release(account);
         }
 
         if (running is null)
         {
-            await _long.EnterAsync(account, cancellationToken).ConfigureAwait(false);
+            await _long.AcquireAsync(account, weight: 1, cancellationToken).ConfigureAwait(false);
         }
 
         try
@@ -48,7 +48,7 @@ internal sealed class CompileQueue(TimeSpan shortTime)
         }
         finally
         {
-            _long.Leave(account);
+            _long.Release(account);
         }
     }
 

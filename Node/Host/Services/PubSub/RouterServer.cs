@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Core.Threading;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
@@ -7,7 +8,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.PubSub;
 
 /// <summary>The topics of the cluster by name, for one session.</summary>
-internal sealed class RouterServer(TopicHub hub, Pace pace, SessionRights rights) : Router.IServer
+internal sealed class RouterServer(TopicHub hub, RateLimiter limiter, SessionRights rights) : Router.IServer
 {
     public ValueTask JoinAsync(CallContext<Router.JoinParams.Reader, Router.JoinResults.Builder> call)
     {
@@ -19,7 +20,7 @@ internal sealed class RouterServer(TopicHub hub, Pace pace, SessionRights rights
             rights.Require(ServiceNames.PubSub, GrantText.Subscribe, name);
         }
 
-        using var topic = rights.Serve<Topic.Client>(new TopicServer(hub, pace, name, rights));
+        using var topic = rights.Serve<Topic.Client>(new TopicServer(hub, limiter, name, rights));
         call.Results.SetTopic(topic);
         return ValueTask.CompletedTask;
     }

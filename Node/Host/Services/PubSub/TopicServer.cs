@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Core.Threading;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -6,14 +7,14 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.PubSub;
 
 /// <summary>A topic, as a capability.</summary>
-internal sealed class TopicServer(TopicHub hub, Pace pace, string name, SessionRights rights) : Topic.IServer
+internal sealed class TopicServer(TopicHub hub, RateLimiter limiter, string name, SessionRights rights) : Topic.IServer
 {
     public async ValueTask PublishAsync(CallContext<Topic.PublishParams.Reader, StreamResult.Builder> call)
     {
         rights.Require(ServiceNames.PubSub, GrantText.Publish, name);
         // Later calls of this stream wait too, and its window makes the publisher wait. So a publisher that is too fast is slowed down
         // instead of refused.
-        await pace.WaitAsync(call.Cancellation).ConfigureAwait(false);
+        await limiter.WaitAsync(1, call.Cancellation).ConfigureAwait(false);
         await hub.PublishAsync(name, call.Params.Msg.ToArray(), call.Cancellation).ConfigureAwait(false);
     }
 

@@ -33,7 +33,7 @@ internal sealed class QueueServer(
     /// <summary>The longest query, in bytes. It contains at most two keys.</summary>
     private const int QueryBytesMax = 64 << 10;
 
-    private readonly WaitingCommands _waiting = new();
+    private readonly CommandLimiter _limiter = new();
 
     public async ValueTask ProposeAsync(CallContext<QueueService.ProposeParams.Reader, QueueService.ProposeResults.Builder> call)
     {
@@ -48,7 +48,7 @@ internal sealed class QueueServer(
             return;
         }
 
-        var sending = _waiting.SendAsync(
+        var sending = _limiter.SendAsync(
             sent.Length,
             (Server: this, group, command, call.Cancellation),
             static one => one.Server.SendAsync(one.group, one.command, one.Cancellation),

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Host.Services.Relays;
 
@@ -13,8 +14,7 @@ internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
     private readonly SemaphoreSlim _line = new(1);
     private readonly Lock _gate = new();
     private readonly Dictionary<PeerId, int> _accounts = [];
-    private readonly long _startedAt = clock.GetTimestamp();
-    private TokenBucket _bytes = new(Limits.BytesPerSecondMax, Limits.BytesPerSecondMax, TimeSpan.Zero);
+    private readonly RateLimiter _bytes = new(Limits.BytesPerSecondMax, burst: Limits.BytesPerSecondMax, clock);
     private int _circuits;
 
     /// <summary>Adds a connection, if the limits allow it. The last places are for nodes of the cluster.</summary>
@@ -67,7 +67,7 @@ internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
         try
         {
             // The first in the line cannot be canceled, so the debt is one piece at most.
-            await Task.Delay(_bytes.Take(bytes, clock.GetElapsedTime(_startedAt)), clock, CancellationToken.None).ConfigureAwait(false);
+            await _bytes.WaitAsync(bytes, CancellationToken.None).ConfigureAwait(false);
         }
         finally
         {

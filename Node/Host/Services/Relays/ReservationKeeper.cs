@@ -29,7 +29,7 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
 
     private async Task KeepAsync(Multiaddr relay, CancellationToken stop)
     {
-        var failures = new LogPace(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+        var failures = new LogThrottle(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
         // The relay asks for all its clients, and has given each its share.
         var doors = new RelayService(peer => peer == self ? [.. bound()] : [], timeout, new Reservations(), Limits.CircuitsMax);
         while (!stop.IsCancellationRequested)

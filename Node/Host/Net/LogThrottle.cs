@@ -1,4 +1,4 @@
-using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Host.Net;
 
@@ -9,27 +9,17 @@ namespace Wetware.Host.Net;
 /// <param name="linesAtOnce">The number of lines that can be logged at once.</param>
 /// <param name="secondsEach">The time until another line is allowed.</param>
 /// <param name="clock">The clock for the time between lines.</param>
-internal sealed class LogPace(int linesAtOnce, int secondsEach, TimeProvider clock)
+internal sealed class LogThrottle(int linesAtOnce, int secondsEach, TimeProvider clock)
 {
-    private readonly Lock _gate = new();
-    private readonly long _startedAt = clock.GetTimestamp();
-    private TokenBucket _lines = new(1, (long)linesAtOnce * secondsEach, TimeSpan.Zero);
+    private readonly RateLimiter _seconds = new(tokensPerSecond: 1, burst: (long)linesAtOnce * secondsEach, clock);
     private int _leftOut;
 
     /// <summary>Asks for a line.</summary>
     /// <param name="leftOut">The number of omitted lines since the last allowed one.</param>
     public bool TryTake(out int leftOut)
     {
-        lock (_gate)
-        {
-            if (!_lines.TryTake(secondsEach, clock.GetElapsedTime(_startedAt)))
-            {
-                leftOut = ++_leftOut;
-                return false;
-            }
-
-            (leftOut, _leftOut) = (_leftOut, 0);
-            return true;
-        }
+        var isAllowed = _seconds.TryAcquire(secondsEach);
+        leftOut = isAllowed ? Interlocked.Exchange(ref _leftOut, 0) : Interlocked.Increment(ref _leftOut);
+        return isAllowed;
     }
 }

@@ -4,19 +4,19 @@ using Wetware.Host.Net;
 namespace Wetware.Host.Tests.Net;
 
 /// <summary>Other machines can cause warnings, for example with refused connections. They must not fill the log.</summary>
-public class LogPaceTests
+public class LogThrottleTests
 {
     [Fact]
     public void A_flood_makes_a_few_lines_and_then_one_from_time_to_time()
     {
         var time = new FakeTimeProvider();
-        var pace = new LogPace(linesAtOnce: 20, secondsEach: 10, time);
+        var throttle = new LogThrottle(linesAtOnce: 20, secondsEach: 10, time);
         var lines = 0;
         for (var second = 0; second < 60; second++)
         {
             for (var i = 0; i < 1_000; i++)
             {
-                lines += pace.TryTake(out _) ? 1 : 0;
+                lines += throttle.TryTake(out _) ? 1 : 0;
             }
 
             time.Advance(TimeSpan.FromSeconds(1));
@@ -24,7 +24,7 @@ public class LogPaceTests
 
         Assert.Equal(20 + 5, lines);
         time.Advance(TimeSpan.FromSeconds(10));
-        Assert.True(pace.TryTake(out var leftOut));
+        Assert.True(throttle.TryTake(out var leftOut));
         Assert.InRange(leftOut, 9_000, 10_000);
     }
 }

@@ -1,0 +1,112 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Loops;
+
+/// <summary>
+/// A weighted semaphore that is fair between keys, such as accounts. The waiters of one key are served in order, and the keys round-robin,
+/// however many waiters each has. A caller is admitted while the weight in use is below the capacity, so the last one may exceed it, and
+/// a heavy one never starves. Safe for concurrent use. Invariant: no waiter could be admitted.
+/// </summary>
+/// <param name="capacity">The weight in use at which callers wait.</param>
+/// <param name="holdersPerKey">The number of holders with one key at which further callers with that key wait.</param>
+internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
+    where TKey : notnull
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<TKey, int> _holders = [];
+
+    // The key that is served next comes first. Invariant: no list is empty.
+    private readonly OrderedDictionary<TKey, List<(TaskCompletionSource Admitted, long Weight)>> _waiting = [];
+    private long _used;
+
+    public bool TryAcquire(TKey key, long weight = 1)
+    {
+        lock (_lock)
+        {
+            var holders = _holders.GetValueOrDefault(key);
+            if (_used >= capacity || holders == holdersPerKey)
+            {
+                return false;
+            }
+
+            (_holders[key], _used) = (holders + 1, _used + weight);
+            return true;
+        }
+    }
+
+    /// <summary>Completes at once if there is room. Unless it is canceled, the caller must release the same weight.</summary>
+    public async Task AcquireAsync(TKey key, long weight, CancellationToken cancellationToken)
+    {
+        (TaskCompletionSource Admitted, long Weight) waiter;
+        lock (_lock)
+        {
+            if (TryAcquire(key, weight))
+            {
+                return;
+            }
+
+            waiter = (new(TaskCreationOptions.RunContinuationsAsynchronously), weight);
+            _waiting.TryAdd(key, []);
+            _waiting[key].Add(waiter);
+        }
+
+        await waiter.Admitted.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (cancellationToken.IsCancellationRequested && Withdraw(key, waiter))
+        {
+            throw new OperationCanceledException(cancellationToken);
+        }
+    }
+
+    /// <summary>Runs a job with the weight 1.</summary>
+    public async Task<T> RunAsync<T>(TKey key, Func<Task<T>> job, CancellationToken cancellationToken)
+    {
+        await AcquireAsync(key, weight: 1, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return await job().ConfigureAwait(false);
+        }
+        finally
+        {
+            Release(key);
+        }
+    }
+
+    public void Release(TKey key, long weight = 1)
+    {
+        lock (_lock)
+        {
+            _used -= weight;
+            Invariant.Check(_used >= 0 && (--_holders[key] > 0 || _holders.Remove(key)));
+            MoveToBack(key);
+            for (var at = 0; at < _waiting.Count && _used < capacity; at++)
+            {
+                var (next, waiters) = _waiting.GetAt(at);
+                if (waiters[0] is var waiter && TryAcquire(next, waiter.Weight))
+                {
+                    Withdraw(next, waiter);
+                    MoveToBack(next);
+                    waiter.Admitted.SetResult();
+                    at--;
+                }
+            }
+        }
+    }
+
+    private void MoveToBack(TKey key)
+    {
+        if (_waiting.Remove(key, out var waiters))
+        {
+            _waiting.Add(key, waiters);
+        }
+    }
+
+    /// <returns>False if the waiter has been admitted.</returns>
+    private bool Withdraw(TKey key, (TaskCompletionSource, long) waiter)
+    {
+        lock (_lock)
+        {
+            return _waiting.TryGetValue(key, out var own) && own.Remove(waiter) && (own.Count > 0 || _waiting.Remove(key));
+        }
+    }
+}

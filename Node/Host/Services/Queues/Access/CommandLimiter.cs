@@ -1,0 +1,56 @@
+using Wetware.Host.Loops;
+using Wetware.Protocol;
+
+namespace Wetware.Host.Services.Queues.Access;
+
+/// <summary>
+/// Limits the bytes of the in-flight commands of all sessions. Each session has one limiter, in which its commands wait in order. A command
+/// that waits is charged to its connection, and ends with it. One in flight is copied for the log and for each member, and outlives its
+/// connection. Safe for concurrent use.
+/// </summary>
+// A semaphore without a wait handle has no resources to release.
+#pragma warning disable CA1001
+internal sealed class CommandLimiter
+#pragma warning restore CA1001
+{
+    /// <summary>Bytes of a command that costs no more than any call. It does not wait for those of other sessions.</summary>
+    private const int SmallBytesMax = 2 << 10;
+
+    private static readonly FairSemaphore<CommandLimiter> s_bytes = new(Heap.Limit(32L << 20, share: 80), holdersPerKey: int.MaxValue);
+    private readonly SemaphoreSlim _first = new(1);
+
+    /// <summary>Sends a command when there is room. Each command in progress ends by its timeout at the latest.</summary>
+    public Task<Outcome> SendAsync<T>(int bytes, T state, Func<T, Task<Outcome>> send, CancellationToken stop) =>
+        bytes <= SmallBytesMax && _first.CurrentCount > 0 ? send(state) : SendInOrderAsync(bytes, state, send, stop);
+
+    private async Task<Outcome> SendInOrderAsync<T>(int bytes, T state, Func<T, Task<Outcome>> send, CancellationToken stop)
+    {
+        await _first.WaitAsync(stop).ConfigureAwait(false);
+        var (isFirst, isCharged) = (true, false);
+        try
+        {
+            if (bytes > SmallBytesMax)
+            {
+                await s_bytes.AcquireAsync(this, bytes, stop).ConfigureAwait(false);
+                isCharged = true;
+            }
+
+            var sending = send(state);
+            isFirst = false;
+            _first.Release();
+            return await sending.ConfigureAwait(false);
+        }
+        finally
+        {
+            if (isCharged)
+            {
+                s_bytes.Release(this, bytes);
+            }
+
+            if (isFirst)
+            {
+                _first.Release();
+            }
+        }
+    }
+}
