@@ -4,7 +4,7 @@ using Wetware.Queue.Keys;
 
 namespace Wetware.Queue.Repair;
 
-/// <summary>Removes the damaged messages and keys of a state of which no other copy exists. The result differs from other replicas.</summary>
+/// <summary>Removes the damaged messages and keys of a state that has no other copy. The result differs from other replicas.</summary>
 internal static class Salvage
 {
     /// <summary>Returns the number of removed messages for each queue that had some.</summary>

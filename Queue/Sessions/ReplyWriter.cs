@@ -84,7 +84,7 @@ internal sealed class ReplyWriter : IDisposable
         _messages = _leased.InitMessages(count);
     }
 
-    /// <summary>Marks a reply with messages by a field that only a failed transaction uses otherwise, so that snapshots keep the mark.</summary>
+    /// <summary>Marks a reply with messages in the field of failed transactions, so that snapshots keep the mark.</summary>
     public void MarkIncomplete() => _leased.Failed = 1;
 
     public void Message(int index, ulong offset, in Delivery delivery, in Content content, int priority, bool isLarge)

@@ -35,7 +35,7 @@ internal sealed class SessionTable
 
     public ulong Digest => StateHash.Mix(_hashSum, NextId);
 
-    /// <summary>The number of kept replies that <see cref="ReplyWriter.IsIncomplete"/>. Other replicas have other hashes for them.</summary>
+    /// <summary>The number of kept replies that <see cref="ReplyWriter.IsIncomplete"/>. Their hashes are local.</summary>
     public int IncompleteReplies { get; private set; }
 
     public CommandSession? Oldest => _oldest;

@@ -408,7 +408,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             : Note(new(queue, offset, place, PayloadRecord.IsLost(record, place.Length) ? PayloadHealth.Lost : PayloadHealth.Damaged));
     }
 
-    /// <summary>Takes the memory for one record. A read that has failed can still write to it, so only a successful one returns it.</summary>
+    /// <summary>Takes the memory for one record. A failed read can still write to it, so only a successful one returns it.</summary>
     private byte[] TakeAlone(int length)
     {
         (var record, _alone) = (_alone.Length < PayloadRecord.Bytes(length) ? new byte[PayloadRecord.Bytes(length)] : _alone, []);
