@@ -17,8 +17,7 @@ internal sealed class ReplicaQueues : IDisposable
 
     private readonly RaftLoop _loop;
     private readonly QueueStateMachine _machine;
-    private readonly KeyWatch _changes;
-    private readonly OffsetWatch _offsets;
+    private readonly LongPolls _polls;
     private readonly DueTimer _timer;
     private readonly OutboxRelay _courier;
     private readonly CancellationTokenSource _ended = new();
@@ -32,9 +31,7 @@ internal sealed class ReplicaQueues : IDisposable
     public ReplicaQueues(Proposer proposer, QueueStateMachine machine, RaftLoop loop, RaftGroup group, IGroupQueues others, ILogger logger)
     {
         (Proposer, _machine, _loop, Group) = (proposer, machine, loop, group);
-        Ready = new ReadyWatch(loop, group.Id, machine);
-        _changes = new KeyWatch(loop, group.Id, machine);
-        _offsets = new OffsetWatch(loop, group.Id, machine);
+        _polls = new LongPolls(loop, group.Id, machine, TimeProvider.System);
         _timer = new DueTimer(loop, group);
         _courier = new OutboxRelay(group, others, logger, _ended.Token);
         proposer.EndProposalsWithLeadership();
@@ -43,9 +40,6 @@ internal sealed class ReplicaQueues : IDisposable
     public RaftGroup Group { get; }
 
     public Proposer Proposer { get; }
-
-    /// <summary>Wakes the consumers that wait for a message.</summary>
-    public ReadyWatch Ready { get; }
 
     /// <summary>Canceled when the replica has moved away, or the node stops.</summary>
     public CancellationToken Ended => _ended.Token;
@@ -89,9 +83,7 @@ internal sealed class ReplicaQueues : IDisposable
 
     private void Observe(QueueMachine machine)
     {
-        Ready.Observe(machine);
-        _changes.Observe(machine);
-        _offsets.Observe(machine);
+        _polls.Observe(machine);
         _timer.Observe(machine);
         _courier.Observe(machine, machine.Changed);
     }
@@ -116,8 +108,10 @@ internal sealed class ReplicaQueues : IDisposable
         {
             RequestKind.Query => await Proposer.QueryAsync(request.Bytes, _machine).WaitAsync(stop).ConfigureAwait(false),
             RequestKind.StaleQuery => await Proposer.QueryLocalAsync(request.Bytes, _machine).WaitAsync(stop).ConfigureAwait(false),
-            RequestKind.AwaitReady => await Ready.WaitAsync(request.Queue, request.Wait, stop).ConfigureAwait(false) ? s_yes : [],
-            RequestKind.AwaitOffset => await _offsets.WaitAsync(request.Queue, request.Offset, request.Wait, stop).ConfigureAwait(false)
+            RequestKind.AwaitReady => await _polls.AwaitReadyAsync(request.Queue, request.Wait, stop).ConfigureAwait(false) ? s_yes : [],
+            RequestKind.AwaitOffset => await _polls
+                .AwaitOffsetAsync(request.Queue, request.Offset, request.Wait, stop)
+                .ConfigureAwait(false)
                 ? s_yes
                 : [],
             RequestKind.AwaitChanges => await AwaitChangesAsync(request, stop).ConfigureAwait(false),
@@ -137,7 +131,7 @@ internal sealed class ReplicaQueues : IDisposable
             return await Proposer.QueryLocalAsync(request.Bytes, _machine).ConfigureAwait(false);
         }
 
-        await _changes.WaitAsync(prefix, from, request.Wait, stop).ConfigureAwait(false);
+        await _polls.AwaitChangesAsync(prefix, from, request.Wait, stop).ConfigureAwait(false);
         return [];
     }
 
