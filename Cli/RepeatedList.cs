@@ -36,6 +36,7 @@ internal static class RepeatedList
     public static async Task<int> RunAsync(Func<Task<int>> run, CancellationToken stop)
     {
         (string Output, string Error)? shown = null;
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
         try
         {
             while (true)
@@ -50,7 +51,7 @@ internal static class RepeatedList
                     shown = next;
                 }
 
-                await Task.Delay(TimeSpan.FromSeconds(1), stop);
+                await timer.WaitForNextTickAsync(stop);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

@@ -3,6 +3,7 @@ using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Raft.Log;
 
 namespace Wetware.Cli.Backups;
@@ -101,11 +102,12 @@ internal static class BackupCommand
     /// <summary>Gives the client time to notice the loss of its node, and to find another one.</summary>
     private static async Task<bool> UntilConnectedAsync(WetwareClient client, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var since = TimeProvider.System.GetTimestamp();
+        // The client needs the whole first delay, so it has no jitter.
+        var retry = new Retry(s_pause) { Timeout = timeout, HasJitter = false };
         do
         {
-            await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
-        } while (client.Closed.IsCompleted && TimeProvider.System.GetElapsedTime(since) < timeout);
+            await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
+        } while (client.Closed.IsCompleted && !retry.HasExpired);
 
         return !client.Closed.IsCompleted;
     }

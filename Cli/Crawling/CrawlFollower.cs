@@ -1,6 +1,7 @@
 using Wetware.Cli.Connections;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
@@ -22,7 +23,7 @@ internal static class CrawlFollower
     )
     {
         var started = TimeProvider.System.GetTimestamp();
-        var answered = started;
+        var retry = new Retry(s_interval) { Timeout = connector.Timeout, HasJitter = false };
         var guard = new IncarnationGuard($"'ww crawl ls' shows whether crawl {id} is still there");
         WetwareClient? client = null;
         try
@@ -38,7 +39,7 @@ internal static class CrawlFollower
                         .WithinAsync(connector.Timeout, stop => client.Session.Crawls.ShowAsync(id, hosts, stop), cancellationToken)
                         .ConfigureAwait(false);
                     guard.Check(client);
-                    answered = TimeProvider.System.GetTimestamp();
+                    retry.Reset();
                     show(status, TimeProvider.System.GetElapsedTime(started));
                     if (status.HasEnded)
                     {
@@ -51,9 +52,7 @@ internal static class CrawlFollower
                     throw;
                 }
                 catch (WetwareException failure)
-                    when (failure.Reason is not (FailureReason.NotFound or FailureReason.Denied)
-                        && TimeProvider.System.GetElapsedTime(answered) < connector.Timeout
-                    )
+                    when (failure.Reason is not (FailureReason.NotFound or FailureReason.Denied) && !retry.HasExpired)
                 {
                     // The crawl continues without this node. This node or another one may answer again.
                     if (client is not null)
@@ -63,7 +62,7 @@ internal static class CrawlFollower
                     }
                 }
 
-                await Task.Delay(s_interval, cancellationToken).ConfigureAwait(false);
+                await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
             }
         }
         finally

@@ -1,6 +1,7 @@
 using Wetware.Cli.Connections;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Cli.Crawling;
 
@@ -14,7 +15,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
     private readonly ulong _first = from;
     private readonly IncarnationGuard _guard = new($"if crawl {crawl} is still there, read its results again from the start");
     private ulong _next = from;
-    private long _movedAt = TimeProvider.System.GetTimestamp();
+    private readonly Retry _retry = new(s_pause) { Timeout = connector.Timeout };
     private bool _hasReported;
 
     public delegate IAsyncEnumerable<(ulong, T)> Source<T>(ulong crawl, ulong from, CancellationToken cancellationToken);
@@ -87,7 +88,8 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
                 {
                     _guard.Check(client);
                     take(offset, item);
-                    (_next, _movedAt, _hasReported) = (offset + 1, TimeProvider.System.GetTimestamp(), false);
+                    (_next, _hasReported) = (offset + 1, false);
+                    _retry.Reset();
                 }
 
                 if (isLast)
@@ -96,8 +98,8 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
                 }
 
                 Idle!();
-                _movedAt = TimeProvider.System.GetTimestamp();
-                await Task.Delay(s_pause, cancellationToken);
+                _retry.Reset();
+                await _retry.DelayAsync(cancellationToken);
             }
         }
         catch (IncarnationException)
@@ -134,7 +136,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
     /// <summary>Pauses after a failure. Throws it if nothing has arrived for too long.</summary>
     private async Task BearAsync(WetwareException failure, string what, CancellationToken cancellationToken)
     {
-        if (TimeProvider.System.GetElapsedTime(_movedAt) >= connector.Timeout)
+        if (_retry.HasExpired)
         {
             throw _next > _first ? Ended(failure) : failure;
         }
@@ -145,7 +147,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
             await Console.Error.WriteLineAsync($"ww: {what}: {failure.Message}; continuing at result {_next}").ConfigureAwait(false);
         }
 
-        await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+        await _retry.DelayAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private CommandException Ended(WetwareException failure) =>

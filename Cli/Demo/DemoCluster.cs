@@ -1,6 +1,7 @@
 using Wetware.Cli.Connections;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 
 namespace Wetware.Cli.Demo;
@@ -89,8 +90,8 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
 
     private async Task UntilAsync(Func<StatusTable, bool> holds, string what, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var started = TimeProvider.System.GetTimestamp();
-        while (true)
+        var retry = new Retry(s_interval) { Timeout = timeout };
+        do
         {
             var statuses = new StatusTable();
             var asked = _nodes.Where(node => node.IsRunning).ToDictionary(node => node, node => AskAsync(node, timeout, cancellationToken));
@@ -106,14 +107,9 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
             {
                 return;
             }
+        } while (await retry.TryAgainAsync(cancellationToken).ConfigureAwait(false));
 
-            if (TimeProvider.System.GetElapsedTime(started) > timeout)
-            {
-                throw new DemoException($"gave up after {timeout.TotalSeconds:0} s of waiting for {what}");
-            }
-
-            await Task.Delay(s_interval, cancellationToken).ConfigureAwait(false);
-        }
+        throw new DemoException($"gave up after {timeout.TotalSeconds:0} s of waiting for {what}");
     }
 
     private async Task<GroupStatus?> AskAsync(NodeProcess node, TimeSpan timeout, CancellationToken cancellationToken)

@@ -5,6 +5,7 @@ using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Http;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Cli.Health;
 
@@ -29,14 +30,15 @@ internal static class HealthCommand
         command.SetAction(
             async (parsed, stop) =>
             {
-                var (connector, started) = (connect.Read(parsed), TimeProvider.System.GetTimestamp());
+                var connector = connect.Read(parsed);
+                var retry = new Retry(s_pause) { Timeout = connector.Timeout };
                 while (true)
                 {
                     var (code, text) = await (
                         parsed.GetValue(url) is { } port ? AskAsync(port, connector.Timeout, stop) : AskAsync(connector, stop)
                     );
                     var isReady = code == ExitCode.Success;
-                    if (isReady || !parsed.GetValue(wait) || TimeProvider.System.GetElapsedTime(started) > connector.Timeout)
+                    if (isReady || !parsed.GetValue(wait) || !await retry.TryAgainAsync(stop))
                     {
                         Console.WriteLine(
                             parsed.GetValue(json)
@@ -45,8 +47,6 @@ internal static class HealthCommand
                         );
                         return code;
                     }
-
-                    await Task.Delay(s_pause, stop);
                 }
             }
         );

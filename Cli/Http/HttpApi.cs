@@ -124,11 +124,11 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, NodeT
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        while (true)
+        using var timer = new PeriodicTimer(s_interval);
+        do
         {
             yield return await read(stop);
-            await Task.Delay(s_interval, stop);
-        }
+        } while (await timer.WaitForNextTickAsync(stop));
     }
 
     /// <summary>The status for a failure; null for a bug, which the web server logs.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 
@@ -69,7 +70,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             var probe = QueueCommand.Transact(plan.Guard, QueueOperation.Put(Encoding.UTF8.GetBytes(plan.Keys + "room"), default));
             while (!await TryAsync(probe, drain).ConfigureAwait(false))
             {
-                await Task.Delay(s_unavailable, _time, drain).ConfigureAwait(false);
+                await new Retry(s_unavailable, _time).DelayAsync(drain).ConfigureAwait(false);
                 await Running().WaitAsync(drain).ConfigureAwait(false);
             }
         }
@@ -124,7 +125,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         catch (WetwareException problem)
         {
             observer.QueueUnavailable(problem.Message);
-            await Task.Delay(s_unavailable, _time, abort).ConfigureAwait(false);
+            await new Retry(s_unavailable, _time).DelayAsync(abort).ConfigureAwait(false);
             return true;
         }
     }

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Wetware.Core.Threading;
 using Wetware.Rpc;
 using Wetware.Rpc.Transport;
 
@@ -146,6 +147,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
 
     private async Task AcceptAllAsync(Func<Task<FrameTransport>> accept)
     {
+        var retry = new Retry(TimeSpan.FromMilliseconds(Limits.AcceptPauseMilliseconds));
         while (true)
         {
             try
@@ -159,7 +161,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
             catch (Exception failure)
             {
                 Log.AcceptFailed(logger, failure.Message);
-                await Task.Delay(Limits.AcceptPauseMilliseconds, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await retry.DelayAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Wire;
@@ -175,16 +176,17 @@ public sealed class GroupClient
 
     private async Task WaitAsync(Func<GroupInfo, int> work, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var (since, fewest) = (0L, int.MaxValue);
+        var (retry, fewest) = (new Retry(s_pause) { Timeout = timeout }, int.MaxValue);
         while (
             (await ListAsync(cancellationToken).ConfigureAwait(false)).Where(group => work(group) > 0).ToArray() is [var first, ..] awaited
         )
         {
             if (awaited.Sum(work) is var left && left < fewest)
             {
-                (since, fewest) = (TimeProvider.System.GetTimestamp(), left);
+                fewest = left;
+                retry.Reset();
             }
-            else if (TimeProvider.System.GetElapsedTime(since) > timeout)
+            else if (retry.HasExpired)
             {
                 throw new WetwareException(
                     FailureReason.TimedOut,
@@ -192,7 +194,7 @@ public sealed class GroupClient
                 );
             }
 
-            await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+            await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Wire;
 using MemberOrder = Wetware.Protocol.Members.MemberOrder;
@@ -115,7 +116,7 @@ public sealed class MemberClient
 
     private async Task OrderAsync(MemberOrder order, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var started = TimeProvider.System.GetTimestamp();
+        var retry = new Retry(s_pause) { Timeout = timeout };
         while (true)
         {
             var verdict = await OrderOnceAsync(order, cancellationToken).ConfigureAwait(false);
@@ -129,12 +130,10 @@ public sealed class MemberClient
                 throw new WetwareException(FailureReason.Conflict, verdict.Reason);
             }
 
-            if (TimeProvider.System.GetElapsedTime(started) > timeout)
+            if (!await retry.TryAgainAsync(cancellationToken).ConfigureAwait(false))
             {
                 throw new WetwareException(FailureReason.TimedOut, $"not done within {timeout.TotalSeconds:0.#} s: {verdict.Reason}");
             }
-
-            await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
         }
     }
 

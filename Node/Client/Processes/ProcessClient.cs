@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
@@ -168,6 +169,7 @@ public sealed class ProcessClient
         await _large.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
+            var retry = new Retry(s_pause) { DelayMax = 4 * s_pause, HasJitter = false };
             for (var attempt = 1; ; attempt++)
             {
                 try
@@ -177,7 +179,7 @@ public sealed class ProcessClient
                 catch (RpcException busy) when (busy.Type == RpcErrorType.Overloaded && attempt < AttemptsMax)
                 {
                     // A node answers a call a moment before it has released its memory.
-                    await Task.Delay(s_pause * attempt, cancellationToken).ConfigureAwait(false);
+                    await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
                 }
             }
         }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -276,7 +277,7 @@ public sealed class MessageQueue
     private async Task<QueueBinding> RebindAsync(CancellationToken cancellationToken)
     {
         const string Restored = "the cluster was restored or replaced";
-        for (var since = TimeProvider.System.GetTimestamp(); ; )
+        for (var retry = new Retry(s_pause); ; )
         {
             var commands = _commands.Current;
             try
@@ -292,12 +293,11 @@ public sealed class MessageQueue
                 throw new WetwareException(FailureReason.NotFound, $"{Restored}, and has no queue '{Name}'", failure);
             }
             catch (WetwareException failure)
-                when (failure is IncarnationException or { Reason: FailureReason.Unavailable }
-                    && TimeProvider.System.GetElapsedTime(since) < commands.Session.OutageMax
+                when (failure is IncarnationException or { Reason: FailureReason.Unavailable } && retry.Elapsed < commands.Session.OutageMax
                 )
             {
                 // A command waits for a quorum, and so must the lookup before it.
-                await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+                await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -328,7 +328,7 @@ public sealed class MessageQueue
         catch (WetwareException failure) when (failure.IsTransient)
         {
             // The next scan waits for a quorum, or reports that there is none. A busy node needs a pause.
-            await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+            await new Retry(s_pause).DelayAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -371,7 +371,7 @@ public sealed class MessageQueue
         catch (WetwareException failure) when (failure is { IsTransient: true, InnerException: not TimeoutException })
         {
             // The next command waits for a quorum, or reports that there is none. After a timeout, that would take as long again.
-            await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+            await new Retry(s_pause).DelayAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 

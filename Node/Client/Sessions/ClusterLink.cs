@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 
 namespace Wetware.Client;
 
@@ -245,18 +246,12 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             found.Peer != current.Peer && found.Directions.Leader is var leader && leader != NodeId.None && leader != before;
     }
 
-    private IEnumerable<(Multiaddr Address, PeerId Peer)> Others(RemoteNode current)
-    {
-        var place = Endpoints.ToEndPoint(current.Address);
-        return _nodes
-            .Candidates(current.Peer)
-            .Where(known => known.Peer != current.Peer && !Equals(Endpoints.ToEndPoint(known.Address), place));
-    }
+    private IEnumerable<(Multiaddr Address, PeerId Peer)> Others(RemoteNode current) => _nodes.Others(current.Address, current.Peer);
 
     private async Task<RemoteNode> RedialAsync(PeerId lost)
     {
         var patience = s_dialMin;
-        for (var pause = s_pauseMin; ; pause = pause * 2 < s_pauseMax ? pause * 2 : s_pauseMax)
+        for (var retry = new Retry(s_pauseMin) { DelayMax = s_pauseMax }; ; )
         {
             var timeout = patience < _dialer.Timeout ? patience : _dialer.Timeout;
             var found = await DialFirstAsync(_nodes.Candidates(lost), timeout, static _ => true).ConfigureAwait(false);
@@ -267,7 +262,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 
             // A busy machine may answer late, so each round has a longer timeout.
             patience *= 2;
-            await Task.Delay(pause * (0.5 + Random.Shared.NextDouble()), _stop.Token).ConfigureAwait(false);
+            await retry.DelayAsync(_stop.Token).ConfigureAwait(false);
         }
     }
 

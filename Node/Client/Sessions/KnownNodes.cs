@@ -31,4 +31,11 @@ internal sealed class KnownNodes(IReadOnlyList<Multiaddr> given)
         Random.Shared.Shuffle(all);
         return [.. all.OrderBy(known => known.Peer == lost && !lost.IsNone)];
     }
+
+    /// <summary>The addresses that lead to another node. One behind a relay has no end point, so only its peer id tells.</summary>
+    public IEnumerable<(Multiaddr Address, PeerId Peer)> Others(Multiaddr address, PeerId peer)
+    {
+        var endPoint = Endpoints.ToEndPoint(address);
+        return Candidates(peer).Where(known => known.Peer != peer && endPoint?.Equals(Endpoints.ToEndPoint(known.Address)) != true);
+    }
 }

@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Net;
@@ -210,7 +210,7 @@ internal sealed class StateRepair(
     {
         var directory = new MemberDirectory();
         var (members, reasons) = (snapshot.FindOthers(directory), new Dictionary<NodeId, string>());
-        for (var since = Stopwatch.GetTimestamp(); members.Count > 0 && Stopwatch.GetElapsedTime(since) < patience; )
+        for (var retry = new Retry(Consensus.Limits.SnapshotRetryFirst); members.Count > 0 && retry.Elapsed < patience; )
         {
             foreach (var member in members)
             {
@@ -219,7 +219,7 @@ internal sealed class StateRepair(
                 {
                     var (other, addresses) = find(member, directory) ?? throw new IOException("its address is unknown");
                     var remote = await pool.GetAsync(other, addresses).WaitAsync(cancellationToken).ConfigureAwait(false);
-                    if (Stopwatch.GetElapsedTime(since) < s_ledFirst)
+                    if (retry.Elapsed < s_ledFirst)
                     {
                         await RequireLeaderAsync(remote, cancellationToken).ConfigureAwait(false);
                     }
@@ -243,7 +243,7 @@ internal sealed class StateRepair(
                 }
             }
 
-            await Task.Delay(Consensus.Limits.SnapshotRetryFirst, cancellationToken).ConfigureAwait(false);
+            await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return reasons.Count > 0 ? string.Join("; ", reasons.Values) : "there is no other member";

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Threading.Channels;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -195,15 +196,22 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
                 }
             }
 
-            if (time.GetElapsedTime(started) > OutageMax)
+            // Jitter would reorder commands.
+            var retry = new Retry(s_pause, time)
+            {
+                Started = started,
+                Timeout = OutageMax,
+                HasJitter = false,
+            };
+            if (retry.HasExpired)
             {
                 throw new WetwareException(
                     isInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Unavailable,
-                    $"waited {time.GetElapsedTime(started).TotalSeconds:0} s for a quorum to take the command: {outcome.Reason}"
+                    $"waited {retry.Elapsed.TotalSeconds:0} s for a quorum to take the command: {outcome.Reason}"
                 );
             }
 
-            await Task.Delay(s_pause, time, cancellationToken).ConfigureAwait(false);
+            await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 

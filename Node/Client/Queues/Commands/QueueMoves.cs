@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 using Wetware.Rpc;
 
@@ -36,16 +37,18 @@ internal sealed class QueueMoves(ISessionSource source)
     {
         Invariant.Check(status is QueueStatus.QueueMoving or QueueStatus.QueueUnknown);
         var groups = queues.Where(static queue => queue.Value > 0).Select(static queue => queue.Group).Distinct().ToArray();
+        var retry = new Retry(s_pause)
+        {
+            Started = since,
+            Timeout = source.OutageMax,
+            HasJitter = false,
+        };
         // Callers share a question. The first one may have started before the move.
         for (var (round, isLast) = (0, false); !isLast && !queues.Any(_next.ContainsKey); round++)
         {
-            if (status == QueueStatus.QueueMoving)
+            if (status == QueueStatus.QueueMoving && !await retry.TryAgainAsync(cancellationToken).ConfigureAwait(false))
             {
-                await Task.Delay(
-                        TimeProvider.System.GetElapsedTime(since) < source.OutageMax ? s_pause : throw QueueFailures.Explain(status, ""),
-                        cancellationToken
-                    )
-                    .ConfigureAwait(false);
+                throw QueueFailures.Explain(status, "");
             }
 
             await Task.WhenAll(groups.Select(Share)).WaitAsync(cancellationToken).ConfigureAwait(false);

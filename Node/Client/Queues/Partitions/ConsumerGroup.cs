@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Client;
 
@@ -130,7 +131,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
             catch (WetwareException failure) when (failure.IsTransient)
             {
                 // The renewal reports it if there is no quorum for long.
-                await Task.Delay(s_pause, _stop.Token).ConfigureAwait(false);
+                await new Retry(s_pause).DelayAsync(_stop.Token).ConfigureAwait(false);
             }
         }
     }

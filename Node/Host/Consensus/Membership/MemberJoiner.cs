@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Net;
 using Wetware.Protocol.Members;
 using Wetware.Rpc;
@@ -82,11 +83,10 @@ internal sealed class MemberJoiner(
         CancellationToken cancellationToken
     )
     {
-        var started = TimeProvider.System.GetTimestamp();
-        var (patience, pause) = (dialer.Timeout, s_pauseMin);
+        var (patience, retry) = (dialer.Timeout, new Retry(s_pauseMin) { DelayMax = s_pauseMax });
         for (var rounds = 1; ; rounds++)
         {
-            var left = timeout - TimeProvider.System.GetElapsedTime(started);
+            var left = timeout - retry.Elapsed;
             left = left > s_patienceMin ? left : s_patienceMin;
             var round = await AskAsync(addresses, find, patience < left ? patience : left, cancellationToken).ConfigureAwait(false);
             if (round.IsHeard)
@@ -94,8 +94,8 @@ internal sealed class MemberJoiner(
                 return;
             }
 
-            left = timeout - TimeProvider.System.GetElapsedTime(started);
-            var wait = Jittered(pause);
+            left = timeout - retry.Elapsed;
+            var wait = retry.NextDelay();
             var isLast = !round.IsWorthWaiting || left <= wait;
             // The gossip also meets a node that is not the one that an address names. This node must not join through it.
             if (!round.HasMetOther && await isExpected(isLast).ConfigureAwait(false))
@@ -113,7 +113,7 @@ internal sealed class MemberJoiner(
             Log.JoinUnanswered(logger, round.Why, (int)left.TotalSeconds);
             await Task.Delay(wait, cancellationToken).ConfigureAwait(false);
             // With a constant timeout of five seconds, an answer that takes ten would never arrive.
-            (patience, pause) = (patience * 2, Longer(pause, s_pauseMax));
+            patience *= 2;
         }
     }
 
@@ -129,12 +129,12 @@ internal sealed class MemberJoiner(
         CancellationToken cancellationToken
     )
     {
-        var (pause, said, saidAt, unled) = (s_pauseMin, "", 0L, 0);
+        var (retry, said, saidAt, unled) = (new Retry(s_pauseMin), "", 0L, 0);
         while (true)
         {
             if (IsMember)
             {
-                pause = s_pauseMin;
+                retry.Reset();
                 said = group.Status.Leader != NodeId.None ? "" : said;
                 await UntilLeaderlessAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -159,9 +159,9 @@ internal sealed class MemberJoiner(
                 Tell(reason, round.IsRefused);
             }
 
-            await WaitAsync(Task.Delay(Jittered(pause), cancellationToken)).ConfigureAwait(false);
+            retry.DelayMax = round.IsRefused ? s_refusedPauseMax : s_pauseMax;
+            await WaitAsync(retry.DelayAsync(cancellationToken)).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
-            pause = Longer(pause, round.IsRefused ? s_refusedPauseMax : s_pauseMax);
         }
     }
 
@@ -260,11 +260,6 @@ internal sealed class MemberJoiner(
 
         return round;
     }
-
-    private static TimeSpan Longer(TimeSpan pause, TimeSpan max) => pause * 2 < max ? pause * 2 : max;
-
-    /// <summary>Varies a pause, so that nodes that were started together do not ask at the same time.</summary>
-    private static TimeSpan Jittered(TimeSpan pause) => pause * (0.5 + Random.Shared.NextDouble());
 
     /// <summary>Waits until a pause has ended, or until this node may have become a member.</summary>
     private async Task WaitAsync(Task pause)

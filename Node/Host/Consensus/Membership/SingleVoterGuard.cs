@@ -52,15 +52,14 @@ internal sealed class SingleVoterGuard(
         }
 
         _ = loop.Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = (Action)group.LeadAlone });
-        while (true)
+        using var timer = new PeriodicTimer(s_interval);
+        do
         {
             if (IsAlone)
             {
                 recordAlone();
             }
-
-            await Task.Delay(s_interval, stop).ConfigureAwait(false);
-        }
+        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
     }
 
     private async Task<bool> MayLeadAsync(IEnumerable<Multiaddr> known, CancellationToken stop)

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Net;
 using Wetware.Raft;
@@ -83,7 +84,8 @@ internal sealed class RaftLinks(
         private volatile Route? _own;
         private volatile Route? _attached;
         private volatile string _trouble = "";
-        private readonly Backoff _snapshotTries = new(Limits.SnapshotRetryFirst, Limits.SnapshotRetryMost);
+        private readonly Retry _snapshotRetry = new(Limits.SnapshotRetryFirst) { DelayMax = Limits.SnapshotRetryMost, HasJitter = false };
+        private LogThrottle? _snapshotFailures;
 
         /// <summary>
         /// The connection for messages; null if there is none. If both members have opened one, both use that of the member with the lower
@@ -140,7 +142,8 @@ internal sealed class RaftLinks(
                 {
                     await TransferAsync(remote, group, message).ConfigureAwait(false);
                     hasFailed = false;
-                    _snapshotTries.Succeed();
+                    _snapshotRetry.Reset();
+                    _snapshotFailures = null;
                 }
             }
             catch (Exception failure) when (failure is RpcException or WetwareException or LogException or IOException)
@@ -151,10 +154,11 @@ internal sealed class RaftLinks(
             if (hasFailed)
             {
                 // The leader sends it again when it learns of the failure.
-                var wait = _snapshotTries.Fail(links._clock.Elapsed, out var isWorthTelling);
-                if (isWorthTelling)
+                var wait = _snapshotRetry.NextDelay();
+                _snapshotFailures ??= new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+                if (_snapshotFailures.TryTake(out var omitted))
                 {
-                    Log.SnapshotNotSent(links._logger, node.ToString(), reason, _snapshotTries.Untold, wait.TotalSeconds);
+                    Log.SnapshotNotSent(links._logger, node.ToString(), reason, omitted + 1, wait.TotalSeconds);
                 }
 
                 await Task.Delay(wait).ConfigureAwait(false);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Services.Queues.Splits;
@@ -36,14 +37,12 @@ internal sealed class DeliveryHold : IAsyncDisposable
     public async Task AddAsync(GroupId group, CancellationToken stop)
     {
         Invariant.Check(!_stop.IsCancellationRequested);
-        for (var since = TimeProvider.System.GetTimestamp(); !await TryAsync(group, 0, Put(), stop).ConfigureAwait(false); )
+        for (var retry = new Retry(s_pause) { Timeout = 5 * s_life }; !await TryAsync(group, 0, Put(), stop).ConfigureAwait(false); )
         {
-            if (TimeProvider.System.GetElapsedTime(since) > 5 * s_life)
+            if (!await retry.TryAgainAsync(stop).ConfigureAwait(false))
             {
                 throw new WetwareException(FailureReason.Conflict, "another backup or a split is in progress; try again later");
             }
-
-            await Task.Delay(s_pause, stop).ConfigureAwait(false);
         }
 
         _held.Enqueue(group);
@@ -70,9 +69,9 @@ internal sealed class DeliveryHold : IAsyncDisposable
 
     private async Task RenewAsync()
     {
-        while (true)
+        using var timer = new PeriodicTimer(s_life / 4);
+        while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
         {
-            await Task.Delay(s_life / 4, _stop.Token).ConfigureAwait(false);
             await ChangeAllAsync(Put()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
@@ -219,7 +220,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
                 return;
             }
 
-            await Task.Delay(s_pause, stop).ConfigureAwait(false);
+            await new Retry(s_pause).DelayAsync(stop).ConfigureAwait(false);
         }
 
         throw new WetwareException(FailureReason.Unavailable, "a backup is being opened, or the groups change all the time; try again");

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Loops;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Access;
@@ -35,8 +37,8 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     private readonly ConcurrentDictionary<GroupId, (ulong Revision, int Turn, int Failures)> _turns = new();
 
     // Each request to an unknown group reads the directory.
-    private readonly JoinedReads<List<GroupPlace>> _localPlaces = new(() => directory.ReadAsync(isLinear: false));
-    private readonly JoinedReads<List<GroupPlace>> _places = new(() => directory.ReadAsync());
+    private readonly ReadCoalescer<List<GroupPlace>> _localPlaces = new(() => directory.ReadAsync(isLinear: false));
+    private readonly ReadCoalescer<List<GroupPlace>> _places = new(() => directory.ReadAsync());
     private long _waitingBytes;
 
     /// <summary>The first group. It must have been added.</summary>
@@ -115,7 +117,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
 
     private async Task<Outcome> RouteAsync(GroupRequest request, CancellationToken stop)
     {
-        for (var since = TimeProvider.System.GetTimestamp(); ; await Task.Delay(s_pause, stop).ConfigureAwait(false))
+        for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
             // A node that has diverged from its cluster serves none of its groups.
             First.Proposer.RequireServing();
@@ -128,20 +130,25 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
                     ? ServeAsync(request, stop)
                 : PassOnAsync(place, request, stop);
             var outcome = await sending.ConfigureAwait(false);
-            var isLate =
-                TimeProvider.System.GetElapsedTime(since) > (request.Kind == RequestKind.Command ? s_retriesMax : timeout + request.Wait);
-            if (
-                outcome.Kind == OutcomeKind.Committed
-                || (request.Kind == RequestKind.Command && (isLate || outcome.Kind != OutcomeKind.Dropped))
-            )
+            var isCommand = request.Kind == RequestKind.Command;
+            if (outcome.Kind == OutcomeKind.Committed || (isCommand && outcome.Kind != OutcomeKind.Dropped))
             {
                 return outcome;
             }
 
-            if (isLate)
+            // Jitter would reorder commands.
+            var retry = new Retry(s_pause)
             {
-                throw new WetwareException(FailureReason.Unavailable, outcome.Reason);
+                Started = since,
+                Timeout = isCommand ? s_retriesMax : timeout + request.Wait,
+                HasJitter = false,
+            };
+            if (retry.HasExpired)
+            {
+                return isCommand ? outcome : throw new WetwareException(FailureReason.Unavailable, outcome.Reason);
             }
+
+            await retry.DelayAsync(stop).ConfigureAwait(false);
         }
     }
 

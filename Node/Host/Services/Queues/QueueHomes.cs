@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Services.Queues.Splits;
@@ -56,8 +57,8 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
     )
     {
         Invariant.Check(create.Opened is not null);
-        var (since, failed, trouble) = (TimeProvider.System.GetTimestamp(), new HashSet<GroupId>(), "a backup is being opened");
-        while (TimeProvider.System.GetElapsedTime(since) < s_patience)
+        var (retry, failed, trouble) = (new Retry(s_pause) { Timeout = s_patience }, new HashSet<GroupId>(), "a backup is being opened");
+        do
         {
             var group = GroupInfo.First;
             try
@@ -86,9 +87,7 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
                 failed.Add(group);
                 trouble = failure.Message;
             }
-
-            await Task.Delay(s_pause, stop).ConfigureAwait(false);
-        }
+        } while (await retry.TryAgainAsync(stop).ConfigureAwait(false));
 
         throw new WetwareException(
             FailureReason.Unavailable,

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Net;
 using Wetware.Protocol.Wire;
 
@@ -48,7 +49,7 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
                 }
             }
 
-            await Task.Delay(s_pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await new Retry(s_pause).DelayAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -1,3 +1,4 @@
+using Wetware.Host.Loops;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues.Access;
@@ -8,8 +9,8 @@ namespace Wetware.Host.Services.Queues.Access;
 internal sealed class QueueNames
 {
     // Each call that names an unknown queue needs the list of all. So a flood of them must share it.
-    private readonly JoinedReads<IReadOnlyList<QueueInfo>> _queues;
-    private readonly JoinedReads<Dictionary<QueueId, string>> _learnt;
+    private readonly ReadCoalescer<IReadOnlyList<QueueInfo>> _queues;
+    private readonly ReadCoalescer<Dictionary<QueueId, string>> _learnt;
     private volatile Dictionary<QueueId, string> _names = [];
 
     /// <param name="read">Returns all queues, after a linearizable read.</param>

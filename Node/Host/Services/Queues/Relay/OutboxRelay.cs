@@ -1,7 +1,8 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Net;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 
@@ -65,23 +66,27 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, ILogger 
 
     private async Task RunAsync(Outbox outbox)
     {
-        var (tries, clock) = (new Backoff(s_pauseMin, s_pauseMax), Stopwatch.StartNew());
+        var retry = new Retry(s_pauseMin) { DelayMax = s_pauseMax };
+        LogThrottle? failures = null;
         for (string? trouble = null; Continues(outbox, isEmpty: trouble is null); )
         {
             trouble = await TryAsync(outbox).ConfigureAwait(false);
             if (trouble is null)
             {
-                tries.Succeed();
+                retry.Reset();
+                failures = null;
                 continue;
             }
 
-            var pause = tries.Fail(clock.Elapsed, out var isWorthTelling);
-            if (isWorthTelling && pause > s_pauseMin)
+            // Short outages are normal, so the first line comes after a minute.
+            var isFirst = failures is null;
+            failures ??= new(linesAtOnce: 1, secondsEach: 60, TimeProvider.System);
+            if (failures.TryTake(out _) && !isFirst)
             {
                 Log.OutboxWaits(logger, group.Id.Value, Outbox.NameFor(outbox.Target), trouble);
             }
 
-            await Task.Delay(pause, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await retry.DelayAsync(ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -24,12 +24,8 @@ internal sealed class Forwarder(
     PeerPool pool,
     Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find,
     TimeSpan timeout
-)
+) : Batcher<Forwarder.Forward>
 {
-    private readonly Lock _gate = new();
-    private readonly Queue<Forward> _waiting = new();
-    private int _inProgress;
-
     // One thread at a time starts requests, so that they are sent in order.
     private bool _isStarting;
 
@@ -38,68 +34,39 @@ internal sealed class Forwarder(
     public Task<Outcome> SendAsync(ReadOnlyMemory<byte> command)
     {
         var forward = new Forward(command, Activity.Current);
-        lock (_gate)
-        {
-            _waiting.Enqueue(forward);
-        }
-
-        _ = StartAsync();
+        Add(forward);
         return forward.Task;
     }
 
-    /// <summary>Starts requests with the waiting commands, as far as their number allows.</summary>
-    private async Task StartAsync()
+    protected override bool TryAdmit(int inFlight, bool hasCompleted) =>
+        inFlight < Consensus.Limits.ForwardsMax && !Interlocked.Exchange(ref _isStarting, true);
+
+    // A request carries one trace, so a traced command has its own.
+    protected override bool Fits(List<Forward> batch, Forward next, long bytes) =>
+        batch[0].Trace is null
+        && next.Trace is null
+        && batch.Count < Consensus.Limits.ForwardedCommandsMax
+        && bytes <= Consensus.Limits.RequestBytesMax;
+
+    protected override int SizeOf(Forward request) => request.Command.Length;
+
+    protected override async ValueTask StartAsync(List<Forward> batch)
     {
-        while (Take() is { } commands)
+        // Read before the leader, so that a change in between is not missed.
+        var patience = CancellationTokenSource.CreateLinkedTokenSource(group.Leadership);
+        patience.CancelAfter(timeout);
+        var leader = group.Status.Leader;
+        var (remote, trouble) = await ReachAsync(leader, patience.Token).ConfigureAwait(false);
+        if (remote is null)
         {
-            // Read before the leader, so that a change in between is not missed.
-            var patience = CancellationTokenSource.CreateLinkedTokenSource(group.Leadership);
-            patience.CancelAfter(timeout);
-            var leader = group.Status.Leader;
-            var (remote, trouble) = await ReachAsync(leader, patience.Token).ConfigureAwait(false);
-            if (remote is null)
-            {
-                End(commands, Outcome.Dropped(trouble), patience);
-            }
-            else
-            {
-                _ = RequestAsync(remote, leader, commands, patience);
-            }
-
-            lock (_gate)
-            {
-                _isStarting = false;
-            }
+            End(batch, Outcome.Dropped(trouble), patience);
         }
-    }
-
-    private List<Forward>? Take()
-    {
-        lock (_gate)
+        else
         {
-            if (_isStarting || _inProgress == Consensus.Limits.ForwardsMax || _waiting.Count == 0)
-            {
-                return null;
-            }
-
-            (_isStarting, _inProgress) = (true, _inProgress + 1);
-            var first = _waiting.Dequeue();
-            var (commands, bytes) = (new List<Forward> { first }, (long)first.Command.Length);
-
-            // A request carries one trace, so a traced command has its own.
-            while (
-                first.Trace is null
-                && commands.Count < Consensus.Limits.ForwardedCommandsMax
-                && _waiting.TryPeek(out var next)
-                && next.Trace is null
-                && (bytes += next.Command.Length) <= Consensus.Limits.RequestBytesMax
-            )
-            {
-                commands.Add(_waiting.Dequeue());
-            }
-
-            return commands;
+            _ = RequestAsync(remote, leader, batch, patience);
         }
+
+        Volatile.Write(ref _isStarting, false);
     }
 
     private async ValueTask<(RemoteNode? Remote, string Trouble)> ReachAsync(NodeId leader, CancellationToken patience)
@@ -162,12 +129,7 @@ internal sealed class Forwarder(
     private void End(List<Forward> commands, Outcome? outcome, CancellationTokenSource patience)
     {
         patience.Dispose();
-        lock (_gate)
-        {
-            _inProgress--;
-        }
-
-        _ = StartAsync();
+        Complete();
         commands.ForEach(command => command.Outcome = outcome ?? command.Outcome);
         ThreadPool.UnsafeQueueUserWorkItem(Resume, commands, preferLocal: false);
     }
@@ -185,7 +147,7 @@ internal sealed class Forwarder(
     }
 
     /// <summary>A command that waits for its outcome.</summary>
-    private sealed class Forward(ReadOnlyMemory<byte> command, Activity? trace) : TaskCompletionSource<Outcome>
+    internal sealed class Forward(ReadOnlyMemory<byte> command, Activity? trace) : TaskCompletionSource<Outcome>
     {
         public ReadOnlyMemory<byte> Command => command;
 

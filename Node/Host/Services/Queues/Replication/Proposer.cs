@@ -1,5 +1,6 @@
 using System.Buffers;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Protocol;
@@ -21,7 +22,7 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
     /// <summary>Then the sender learns the reason, and decides by its own deadline whether to try again.</summary>
     private static readonly TimeSpan s_retriesMax = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
-    private readonly SharedReads _reads = new((time, answer) => loop.ReadAsync(group.Id, time, answer), timeout);
+    private readonly ReadIndexBatcher _reads = new((time, answer) => loop.ReadAsync(group.Id, time, answer), timeout, TimeProvider.System);
     private readonly Action _abandon = group.AbandonProposals;
     private static readonly TimeSpan s_readingMax = TimeSpan.FromSeconds(1);
 
@@ -48,7 +49,10 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
                     : outcome;
             }
 
-            await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+            // Jitter would reorder commands.
+            await new Retry(s_pause) { HasJitter = false }
+                .DelayAsync(cancellationToken)
+                .ConfigureAwait(false);
         }
     }
 

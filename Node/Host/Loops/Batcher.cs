@@ -1,0 +1,74 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Loops;
+
+/// <summary>
+/// Groups concurrent requests into batches, in the order of their arrival. No timer is involved: a request starts at once if the limit on
+/// batches in flight allows, and otherwise shares a later batch with all that wait. Safe for concurrent use.
+/// </summary>
+internal abstract class Batcher<T>
+{
+    private readonly Lock _gate = new();
+    private readonly Queue<T> _waiting = new();
+    private int _inFlight;
+
+    protected void Add(T request)
+    {
+        lock (_gate)
+        {
+            _waiting.Enqueue(request);
+        }
+
+        _ = DispatchAsync(hasCompleted: false);
+    }
+
+    /// <summary>Reports the end of a batch, and starts the next one. Must be called once for each batch.</summary>
+    protected void Complete() => _ = DispatchAsync(hasCompleted: true);
+
+    /// <summary>Decides whether the waiting requests start a batch now. Runs under the lock.</summary>
+    /// <param name="inFlight">The number of batches in flight.</param>
+    /// <param name="hasCompleted">Whether one has just ended.</param>
+    protected abstract bool TryAdmit(int inFlight, bool hasCompleted);
+
+    /// <summary>Decides whether a batch has room for the next request. Runs under the lock.</summary>
+    /// <param name="batch">The batch; not empty.</param>
+    /// <param name="next">The request.</param>
+    /// <param name="bytes">The size of both, by <see cref="SizeOf"/>.</param>
+    protected virtual bool Fits(List<T> batch, T next, long bytes) => true;
+
+    protected virtual int SizeOf(T request) => 0;
+
+    /// <summary>Starts a batch. When the task ends, <see cref="TryAdmit"/> is asked again. Must not throw.</summary>
+    protected abstract ValueTask StartAsync(List<T> batch);
+
+    private async Task DispatchAsync(bool hasCompleted)
+    {
+        for (var batch = Take(hasCompleted); batch is not null; batch = Take(hasCompleted: false))
+        {
+            await StartAsync(batch).ConfigureAwait(false);
+        }
+    }
+
+    private List<T>? Take(bool hasCompleted)
+    {
+        lock (_gate)
+        {
+            _inFlight -= hasCompleted ? 1 : 0;
+            Invariant.Check(_inFlight >= 0);
+            if (_waiting.Count == 0 || !TryAdmit(_inFlight, hasCompleted))
+            {
+                return null;
+            }
+
+            _inFlight++;
+            var batch = new List<T> { _waiting.Dequeue() };
+            long bytes = SizeOf(batch[0]);
+            while (_waiting.TryPeek(out var next) && Fits(batch, next, bytes += SizeOf(next)))
+            {
+                batch.Add(_waiting.Dequeue());
+            }
+
+            return batch;
+        }
+    }
+}
