@@ -2,6 +2,7 @@ using Wetware.Core;
 using Wetware.Fuzz.Disk;
 using Wetware.Fuzz.Log;
 using Wetware.Raft.Log;
+using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Tests.Log;
 
@@ -55,13 +56,28 @@ public class LogFolderTests
         var identity = disk.Contents(FileNames.Identity);
         for (var copy = 0; copy < identity.Length; copy += LogLimits.SectorBytesMax)
         {
-            identity[copy + 12]++;
+            identity[copy + 12] = IdentityFile.VersionMax + 1;
             BitConverter.TryWriteBytes(identity.AsSpan(copy + 8), Crc32C.Of(identity.AsSpan(copy + 12, 36)));
         }
 
         disk.Replace(FileNames.Identity, identity);
         var refused = Refused<LogVersionException>(disk, Logs.Small);
-        Assert.Contains("format 3", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"format {IdentityFile.VersionMax + 1}", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_raised_format_is_durable_and_never_falls()
+    {
+        var disk = MakeFolder();
+        using (var log = WriteAheadLog.Open(disk, Logs.Small))
+        {
+            Assert.Equal(IdentityFile.Version, log.Format);
+            log.RaiseFormat(IdentityFile.VersionMax);
+            log.RaiseFormat(IdentityFile.Version);
+        }
+
+        using var reopened = WriteAheadLog.Open(disk, Logs.Small);
+        Assert.Equal(IdentityFile.VersionMax, reopened.Format);
     }
 
     [Fact]
