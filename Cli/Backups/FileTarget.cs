@@ -45,7 +45,7 @@ internal sealed class FileTarget : IBackupTarget
 
     public bool CanRewind => true;
 
-    public string Advice => "run the same command again to resume the backup";
+    public string Advice => $"run the same command again{(File.Exists(Partial) ? " to resume the backup" : "")}";
 
     private string Partial => $"{_file}.{Id:x16}{Suffix}";
 

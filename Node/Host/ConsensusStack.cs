@@ -101,6 +101,10 @@ internal sealed class ConsensusStack : IDisposable
                 trouble.Length > 0 ? $"this node stores no commands: {trouble}" : "",
                 hindrance.Length > 0 ? $"this cluster stores no commands: {hindrance}" : "",
                 Group.Refusal is { Length: > 0 } refusal ? refusal
+                : Group.Status is { RepairsUpTo.Value: > 0, Voters.Length: 1, Learners.IsEmpty: true } alone
+                && alone.Voters[0] == alone.Node
+                    ? $"entry {alone.Applied.Next} or a later one of the log is damaged, and no other member is known to have it; "
+                        + "'ww recover' continues before the damaged entry, and 'ww restore' from a backup"
                 : Advice is { Length: > 0 } advice ? advice
                 : Volatile.Read(ref _note),
                 Group.Fork.Others,
@@ -174,7 +178,7 @@ internal sealed class ConsensusStack : IDisposable
     )
     {
         var folder = data.LogFolder;
-        var log = ConsensusStore.Open(folder, peer, options.Namespace, logger);
+        var log = ConsensusStore.OpenCorrected(folder, peer, options.Namespace, logger);
         try
         {
             var level = new FolderLevel(log, pool.Gate);

@@ -18,6 +18,12 @@ public sealed record Release(string Version, string Commit, int LevelMin, int Le
     /// <summary>The release that reports none.</summary>
     internal static Release First { get; } = new("0.1.0", "", ClusterLevel.First, ClusterLevel.First);
 
+    /// <summary>Why the release before that one is refused. Its sessions have another layout, so its calls would be misread.</summary>
+    internal string RefusalOfCommit11057b5 => $"Wetware {this} cannot talk to commit 11057b5; upgrade that side, see docs/upgrade.md";
+
+    /// <summary>Whether the parameters or results of a login are those of commit 11057b5, which had one pointer and nothing else.</summary>
+    internal static bool IsLoginOfCommit11057b5(Capnp.StructReader login) => login.StructSize == new Capnp.StructSize(0, 1);
+
     /// <summary>The range as "1" or "1-2".</summary>
     public string Levels => LevelMin == LevelMax ? $"{LevelMin}" : $"{LevelMin}-{LevelMax}";
 

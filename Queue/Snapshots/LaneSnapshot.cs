@@ -73,7 +73,7 @@ internal static class LaneSnapshot
     {
         var (wokenAt, woken, releasing) = (reader.UInt64(), reader.UInt32(), reader.UInt32());
         SnapshotReader.Require(
-            wokenAt <= clock && (wokenAt == 0) == (woken == 0) && Math.Max(woken, releasing) <= (lanes?.All.Count ?? 0),
+            wokenAt <= clock && (wokenAt == 0 ? woken == 0 : woken > 0) && Math.Max(woken, releasing) <= (lanes?.All.Count ?? 0),
             "the snapshot's lanes are in an impossible state"
         );
         lanes?.Progress = new(wokenAt, (int)woken, (int)releasing);

@@ -418,14 +418,13 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     private PayloadHealth Note(DamagedRecord record)
     {
         var address = (record.Place.Chunk, record.Place.Start);
-        if (_damaged.ContainsKey(address))
+        if (!IsDamagedFull && _damaged.TryAdd(address, record))
+        {
+            options.Damaged?.Invoke();
+        }
+        else if (_damaged.ContainsKey(address))
         {
             _damaged[address] = record;
-        }
-        else if (!IsDamagedFull)
-        {
-            _damaged.Add(address, record);
-            options.Damaged?.Invoke();
         }
 
         return record.Health;

@@ -22,7 +22,7 @@ public sealed class BackupAttachment(SnapshotReference data)
     public (long Start, int Bytes) DataFor(long offset, int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(offset + count, FileBytes);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, FileBytes - offset);
         if (count == 0 || offset + count <= SnapshotHeader.Bytes)
         {
             return default;

@@ -190,6 +190,19 @@ public sealed class GroupLog : IRaftStorage
         }
     }
 
+    /// <summary>Corrects the damaged entries in which a single bit has flipped. They can be read after the log is opened again.</summary>
+    /// <param name="bytesMax">The largest payload to correct. The larger it is, the more often other damage looks like one bit.</param>
+    /// <returns>The number of corrected entries.</returns>
+    public int CorrectBits(int bytesMax) =>
+        _entries
+            .Unknown()
+            .Select(entry => _entries[entry.Index])
+            .Count(position =>
+                position is { State: EntryState.Damaged, Offset: not 0 }
+                && position.Length <= bytesMax
+                && SegmentRecords.CorrectBit(_log.SegmentOf(position), position)
+            );
+
     /// <summary>Says where the durable entries from an index on are stored; null if there are none.</summary>
     /// <param name="from">The first index. Entries that were compacted are skipped.</param>
     /// <param name="bytesMax">The size of the records at which no more are added. There is at least one.</param>

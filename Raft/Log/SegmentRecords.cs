@@ -6,6 +6,27 @@ namespace Wetware.Raft.Log;
 /// <summary>Reads single records of a segment.</summary>
 internal static class SegmentRecords
 {
+    /// <summary>Corrects a single flipped bit of a record in the file. Returns whether there was one.</summary>
+    public static bool CorrectBit(Segment segment, in EntryPosition position)
+    {
+        var bytes = new byte[RecordHeader.Bytes + position.Length];
+        try
+        {
+            if (segment.File.ReadAt(bytes, position.Offset) < bytes.Length || BitCorrection.Correct(bytes, segment.Salt) is not { } at)
+            {
+                return false;
+            }
+
+            segment.File.WriteDurably(bytes.AsSpan(at, 1), position.Offset + at);
+            return true;
+        }
+        catch (IOException)
+        {
+            // The entry stays unknown.
+            return false;
+        }
+    }
+
     /// <summary>Reads an entry.</summary>
     /// <returns>Whether the record is that entry, undamaged.</returns>
     public static bool TryRead(Segment segment, GroupId group, LogIndex index, in EntryPosition position, out Entry entry)

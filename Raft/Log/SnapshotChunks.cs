@@ -94,7 +94,7 @@ internal sealed class SnapshotChunks(IFile file, string name, SnapshotHeader hea
         {
             var expected = (int)Math.Min(LogLimits.SnapshotChunkBytes, Bytes - (chunk * LogLimits.SnapshotChunkBytes));
             var stored = buffer.AsSpan(0, SnapshotChunk.HeaderBytes + expected);
-            if (file.ReadAt(stored, SnapshotChunk.OffsetOf(chunk)) == stored.Length && SnapshotChunk.CorrectBit(stored, chunk) is { } at)
+            if (file.ReadAt(stored, SnapshotChunk.OffsetOf(chunk)) == stored.Length && BitCorrection.Correct(stored, (uint)chunk) is { } at)
             {
                 file.WriteDurably(stored.Slice(at, 1), SnapshotChunk.OffsetOf(chunk) + at);
                 isAny = true;

@@ -59,6 +59,12 @@ public sealed class BlobClient
             file.SetLength(file.Position);
         }
 
+        // Pipes and devices have nothing to sync.
+        if (file.CanSeek && file.Length > 0)
+        {
+            Core.Files.DiskSync.Sync(file);
+        }
+
         async Task<byte[]> FindAsync(Cid cid, long offset, long? size) =>
             size is null
                 ? top

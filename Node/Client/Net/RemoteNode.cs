@@ -203,6 +203,11 @@ internal sealed class RemoteNode : IAsyncDisposable
         {
             using var answer = LogIn(connection, dialer, secured, dialer.IsPeer, SessionRequest.Own, cancellationToken);
             var results = await answer.ConfigureAwait(false);
+            if (Protocol.Release.IsLoginOfCommit11057b5(results.Raw))
+            {
+                throw new WetwareException(FailureReason.Unsupported, $"{address}: {dialer.Gate.Own.RefusalOfCommit11057b5}");
+            }
+
             var authority =
                 dialer.IsPeer || secured.Peer.IsNone ? PeerId.None : MembershipCertificate.SignerOf(dialer.Key.Certificate.Span);
             if (!authority.IsNone && !NodeCredentials.Prove(results.Credentials, secured.Peer, authority, dialer.Namespace))

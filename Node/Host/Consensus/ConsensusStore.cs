@@ -17,6 +17,12 @@ namespace Wetware.Host.Consensus;
 /// <summary>Opens the write-ahead log of a data folder, and writes the initial state of a cluster to an empty one.</summary>
 internal static class ConsensusStore
 {
+    /// <summary>
+    /// The largest entry that is corrected although peers have it. Random damage of it looks like one bit in one of 30,000 cases, which the
+    /// comparison of digests then finds.
+    /// </summary>
+    private const int CorrectedBytesMax = 16 << 10;
+
     private static readonly TimeSpan s_progressEvery = TimeSpan.FromSeconds(2);
 
     /// <summary>The suffix of a recovered log's folder until it replaces the old one.</summary>
@@ -77,6 +83,26 @@ internal static class ConsensusStore
         {
             throw new StorageException($"log {folder}: {StorageFault.Explain(failure)}", failure);
         }
+    }
+
+    /// <summary>
+    /// Like <see cref="Open"/>, and corrects single flipped bits in entries. No peer may be able to send them: there may be none, or each
+    /// may have a damaged entry of its own, and then none votes.
+    /// </summary>
+    public static WriteAheadLog OpenCorrected(string folder, in PeerId peer, string ns, ILogger logger)
+    {
+        var log = Open(folder, peer, ns, logger);
+        var corrected = log.Groups.Sum(static group =>
+            group.CorrectBits(group.ConfState is { Voters.Length: 1, Learners.IsEmpty: true } ? int.MaxValue : CorrectedBytesMax)
+        );
+        if (corrected == 0)
+        {
+            return log;
+        }
+
+        Log.BitsCorrected(logger, corrected);
+        log.Dispose();
+        return Open(folder, peer, ns, logger);
     }
 
     /// <exception cref="StorageException">The snapshot with which the log begins is missing.</exception>

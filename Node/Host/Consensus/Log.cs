@@ -5,6 +5,9 @@ namespace Wetware.Host.Consensus;
 /// <summary>The log messages of the consensus. Event ids are unique in the whole host.</summary>
 internal static partial class Log
 {
+    [LoggerMessage(2120, LogLevel.Warning, "corrected a flipped bit in {Count} entries of the log by their checksums. Check the disk")]
+    public static partial void BitsCorrected(ILogger logger, int count);
+
     [LoggerMessage(247, LogLevel.Error, "{Refusal}")]
     public static partial void MemoryShort(ILogger logger, string refusal);
 

@@ -28,6 +28,11 @@ internal sealed class TerminalServer(
 
     public async ValueTask LoginAsync(CallContext<Terminal.LoginParams.Reader, Terminal.LoginResults.Builder> call)
     {
+        if (Protocol.Release.IsLoginOfCommit11057b5(call.Params.Raw))
+        {
+            throw new RpcException($"login refused: {services.Node.Gate.Own.RefusalOfCommit11057b5}");
+        }
+
         var challenge = AuthEnvelope.NewChallenge(services.Node.Peer, services.Node.Namespace, binding);
         var login = await AskAsync(call.Params.Account, challenge, call.Cancellation).ConfigureAwait(false);
         var isForClient = !call.Params.Client.IsEmpty;

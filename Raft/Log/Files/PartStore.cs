@@ -310,12 +310,12 @@ public sealed class PartStore
     {
         lock (_gate)
         {
-            if (!_damaged.ContainsKey(name))
+            if (!_damaged.TryGetValue(name, out var file))
             {
-                _damaged.Add(name, new DamagedFile(name, reason) { CanBeRebuilt = GroupsOf(name).Count == 0 });
+                _damaged.Add(name, file = new DamagedFile(name, reason) { CanBeRebuilt = GroupsOf(name).Count == 0 });
             }
 
-            IsSnapshotDamaged |= !_damaged[name].CanBeRebuilt;
+            IsSnapshotDamaged |= !file.CanBeRebuilt;
         }
 
         if (Damaged is not { } damaged)

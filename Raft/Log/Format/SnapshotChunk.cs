@@ -23,34 +23,6 @@ internal static class SnapshotChunk
         BinaryPrimitives.WriteUInt32LittleEndian(buffer, Crc32C.Append((uint)chunk, buffer[4..(HeaderBytes + length)]));
     }
 
-    /// <summary>
-    /// Corrects a chunk whose checksum fails because of one bit. At this length, CRC-32C tells every single bit from all others and from
-    /// all pairs. Random damage looks like one bit in about one of 8,000 cases, so the content needs a check of its own afterwards.
-    /// </summary>
-    /// <returns>The position of the corrected byte; null if the chunk is sound, or has more damage.</returns>
-    public static int? CorrectBit(Span<byte> stored, long chunk)
-    {
-        const uint Polynomial = 0x82F63B78;
-        var syndrome = BinaryPrimitives.ReadUInt32LittleEndian(stored) ^ Crc32C.Append((uint)chunk, stored[4..]);
-        var found = uint.IsPow2(syndrome) ? (int)uint.TrailingZeroCount(syndrome) : -1;
-
-        // The effect of a bit on the checksum is that of the next bit, after one more step of the division.
-        var effect = Polynomial;
-        for (var bit = (stored.Length * 8) - 1; bit >= 32 && found < 0 && syndrome != 0; bit--)
-        {
-            found = effect == syndrome ? bit : found;
-            effect = (effect >> 1) ^ ((effect & 1) * Polynomial);
-        }
-
-        if (found < 0)
-        {
-            return null;
-        }
-
-        stored[found / 8] ^= (byte)(1 << (found % 8));
-        return found / 8;
-    }
-
     /// <summary>Returns the data of a chunk if it is undamaged.</summary>
     public static bool TryOpen(ReadOnlySpan<byte> buffer, long chunk, out ReadOnlySpan<byte> data)
     {

@@ -37,6 +37,35 @@ public class LogFolderTests
         Assert.Equal(5UL, wiped.Identity.Incarnation);
     }
 
+    [Theory]
+    [InlineData(0, 0x10, 1)]
+    [InlineData(RecordHeader.Bytes, 0x01, 1)]
+    [InlineData(RecordHeader.Bytes, 0x03, 0)]
+    public void A_single_flipped_bit_of_an_entry_is_corrected(int at, byte bits, int corrected)
+    {
+        var disk = new SimulatedDisk(1);
+        var payload = "the payload of the first entry"u8.ToArray();
+        using (var written = WriteAheadLog.Open(disk, Logs.Small))
+        {
+            written.Group(One).Append([new Entry(new(1), new(1), EntryType.Normal, payload)]);
+            written.Commit();
+            written.Group(One).Append([new Entry(new(1), new(2), EntryType.Normal, new byte[8])]);
+            written.Commit();
+        }
+
+        var name = disk.List().Single(name => disk.Contents(name).AsSpan().IndexOf(payload) >= 0);
+        var bytes = disk.Contents(name);
+        bytes[bytes.AsSpan().IndexOf(payload) - RecordHeader.Bytes + at] ^= bits;
+        disk.Replace(name, bytes);
+        using (var damaged = WriteAheadLog.Open(disk, Logs.Small))
+        {
+            Assert.Equal((0, corrected), (damaged.Group(One).CorrectBits(bytesMax: 8), damaged.Group(One).CorrectBits(payload.Length)));
+        }
+
+        using var log = WriteAheadLog.Open(disk, Logs.Small);
+        Assert.Equal(new LogIndex(corrected == 1 ? 2UL : 0), log.Group(One).LastIndex);
+    }
+
     [Fact]
     public void Only_one_log_at_a_time_has_the_folder()
     {
