@@ -114,15 +114,7 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
         _buckets.Release();
     }
 
-    private ref KeyBucket Own(int bucket)
-    {
-        if (bucket >= _buckets.Length)
-        {
-            _buckets.Extend();
-        }
-
-        return ref _buckets.Own(bucket);
-    }
+    private ref KeyBucket Own(int bucket) => ref _buckets.OwnOrGrow(bucket);
 
     private void Add(int bucket, ReadOnlySpan<UInt128> keys)
     {

@@ -38,12 +38,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     public int Add(byte[] first)
     {
         var number = _free.TryPop(out var free) ? free : ++_last;
-        if (number >= _leaves.Length)
-        {
-            _leaves.Extend();
-        }
-
-        Own(number).First = first;
+        _leaves.OwnOrGrow(number).First = first;
         BytesNeeded += Limits.LeafOverheadBytes + first.Length;
         return number;
     }

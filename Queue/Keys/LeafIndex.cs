@@ -55,12 +55,7 @@ internal sealed class LeafIndex(LeafCache leaves)
     /// <summary>Adds a leaf without a cost.</summary>
     public void Add(int leaf)
     {
-        if (leaf >= _nodes.Length)
-        {
-            _nodes.Extend();
-        }
-
-        _nodes.Own(leaf) = default;
+        _nodes.OwnOrGrow(leaf) = default;
         SetRoot(Add(_root, leaf));
     }
 

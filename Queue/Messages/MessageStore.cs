@@ -250,15 +250,7 @@ internal sealed class MessageStore(PageCache cache)
         }
     }
 
-    private void Set(int number, MessagePage? page)
-    {
-        if (number >= _freezable.Length)
-        {
-            _freezable.Extend();
-        }
-
-        _pages[number] = _freezable.Own(number) = page;
-    }
+    private void Set(int number, MessagePage? page) => _pages[number] = _freezable.OwnOrGrow(number) = page;
 
     private MessagePage Own(int number)
     {

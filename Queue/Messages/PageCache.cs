@@ -42,14 +42,10 @@ internal sealed class PageCache(ColdStore cold, Func<long> bytesMax)
             return false;
         }
 
-        while (number >= _cold.Length)
-        {
-            _cold.Extend();
-        }
-
-        Invariant.Check(_cold[number].Block == 0);
+        ref var stored = ref _cold.OwnOrGrow(number);
+        Invariant.Check(stored.Block == 0);
         _image = _image.Length < page.Bytes ? new byte[page.Bytes] : _image;
-        _cold.Own(number) = new(page.First, page.Queue, cold.Add(_image.AsSpan(0, page.Save(_image))));
+        stored = new(page.First, page.Queue, cold.Add(_image.AsSpan(0, page.Save(_image))));
         Count++;
         return true;
     }

@@ -41,12 +41,7 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
     {
         Invariant.Check(!bytes.IsEmpty && _last < int.MaxValue);
         var number = _free == 0 ? ++_last : _free;
-        if (number >= _entries.Length)
-        {
-            _entries.Extend();
-        }
-
-        ref var entry = ref _entries.Own((int)number);
+        ref var entry = ref _entries.OwnOrGrow((int)number);
         Invariant.Check(entry.Place.Length == 0);
         (_free, _added) = (entry.NextFree, _added + bytes.Length);
         entry = new(_payloads.Add(Queue, number, bytes, hasHeaders: false), (uint)StateHash.Of(bytes), NextFree: 0);

@@ -48,6 +48,17 @@ internal sealed class PagedArray<T>
         return ref page.Items[place & (PageLength - 1)];
     }
 
+    /// <summary>Like <see cref="Own"/>, also beyond the end. The array grows by eighths, so that little memory is unused.</summary>
+    public ref T OwnOrGrow(int place)
+    {
+        while (place >= Length)
+        {
+            Grow(Length + Math.Max(PageLength, Length / 8 / PageLength * PageLength));
+        }
+
+        return ref Own(place);
+    }
+
     /// <summary>Appends cleared pages.</summary>
     public void Grow(int length)
     {
@@ -59,9 +70,6 @@ internal sealed class PagedArray<T>
             _pages[i] = new Page(new T[PageLength], _owner.Epoch);
         }
     }
-
-    /// <summary>Appends an eighth of the current length, so that little memory is unused.</summary>
-    public void Extend() => Grow(Length + Math.Max(PageLength, Length / 8 / PageLength * PageLength));
 
     /// <summary>Returns a copy that can be read until <see cref="Release"/>. There can be one copy at a time.</summary>
     public PagedArray<T> Freeze()
