@@ -4,7 +4,6 @@ using Wetware.Core.Threading;
 using Wetware.Host.Loops;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
