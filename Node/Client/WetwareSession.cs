@@ -236,7 +236,7 @@ public sealed class WetwareSession
             {
                 using var answer = _source.Current.Members.Backup(QueueGroup, id, cancellationToken);
                 var results = await answer.ConfigureAwait(false);
-                string[] warnings =
+                var warnings =
                     Release == Protocol.Release.First
                         ? [$"the backup contains no blobs, because the node runs Wetware {Release}"]
                         : Protocol.TextList.Read(results.Warnings);

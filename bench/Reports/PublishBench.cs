@@ -41,7 +41,7 @@ internal static class PublishBench
                 var lines =
                     from line in parsed.GetValue(render) ? [] : s_lines
                     let name = PublishedResults.AreaOf(line)
-                    where parsed.GetValue(chosen) is [] || parsed.GetValue(chosen)!.Contains(name)
+                    where parsed.GetValue(chosen) is not [_, ..] names || names.Contains(name)
                     let area = areas.Single(area => area.Command.Name == name)
                     select (line, area.Command.Parse(line[name.Length..]).Action is AsynchronousCommandLineAction);
                 return RunAsync(lines, stop);

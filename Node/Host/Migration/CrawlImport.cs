@@ -103,7 +103,7 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
             Found = crawl.Urls?.NextOffset ?? 0,
             Results = (ulong)Results.Count(),
             Duplicates = crawl.Urls?.Duplicates ?? 0,
-            Retries = crawl.Urls?.Nacked + crawl.Urls?.Expired ?? 0,
+            Retries = (crawl.Urls?.Nacked + crawl.Urls?.Expired) ?? 0,
             OverBudget = crawl.Urls?.Refused ?? 0,
             Pages = counts[(int)HostCounter.Pages],
             Refused = counts[(int)HostCounter.Refused],
@@ -148,7 +148,7 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
     {
         var counts = Count(lane);
         counts[(int)HostCounter.Known] = isFirst ? crawl.Urls?.Duplicates ?? 0 : 0;
-        counts[(int)HostCounter.Retries] = isFirst ? crawl.Urls?.Nacked + crawl.Urls?.Expired ?? 0 : 0;
+        counts[(int)HostCounter.Retries] = isFirst ? (crawl.Urls?.Nacked + crawl.Urls?.Expired) ?? 0 : 0;
         return new(lane.Key, LeasesMax: 1, (uint)_request.Delay.TotalMilliseconds, Counts: counts);
     }
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
-using Wetware.Queue.Snapshots;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;

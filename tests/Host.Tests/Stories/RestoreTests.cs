@@ -123,7 +123,7 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal((lease.Offset, lease.Attempts), (rival.Offset, rival.Attempts));
         await FailsAsync(FailureReason.Conflict, () => Old.Queues.Transaction().Ack(lease).CommitAsync(Limit).AsTask());
         await FailsAsync(FailureReason.Conflict, () => drop.CommitAsync(Limit).AsTask());
-        await Task.Delay(Timeout.Infinite, lease.Lost).WaitAsync(Limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAny(Task.Delay(Timeout.Infinite, lease.Lost)).WaitAsync(Limit);
         Assert.True(lease.Lost.IsCancellationRequested);
         await FailsAsync(FailureReason.Conflict, () => lease.AckAsync(Limit).AsTask());
         await rival.AckAsync(Limit);

@@ -35,7 +35,7 @@ internal sealed class OldLog : IDisposable
         _files = new OverlayFileSystem(folder);
         try
         {
-            var copy = ReadIdentity(folder)!;
+            var copy = ReadIdentity(folder) ?? throw new IOException($"{folder} has no readable identity file");
             BinaryPrimitives.WriteInt32LittleEndian(copy.AsSpan(FormatAt), 3);
             BinaryPrimitives.WriteUInt32LittleEndian(copy.AsSpan(ChecksumAt), Crc32C.Of(copy.AsSpan(FormatAt)));
             _files.Open(IdentityName).WriteAt(copy, 0);
