@@ -27,7 +27,7 @@ internal static class RestoreCommand
 
     private static int Run(string file, WetwareOptions options)
     {
-        (ulong Index, int MissingBlobs) restored;
+        RestoreReport restored;
         using (var progress = new ProgressLine())
         {
             var started = TimeProvider.System.GetTimestamp();
@@ -36,17 +36,10 @@ internal static class RestoreCommand
             );
         }
 
-        Console.WriteLine($"restored index {restored.Index} into {options.DataFolder}; start the node with the same options");
-        if (restored.MissingBlobs > 0)
+        Console.WriteLine($"restored index {restored.Index} into {options.DataFolder}; {restored.Advice}");
+        foreach (var warning in restored.Warnings)
         {
-            Console.Error.WriteLine(
-                $"ww: the backup lacks the content of {restored.MissingBlobs} pinned blobs; add them again, or remove their pins"
-            );
-        }
-
-        if (options.Authority is not null || options.Allow.Count > 0)
-        {
-            Console.Error.WriteLine("ww: the revocations and the policy are those of the backup; repeat later ones before clients connect");
+            Console.Error.WriteLine($"ww: {warning}");
         }
 
         return ExitCode.Success;

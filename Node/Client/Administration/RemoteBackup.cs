@@ -23,7 +23,10 @@ public sealed class RemoteBackup : IDisposable
     /// <summary>How many bytes there are.</summary>
     public long Bytes { get; }
 
-    /// <summary>What the copy lacks, one line each: pinned blobs that no node has provided, or all of them at cluster level 1.</summary>
+    /// <summary>
+    /// What the copy lacks, one line each: messages and values that the node knows to be damaged, and pinned blobs that no node has
+    /// provided, or all of them at cluster level 1.
+    /// </summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
     /// <summary>Fetches some of the bytes.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
@@ -24,6 +25,22 @@ internal sealed class SecurityBook(
 {
     private static readonly byte[] s_key = "ww/security"u8.ToArray();
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Like <see cref="ReadAsync"/>, for a state that does not run.</summary>
+    /// <param name="ask">Answers a query.</param>
+    public static SecurityRecord Read(Func<QueueQuery, QueueAnswer> ask) =>
+        ask(QueueQuery.Get(s_key)).Keys is [var stored]
+            ? SecurityRecord.Parse(Encoding.UTF8.GetString(stored.Value.Span))
+            : new()
+            {
+                IsClosed =
+                    ask(QueueQuery.Find(PolicyBook.Queue)).Queue is not null
+                    || ask(QueueQuery.Find(RevocationBook.Queue)).Queue is not null,
+            };
+
+    /// <summary>Passes on the revocations and successions in the state of this replica.</summary>
+    public Task ReadStatementsAsync(Authorities authorities) =>
+        new RevocationBook(commands, read, authorities, PeerId.None, NullLogger.Instance).ReadAsync(isLinear: false);
 
     /// <summary>
     /// What the state says about the cluster. Without a record, it has evidence: only a closed one has a policy or revocations.

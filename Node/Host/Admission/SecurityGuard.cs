@@ -10,13 +10,13 @@ namespace Wetware.Host.Admission;
 
 /// <summary>
 /// Refuses to start a node without a security option that it had before, unless the options say that this is intended. One such node would
-/// give every peer the data of the whole cluster. The file <c>security</c> in the data folder has the <see cref="SecurityRecord"/>.
+/// give every peer the data of the whole cluster. The file <c>security</c> in the data folder has the <see cref="SecurityFile"/>.
 /// </summary>
 internal sealed class SecurityGuard
 {
     public const string FileName = "security";
+    public const string Authority = "authority";
 
-    private const string Authority = "authority";
     private const string Policy = "policy";
     private const string HttpLogin = "http-login";
 
@@ -30,7 +30,7 @@ internal sealed class SecurityGuard
 
     /// <summary>Compares the options with what the files of the folder remember.</summary>
     /// <exception cref="WetwareOptionsException">One is missing.</exception>
-    /// <exception cref="StorageException">The record cannot be read.</exception>
+    /// <exception cref="StorageException">The record cannot be read, or is damaged.</exception>
     public SecurityGuard(WetwareOptions options, DataFolder folder, FolderHistory history, PeerKey key, ILogger logger)
     {
         (_options, _folder, _key, _logger) = (options, folder, key, logger);
@@ -38,7 +38,7 @@ internal sealed class SecurityGuard
 
         // Only the nodes of a closed cluster save these files. Release 0.1.0 may have done so after the record was written.
         var known = _stored ?? (history.HasHeldLog ? Infer() : new());
-        Require(known with { IsClosed = known.IsClosed || (!known.IsOpened && (folder.HasPolicy || folder.HasRevocations)) });
+        Require(known with { IsClosed = known.IsClosed || (!known.IsOpened && (folder.HasPolicy || folder.HasRevocations)) }, []);
     }
 
     /// <summary>The values of <see cref="WetwareOptions.DropSecurity"/>.</summary>
@@ -50,10 +50,19 @@ internal sealed class SecurityGuard
     private bool IsOpened => !_now.IsClosed && (_options.Open || _stored?.IsOpened == true);
 
     /// <summary>Records the options of a restore, and makes the first start read the record in the backup.</summary>
-    public static void MarkRestored(DataFolder folder, WetwareOptions options)
+    /// <param name="folder">The restored folder.</param>
+    /// <param name="options">The options of the restore.</param>
+    /// <param name="recorded">The record in the backup. Its authority counts instead of that of the options.</param>
+    public static void MarkRestored(DataFolder folder, WetwareOptions options, SecurityRecord recorded)
     {
         var record = SecurityRecord.Of(options);
-        Write(folder, record with { IsClosed = record.IsClosed || Load(folder)?.IsClosed == true, IsRestored = true });
+        var restored = record with
+        {
+            IsClosed = record.IsClosed || Load(folder)?.IsClosed == true,
+            Authority = recorded.Authority.IsNone ? record.Authority : PeerId.None,
+            IsRestored = true,
+        };
+        Write(folder, new(restored, options.Namespace));
     }
 
     /// <summary>
@@ -65,7 +74,15 @@ internal sealed class SecurityGuard
     {
         if (state is not null && _stored is null or { IsRestored: true })
         {
-            Require(await state.ReadAsync(isLinear: false).ConfigureAwait(false));
+            var known = await state.ReadAsync(isLinear: false).ConfigureAwait(false);
+            // A restored folder has its successions only in the state.
+            var chain = new Authorities(_options.Namespace, known.Authority);
+            if (!chain.IsNone && !_now.Authority.IsNone && known.Authority != _now.Authority)
+            {
+                await state.ReadStatementsAsync(chain).ConfigureAwait(false);
+            }
+
+            Require(known, chain.Successions);
         }
 
         var hasHttpLogin = _options.HasHttpLogin ?? (_stored is { HasHttpLogin: true } && !Drops(HttpLogin, _stored));
@@ -74,7 +91,7 @@ internal sealed class SecurityGuard
         {
             if (next != _stored)
             {
-                Write(_folder, next);
+                Write(_folder, new(next, _options.Namespace));
             }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -116,13 +133,14 @@ internal sealed class SecurityGuard
 
     private static string PathIn(DataFolder folder) => Path.Combine(folder.FullPath, FileName);
 
-    private static void Write(DataFolder folder, SecurityRecord record) => PrivateFile.Write(PathIn(folder), record.ToText());
+    private static void Write(DataFolder folder, SecurityFile file) => PrivateFile.Write(PathIn(folder), file.ToText());
 
     private static SecurityRecord? Load(DataFolder folder)
     {
+        byte[] bytes;
         try
         {
-            return SecurityRecord.Parse(File.ReadAllText(PathIn(folder)));
+            bytes = File.ReadAllBytes(PathIn(folder));
         }
         catch (FileNotFoundException)
         {
@@ -132,6 +150,8 @@ internal sealed class SecurityGuard
         {
             throw new StorageException($"{PathIn(folder)}: {StorageFault.Explain(failure)}", failure);
         }
+
+        return SecurityFile.Parse(bytes)?.Record ?? throw new StorageException($"{PathIn(folder)} is damaged; {SecurityFile.Advice}");
     }
 
     private static WetwareOptionsException StillClosed(string what) =>
@@ -147,7 +167,7 @@ internal sealed class SecurityGuard
             HasPolicy = _folder.HasRevocations && !_folder.HasPolicy,
         };
 
-    private void Require(SecurityRecord known)
+    private void Require(SecurityRecord known, IEnumerable<ReadOnlyMemory<byte>> successions)
     {
         var folder = $"data folder {_folder.FullPath}";
         if (known.IsClosed && !_now.IsClosed)
@@ -155,7 +175,7 @@ internal sealed class SecurityGuard
             var what = $"{folder} belongs to a closed cluster" + (known.Authority.IsNone ? "" : $" (authority {known.Authority})");
             Log.SecurityDropped(_logger, _options.Open ? "its authority or allow list" : throw StillClosed(what));
         }
-        else if (!known.Authority.IsNone && !Continues(known.Authority))
+        else if (!known.Authority.IsNone && !Continues(known.Authority, successions))
         {
             Drop(Authority, $"--authority {known.Authority}");
         }
@@ -185,16 +205,18 @@ internal sealed class SecurityGuard
     private bool Drops(string name, SecurityRecord known) => _options.DropSecurity.Contains(name) || (_options.Open && !known.IsOpened);
 
     /// <summary>
-    /// Whether the authority of the options is the former one, is linked to it by successions, or has certified this node.
+    /// Whether the authority of the options is the former one, or is linked to it by successions. The node's certificate proves nothing,
+    /// because any key can sign one.
     /// </summary>
-    private bool Continues(PeerId former) =>
+    /// <param name="former">The remembered authority.</param>
+    /// <param name="successions">Accepted successions beside those of the folder.</param>
+    private bool Continues(PeerId former, IEnumerable<ReadOnlyMemory<byte>> successions) =>
         !_now.Authority.IsNone
         && (
             _now.Authority == former
-            || MembershipCertificate.TryOpen(_key.Certificate.Span, _options.Namespace, _now.Authority, out _)
-            || _folder
-                .LoadRevocations()
-                .Select(bytes => Statement.Open(bytes, _options.Namespace))
+            || successions
+                .Concat(_folder.LoadRevocations().Select(static bytes => (ReadOnlyMemory<byte>)bytes))
+                .Select(bytes => Statement.Open(bytes.Span, _options.Namespace))
                 .Any(statement =>
                     statement is { IsRevocation: false } && (statement.Peer == _now.Authority || statement.Signer == _now.Authority)
                 )

@@ -1,8 +1,10 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Unicode;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Admission;
 using Wetware.Host.Services.Blobs;
 using Wetware.Membership.Gossip;
 using Wetware.Protocol.Blobs;
@@ -16,6 +18,7 @@ namespace Wetware.Host.Backup;
 internal sealed class FolderFiles(List<string> found, List<string> problems, Action<string, long, long>? progress)
 {
     private const string Held = ".held";
+    private const string Revocations = "revocations";
 
     /// <summary>Files of one kind whose damage gets a line each.</summary>
     private const int NamedMax = 100;
@@ -54,19 +57,21 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
         }
     }
 
-    /// <summary>Reads the small files. They have no checksums, so only their form can be checked.</summary>
-    public void VerifySmall(string folder)
+    /// <summary>Reads the small files, and marks those without a checksum or signature, of which only the form is checked.</summary>
+    /// <param name="folder">The data folder.</param>
+    /// <param name="ns">The cluster's name; null if it is not known.</param>
+    public void VerifySmall(string folder, string? ns)
     {
         var names = new List<string>();
         foreach (var path in Directory.GetFiles(folder).Order(StringComparer.Ordinal))
         {
             var name = Path.GetFileName(path);
-            if (FormOf(name) is not { } form)
+            if (FormOf(name, ns) is not { } form)
             {
                 continue;
             }
 
-            names.Add(name);
+            names.Add(name == SecurityGuard.FileName || (name == Revocations && ns is not null) ? name : $"{name} (form only)");
             try
             {
                 if (!form.IsValid(File.ReadAllBytes(path)))
@@ -83,14 +88,14 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
         found.Add($"files     {(names.Count == 0 ? "none" : string.Join(", ", names))}");
     }
 
-    private static (Func<byte[], bool> IsValid, string Advice)? FormOf(string name) =>
+    private static (Func<byte[], bool> IsValid, string Advice)? FormOf(string name, string? ns) =>
         name switch
         {
             "peers" => (static bytes => GossipEndpoint.IsPeersFile(bytes), "the node starts without these peers, so give it --join"),
             "sequence" or "alone" => (IsNumber, "the node writes it again"),
-            "revocations" => (AreStatements, "restore or remove it; the node then learns them from the cluster"),
+            Revocations => (bytes => AreStatements(bytes, ns), "restore or remove it; the node then learns them from the cluster"),
             "policy" => (IsText, "remove it; the node then learns the policy from the cluster"),
-            "security" => (IsText, "the node takes its cluster for a closed one"),
+            SecurityGuard.FileName => (static bytes => SecurityFile.Parse(bytes) is not null, SecurityFile.Advice),
             "superseded" => (IsText, "it says which cluster continues this one"),
             _ => null,
         };
@@ -99,18 +104,13 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
 
     private static bool IsText(byte[] bytes) => Utf8.IsValid(bytes) && !bytes.Contains((byte)0);
 
-    private static bool AreStatements(byte[] bytes)
-    {
-        foreach (var line in bytes.AsSpan().Split((byte)'\n'))
-        {
-            if (!System.Buffers.Text.Base64.IsValid(bytes.AsSpan(line)))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
+    private static bool AreStatements(byte[] bytes, string? ns) =>
+        Encoding
+            .UTF8.GetString(bytes)
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .All(line =>
+                System.Buffers.Text.Base64.IsValid(line) && (ns is null || Statement.Open(Convert.FromBase64String(line), ns) is not null)
+            );
 
     private static bool IsDamaged(BlockFile block)
     {

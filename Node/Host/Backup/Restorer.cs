@@ -4,6 +4,7 @@ using Wetware.Core;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Services.Members;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Host.Storage;
 using Wetware.Raft.Log;
@@ -28,8 +29,8 @@ public static class Restorer
     public static ulong Restore(string backup, WetwareOptions options, Action<long, long>? progress = null) =>
         Run(backup, options, progress).Index;
 
-    /// <summary>Like <see cref="Restore"/>, and counts the pinned blobs whose content is not in the backup.</summary>
-    internal static (ulong Index, int MissingBlobs) Run(string backup, WetwareOptions options, Action<long, long>? progress)
+    /// <summary>Like <see cref="Restore"/>, and returns what the operator must know.</summary>
+    internal static RestoreReport Run(string backup, WetwareOptions options, Action<long, long>? progress)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
@@ -66,17 +67,22 @@ public static class Restorer
                 Sharers = () => all.Groups.Count,
             };
             using var groups = new OfflineCluster();
+            var damage = new List<string>();
             foreach (var reader in all.Groups)
             {
-                groups.Add(reader.Group, OfflineGroup.Load(reader, payloads));
+                var group = OfflineGroup.Load(reader, payloads);
+                groups.Add(reader.Group, group);
+                group.Machine.Current.Repair.SearchAll();
+                damage.AddRange(BackupDamage.WarningsOf(group.Machine.Current));
             }
 
             var missing = blobs.CountMissing(groups.First);
+            var recorded = SecurityBook.Read(query => groups.First.Machine.Ask(query));
             // Not a successor: the cluster of the backup may still be running, and then this one is another.
             groups.Continue(log, self, new MemberDirectory(), progress);
-            SecurityGuard.MarkRestored(folder, options);
+            SecurityGuard.MarkRestored(folder, options, recorded);
             folder.SaveAlone(DateTimeOffset.UtcNow);
-            return (all.Groups[^1].Metadata.Index.Value, missing);
+            return new(all.Groups[^1].Metadata.Index.Value, missing, damage, recorded, options);
         }
         catch
         {

@@ -2,6 +2,8 @@ using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Admission;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Storage;
@@ -81,19 +83,40 @@ public sealed class Verifier
             return;
         }
 
+        string? ns = null;
         try
         {
-            VerifyKey(identityFile ?? Path.Combine(path, "identity.pem"), VerifyLog(log));
+            var identity = VerifyLog(log);
+            ns = FindNamespace(path, identity.Cluster);
+            VerifyKey(identityFile ?? Path.Combine(path, "identity.pem"), identity.Node, ns);
         }
         finally
         {
             var files = new FolderFiles(_found, _problems, _progress);
             files.VerifyBlobs(Path.Combine(path, Client.ServiceNames.Blobs));
-            files.VerifySmall(path);
+            files.VerifySmall(path, ns);
         }
     }
 
-    private void VerifyKey(string file, NodeId owner)
+    /// <summary>The name for which the statements in a folder are signed; null if it is not known. The log has only its hash.</summary>
+    private static string? FindNamespace(string folder, ulong cluster)
+    {
+        string? recorded;
+        try
+        {
+            recorded = SecurityFile.Parse(File.ReadAllBytes(Path.Combine(folder, SecurityGuard.FileName)))?.Namespace;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Release 0.1.0 has no such file. One that cannot be read is reported with the other small files.
+            recorded = null;
+        }
+
+        var ns = recorded ?? WetwareOptions.Default.Namespace;
+        return ConsensusStore.ClusterOf(ns) == cluster ? ns : null;
+    }
+
+    private void VerifyKey(string file, NodeId owner, string? ns)
     {
         using var key = File.Exists(file) ? IdentityFile.Load(file) : null;
         if (key is null || !MemberInfo.IsOf(owner, key.Peer))
@@ -102,10 +125,22 @@ public sealed class Verifier
                 $"{file} is {(key is null ? "missing" : "the key of another node")}; restore it, or name the key with --identity"
             );
         }
+        else if (!key.Certificate.IsEmpty)
+        {
+            var path = IdentityFile.CertificateOf(file);
+            if (ns is null)
+            {
+                Say($"note      the signature of {path} is not checked, because the folder does not record its namespace");
+            }
+            else if (!MembershipCertificate.TryRead(key.Certificate.Span, ns, out var certificate) || certificate.Peer != key.Peer)
+            {
+                _problems.Add($"{path} is damaged, or belongs to another peer or cluster; issue it again with 'ww auth issue'");
+            }
+        }
     }
 
-    /// <returns>The node to which the log belongs.</returns>
-    private NodeId VerifyLog(string folder)
+    /// <returns>The owner of the log.</returns>
+    private LogIdentity VerifyLog(string folder)
     {
         using var files = new OverlayFileSystem(folder);
         var options = new LogOptions
@@ -128,7 +163,7 @@ public sealed class Verifier
         }
 
         VerifyParts(log.Snapshots.Parts);
-        return log.Identity.Node;
+        return log.Identity;
     }
 
     private void VerifyIdentity(OverlayFileSystem files)

@@ -37,6 +37,9 @@ internal static class ConsensusStore
         }
     }
 
+    /// <summary>What the identity of a log has of its namespace.</summary>
+    public static ulong ClusterOf(string ns) => BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(ns)));
+
     /// <summary>
     /// Opens or creates the log. The incarnation in <see cref="WriteAheadLog.Identity"/> determines the peer's member number.
     /// </summary>
@@ -49,13 +52,12 @@ internal static class ConsensusStore
         try
         {
             FinishRecovery(folder);
-            var cluster = BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(ns)));
             var incarnation = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
             return WriteAheadLog.Open(
                 new DiskFileSystem(folder),
                 new LogOptions
                 {
-                    Identity = new LogIdentity(cluster, MemberInfo.NodeOf(peer, 0), incarnation),
+                    Identity = new LogIdentity(ClusterOf(ns), MemberInfo.NodeOf(peer, 0), incarnation),
                     Progress = (done, total) =>
                     {
                         if (Stopwatch.GetElapsedTime(told) > s_progressEvery)

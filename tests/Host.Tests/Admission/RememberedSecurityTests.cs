@@ -1,3 +1,4 @@
+using System.Text;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Admission;
@@ -70,8 +71,84 @@ public sealed class RememberedSecurityTests : IDisposable
         await RefusedAsync(closed with { Authority = null, Allow = [Authority] }, "--drop-security authority");
         await RefusedAsync(closed with { Authority = other.Peer.ToString() }, Authority);
         _cluster.Identity("one", KeyKind.Ecdsa, other, MembershipCertificate.NodeRole);
+        await RefusedAsync(closed with { Authority = other.Peer.ToString() }, "--drop-security authority");
+        await RunAsync(closed with { Authority = other.Peer.ToString(), DropSecurity = ["authority"] });
         await RunAsync(closed with { Authority = other.Peer.ToString() });
-        await RunAsync(closed with { DropSecurity = ["authority"] });
+    }
+
+    [Fact]
+    public async Task A_successor_needs_no_confirmation_in_the_folder_or_after_a_restore()
+    {
+        using var next = PeerKey.Create();
+        var file = await RotateAndBackUpAsync(next);
+        await RunAsync(Open("one") with { Authority = next.Peer.ToString() });
+
+        using var other = PeerKey.Create();
+        var unrelated = Open("restored") with { Authority = other.Peer.ToString() };
+        Assert.Contains($"--authority {Authority}", Restorer.Run(file, unrelated, progress: null).Advice, StringComparison.Ordinal);
+        await RefusedAsync(unrelated, "--drop-security authority");
+        await RunAsync(unrelated with { Authority = next.Peer.ToString() });
+    }
+
+    [Fact]
+    public async Task Verify_finds_a_flipped_bit_in_the_record_the_revocations_and_the_certificate()
+    {
+        using var next = PeerKey.Create();
+        await RotateAndBackUpAsync(next);
+        var closed = Open("one") with { Authority = Authority };
+        var sound = Verifier.Verify(closed.DataFolder);
+        Assert.Empty(sound.Problems);
+        Assert.Contains(sound.Found, static line => line.Contains("revocations, security, sequence (form only)", StringComparison.Ordinal));
+        foreach (var name in new[] { "revocations", "identity.cert", SecurityGuard.FileName })
+        {
+            var path = Path.Combine(closed.DataFolder, name);
+            var bytes = await File.ReadAllBytesAsync(path, Limit);
+            // Another letter keeps the form of the file.
+            bytes[Array.FindIndex(bytes, bytes.Length / 2, static one => one is >= (byte)'b' and <= (byte)'y')] ^= 1;
+            await File.WriteAllBytesAsync(path, bytes, Limit);
+            Assert.Contains(Verifier.Verify(closed.DataFolder).Problems, line =>
+                line.StartsWith($"{path} is damaged", StringComparison.Ordinal)
+            );
+        }
+
+        var refusal = await Assert.ThrowsAsync<StorageException>(() => WetwareNode.StartAsync(closed, cancellationToken: Limit));
+        Assert.Contains("security is damaged; delete it", refusal.Message, StringComparison.Ordinal);
+        File.Delete(Path.Combine(closed.DataFolder, SecurityGuard.FileName));
+        File.Delete(Path.Combine(closed.DataFolder, "revocations"));
+        _cluster.Identity("one", MembershipCertificate.NodeRole);
+        await RunAsync(closed);
+    }
+
+    [Fact]
+    public void Every_flipped_bit_of_the_file_is_noticed()
+    {
+        var file = new SecurityFile(
+            new()
+            {
+                IsClosed = true,
+                Authority = _cluster.Authority.Peer,
+                HasPolicy = true,
+            },
+            "shop"
+        );
+        var bytes = Encoding.UTF8.GetBytes(file.ToText());
+        Assert.Equal(file, SecurityFile.Parse(bytes));
+        for (var bit = 0; bit < 8 * bytes.Length; bit++)
+        {
+            var damaged = bytes.ToArray();
+            damaged[bit / 8] ^= (byte)(1 << (bit % 8));
+            Assert.Null(SecurityFile.Parse(damaged));
+        }
+    }
+
+    [Fact]
+    public void A_restore_warns_if_nothing_closes_or_opens_the_cluster()
+    {
+        var report = new RestoreReport(1, 0, [], new(), Open("one"));
+        Assert.Contains("will be open", Assert.Single(report.Warnings), StringComparison.Ordinal);
+        Assert.Empty((report with { Options = Open("one") with { Open = true } }).Warnings);
+        var closed = report with { Options = Open("one") with { Allow = [Authority] } };
+        Assert.Contains("revocations", Assert.Single(closed.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -111,7 +188,7 @@ public sealed class RememberedSecurityTests : IDisposable
         }
 
         var open = Open("restored");
-        Restorer.Restore(file, open);
+        Assert.Contains($"--authority {Authority}", Restorer.Run(file, open, progress: null).Advice, StringComparison.Ordinal);
         await RefusedAsync(open, Authority);
         await RefusedAsync(open, Authority);
         await using var again = await WetwareNode.StartAsync(open with { Authority = Authority }, cancellationToken: Limit);
@@ -137,6 +214,18 @@ public sealed class RememberedSecurityTests : IDisposable
     {
         var refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() => WetwareNode.StartAsync(options, cancellationToken: Limit));
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+
+    private async Task<string> RotateAndBackUpAsync(PeerKey next)
+    {
+        var file = Path.Combine(_cluster.Folder, "backup");
+        await using var one = await _cluster.StartAsync("one");
+        await one.Session.Members.RevokeAsync(MembershipCertificate.Succeed(_cluster.Authority, "ww", next), Limit);
+        using var backup = await one.Session.OpenBackupAsync(cancellationToken: Limit);
+        await File.WriteAllBytesAsync(file, await backup.ReadAsync(0, (int)backup.Bytes, Limit), Limit);
+        var saved = Path.Combine(Open("one").DataFolder, "revocations");
+        await Processes.Dialogue.UntilAsync(() => Task.FromResult(new FileInfo(saved) is { Exists: true, Length: > 0 }));
+        return file;
     }
 
     private WetwareOptions Open(string name) =>

@@ -113,6 +113,11 @@ public sealed class DamageTests
             var backup = cluster.Data(9);
             await Processes.Dialogue.UntilAsync(async () => await Record.ExceptionAsync(() => BackUpAsync(session, backup)) is null);
             Assert.StartsWith(Named, Assert.Single(Verifier.Verify(backup).Problems), StringComparison.Ordinal);
+            using var opened = await session.OpenBackupAsync(cancellationToken: Limit);
+            Assert.StartsWith(Named, Assert.Single(opened.Warnings), StringComparison.Ordinal);
+            await opened.FinishAsync(Limit);
+            var restored = Restorer.Run(backup, WetwareOptions.Default with { DataFolder = cluster.Data(8), Open = true }, progress: null);
+            Assert.StartsWith(Named, Assert.Single(restored.Warnings), StringComparison.Ordinal);
         }
 
         var options = new ConsumeOptions { OnDamaged = failure => failures.Add(failure.Message) };

@@ -13,7 +13,7 @@ using Wire = Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Members;
 
 /// <summary>Opens backups of all groups and pinned blobs, from other members where necessary. Safe for concurrent use.</summary>
-internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, GroupPeers peers, IGroupQueues queues) : IDisposable
+internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, GroupPeers peers, GroupRouter queues) : IDisposable
 {
     /// <summary>Groups that store their state at the same time, so that clients keep most of the disks.</summary>
     private const int OpeningMax = 4;
@@ -36,14 +36,19 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         }
 
         var opened = new ConcurrentDictionary<GroupId, BackupCopy>();
-        IReadOnlyList<string> warnings = [];
+        List<string> warnings = [];
         try
         {
             if (id == 0)
             {
                 await OpenNewAsync(opened, stop).ConfigureAwait(false);
+                foreach (var replica in queues.Replicas.Where(replica => opened.ContainsKey(replica.Group.Id)))
+                {
+                    warnings.AddRange(await replica.CallAsync(BackupDamage.WarningsOf).ConfigureAwait(false));
+                }
+
                 var blobs = await OpenBlobs(stop).ConfigureAwait(false);
-                warnings = blobs.Warnings;
+                warnings.AddRange(blobs.Warnings);
                 if (blobs.Data.Bytes > 0)
                 {
                     var server = new BlobBackupServer(backups, blobs);
