@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
 using Wetware.Client.Identity;
-using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
 using Wetware.Host.Services.Blobs;
