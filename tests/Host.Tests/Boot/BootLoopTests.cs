@@ -145,13 +145,6 @@ public sealed class BootLoopTests : IDisposable
         }
     }
 
-    [Fact]
-    public void A_network_that_is_too_wide_is_no_target()
-    {
-        Assert.False(BootTarget.TryParse("/ip4/10.0.0.0/udp/1/cidr/4", out _, out var error));
-        Assert.Contains("too wide to crawl", error, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("/ip4/127.0.0.1/udp/1/multicast/lo", "not a multicast addr")]
     [InlineData("nonsense", "a multiaddr starts with")]

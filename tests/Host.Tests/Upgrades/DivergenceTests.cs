@@ -68,8 +68,9 @@ public sealed class DivergenceTests
             const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
             var machine = node.Consensus.Machine.Current;
             var state = machine.GetType().GetField("_state", Private)!.GetValue(machine)!;
-            var hash = state.GetType().GetField("_queueHash", Private)!;
-            hash.SetValue(state, (ulong)hash.GetValue(state)! + (ulong)by);
+            var queues = state.GetType().GetField("Dirty")!.GetValue(state)!;
+            var hash = queues.GetType().GetProperty("HashSum")!;
+            hash.SetValue(queues, (ulong)hash.GetValue(queues)! + (ulong)by);
             return true;
         });
 }
