@@ -13,13 +13,7 @@ internal static class MutantCompiler
 
     /// <exception cref="MutantException">The passage does not exist, or the result does not compile.</exception>
     public static byte[] Compile(Mutant mutant) =>
-        Compile(
-            mutant,
-            "Wetware." + mutant.Project,
-            OutputKind.DynamicallyLinkedLibrary,
-            FilesOf(mutant.ProjectFolder),
-            []
-        );
+        Compile(mutant, "Wetware." + mutant.Project, OutputKind.DynamicallyLinkedLibrary, FilesOf(mutant.ProjectFolder), []);
 
     /// <summary>Compiles an assembly that contains the changed file beside others.</summary>
     /// <param name="mutant">The change.</param>

@@ -155,7 +155,8 @@ internal sealed class RestoreStory(Cluster cluster, WetwareClient client, Cancel
         }
     }
 
-    private Task<PublishResult> PublishAsync(MessageQueue queue) => queue.PublishAsync(Encoding.UTF8.GetBytes(queue.Name), default, end).AsTask();
+    private Task<PublishResult> PublishAsync(MessageQueue queue) =>
+        queue.PublishAsync(Encoding.UTF8.GetBytes(queue.Name), default, end).AsTask();
 
     private async Task ConsumeAsync(MessageQueue queue)
     {

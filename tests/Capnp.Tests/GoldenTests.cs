@@ -125,6 +125,7 @@ public class GoldenTests
     internal static byte[] Golden(string file) => File.ReadAllBytes(Conformance.Require("capnp/" + file));
 
     [Fact]
+    [Long]
     public void A_few_bytes_do_not_become_endless_text()
     {
         var schema = Registry.GetStruct("TestAllTypes");

@@ -297,6 +297,7 @@ public class HostileWebTests
     }
 
     [Fact]
+    [Long]
     public async Task Tls_needs_a_trusted_root_and_brings_http2()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

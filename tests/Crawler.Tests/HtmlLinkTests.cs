@@ -79,6 +79,7 @@ public class HtmlLinkTests
     private static Gen<string> Documents => from pieces in Gen.ListOf(Gen.Elements(Pieces)) select string.Concat(pieces);
 
     [Fact]
+    [Long]
     public void Finds_the_links_that_a_full_parser_finds() =>
         Property.Check(
             Documents,
@@ -133,6 +134,7 @@ public class HtmlLinkTests
     [InlineData("<a href=x\0>")]
     [InlineData("- <")]
     [InlineData("<svg><title>")]
+    [Long]
     public async Task A_hostile_page_is_read_to_its_end(string piece)
     {
         foreach (var start in new[] { "", "<!--", "<script>", "<script><!--<script>", "<title>", "<a href=\"" })

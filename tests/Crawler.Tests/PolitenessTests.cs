@@ -12,6 +12,7 @@ public class PolitenessTests
     private static readonly FetcherOptions Loopback = new() { Settings = new() { AllowedNetworks = ["loopback"] } };
 
     [Fact]
+    [Long]
     public async Task The_delay_holds_between_all_requests_also_for_redirects_from_other_hosts()
     {
         // The clock of the queue advances by a millisecond with each command.

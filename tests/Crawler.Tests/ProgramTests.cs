@@ -8,6 +8,7 @@ namespace Wetware.Crawler.Tests;
 public class ProgramTests
 {
     [Fact]
+    [Long]
     public void Every_linked_page_has_one_result_despite_crashes_and_losses() =>
         Property.Check(new CrawlPrograms(site => new CrawlRun(site)), cases: 300, steps: 60);
 

@@ -6,6 +6,7 @@ using Wetware.Testing;
 namespace Wetware.Crawler.Tests;
 
 /// <summary>Compares a crawl of the demo site with its list of expected pages, which was made independently.</summary>
+[Long]
 public class SiteTests
 {
     private static readonly Dictionary<string, string> Types = new(StringComparer.Ordinal)

@@ -7,6 +7,7 @@ namespace Wetware.Fuzz.Tests;
 public sealed partial class CatalogueTests
 {
     [Fact]
+    [Long]
     public void Every_planted_bug_still_finds_its_passage()
     {
         var root = Sources.Root();

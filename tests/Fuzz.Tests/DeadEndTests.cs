@@ -5,6 +5,7 @@ using Wetware.Testing;
 namespace Wetware.Fuzz.Tests;
 
 /// <summary>The search turns back early where an answer can never be right. That must not change a verdict.</summary>
+[Long]
 public sealed class DeadEndTests
 {
     [Fact]

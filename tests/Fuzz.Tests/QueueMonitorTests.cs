@@ -31,6 +31,7 @@ public sealed class QueueMonitorTests
     [InlineData(4, true, 0)]
     [InlineData(5, true, 0)]
     [InlineData(6, false, 0)]
+    [Long]
     public void AgreesWithTheSearchOnEveryHistoryOfSoManyOperations(int operations, bool hasNonsense, int expected)
     {
         var checker = new Checker<QueueContents, QueueCall>(new QueueModel());

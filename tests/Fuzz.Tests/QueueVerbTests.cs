@@ -15,6 +15,7 @@ namespace Wetware.Fuzz.Tests;
 /// Concurrent clients use all verbs of queues and keys on a simulated cluster with faults. The order of the log must respect real time, and
 /// the model must give the same answers in that order.
 /// </summary>
+[Long]
 public sealed class QueueVerbTests
 {
     [Fact]

@@ -34,6 +34,7 @@ public sealed class CompilerOracleTests
 
     // WW_CAPNP_SCHEMAS adds the import folders of other projects, separated as in PATH.
     [Fact]
+    [Long]
     public void RealSchemasGiveTheSameRequest()
     {
         Capnp.RequireRelease();
@@ -71,6 +72,7 @@ public sealed class CompilerOracleTests
     }
 
     [Fact]
+    [Long]
     public void RandomUnionsGetTheSameLayout()
     {
         Capnp.RequireRelease();
@@ -109,6 +111,7 @@ public sealed class CompilerOracleTests
 
     // The seed is fixed, because the compilers differ on some invalid schemas (docs/design/schema-compiler.md).
     [Fact]
+    [Long]
     public void DamagedSchemasGetTheSameVerdict()
     {
         Capnp.RequireRelease();

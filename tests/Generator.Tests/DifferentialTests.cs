@@ -45,6 +45,7 @@ public sealed class DifferentialTests
     [Theory]
     [InlineData("Old", "New")]
     [InlineData("New", "Old")]
+    [Long]
     public void OneVersionReadsWhatTheOtherToolWroteWithAnother(string written, string read)
     {
         const string schema = "Generator.Tests/Schemas/evolution.capnp";
@@ -62,12 +63,14 @@ public sealed class DifferentialTests
     [InlineData("packed", "canonical")]
     [InlineData("binary", "text")]
     [InlineData("binary", "json")]
+    [Long]
     public void DamagedMessagesAreReadOrRefusedAlike(string from, string to) =>
         ForEachSeed(seed => Compare(Everything, from, to, new Mutator(seed).Mutate(Everything.Random(seed, from))));
 
     [Theory]
     [InlineData("text")]
     [InlineData("json")]
+    [Long]
     public void DamagedTextIsReadOrRefusedAlike(string from) =>
         ForEachSeed(seed =>
         {
@@ -82,7 +85,8 @@ public sealed class DifferentialTests
     [InlineData("""{"id":7,"params":{"a":[1.5,null,true,"x",[],{}],"":false,"a":{"null":1}}}""")]
     [InlineData("""{"id":null,"result":null}""")]
     [InlineData("""{"id":"x","error":{"code":1,"data":[[2]]}}""")]
-    public void AJsonValueIsAnyJson(string json) => ReadAndWriteAlike(new("../Node/Protocol/schemas/capnp/compat/json-rpc.capnp", "RpcMessage"), json);
+    public void AJsonValueIsAnyJson(string json) =>
+        ReadAndWriteAlike(new("../Node/Protocol/schemas/capnp/compat/json-rpc.capnp", "RpcMessage"), json);
 
     [Theory]
     [InlineData("""{"nested":{"b":null},"flat":"d"}""")]

@@ -31,6 +31,7 @@ public sealed class GoldenTests
     [Theory]
     [InlineData("binary")]
     [InlineData("segmented")]
+    [Long]
     public void EveryEncodingReadsAsItsJson(string name)
     {
         using var message = new MessageReader();

@@ -5,6 +5,7 @@ using Wetware.Testing;
 namespace Wetware.Generator.Tests;
 
 /// <summary>A project outside the repository that contains &lt;CapnpSchema Include="x.capnp" /&gt;.</summary>
+[Long]
 public sealed class MSBuildTests : IDisposable
 {
     // The runtime is in shared/Microsoft.NETCore.App/10.x, below the folder of the dotnet command.

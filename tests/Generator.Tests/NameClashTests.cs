@@ -1,5 +1,6 @@
 namespace Wetware.Generator.Tests;
 
+[Long]
 public sealed class NameClashTests
 {
     private const string Words =

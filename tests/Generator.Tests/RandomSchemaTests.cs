@@ -6,6 +6,7 @@ using Wetware.Testing;
 
 namespace Wetware.Generator.Tests;
 
+[Long]
 public sealed class RandomSchemaTests
 {
     private const int Schemas = 4;

@@ -6,6 +6,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Legacy.Tests;
 
 /// <summary>The extension members behave as the members of commit 11057b5 did.</summary>
+[Long]
 public sealed class ExtensionTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-legacy-").FullName;

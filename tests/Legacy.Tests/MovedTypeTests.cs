@@ -6,6 +6,7 @@ using Wetware.Testing;
 namespace Wetware.Legacy.Tests;
 
 /// <summary>The public types of commit 11057b5 can be named as before: a using directive, and the simple name.</summary>
+[Long]
 public class MovedTypeTests
 {
     /// <summary>Parts of the node's machinery that have no public successor.</summary>

@@ -27,6 +27,7 @@ public sealed class OldProgramTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task The_readme_program_uses_a_queue_and_finds_itself() => Assert.Equal("hello\nTrue\n", await RunAsync("Embed"));
 
     [Theory]
@@ -39,6 +40,7 @@ public sealed class OldProgramTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task The_scheduler_runs_a_task_and_deletes_it()
     {
         var tasks = new Uri(await ReadAsync(Start("Scheduler", "--urls", "http://127.0.0.1:0"), "tasks   "));

@@ -95,6 +95,7 @@ public sealed class CaptureTests
     }
 
     [Fact]
+    [Long]
     public void Frozen_pages_are_never_written_and_unshared_pages_are_not_copied()
     {
         var random = new Prng(Property.Seed());

@@ -18,6 +18,7 @@ public sealed class ColdIndexTests
     public ColdIndexTests() => _cold = new(new QueueMachine(new PayloadOptions(0, Open) { ChunkBytes = 2 << 10, HistoryBytes = 0 }));
 
     [Fact]
+    [Long]
     public void Messages_of_all_kinds_are_the_same_while_captures_come_and_go()
     {
         var queue = Create(new QueueOptions(AttemptsMax: 2));
@@ -46,6 +47,7 @@ public sealed class ColdIndexTests
     }
 
     [Fact]
+    [Long]
     public void Keys_are_those_of_a_sorted_dictionary_while_captures_come_and_go()
     {
         var model = new SortedDictionary<string, (string Value, ulong Expires)>(StringComparer.Ordinal);
@@ -81,6 +83,7 @@ public sealed class ColdIndexTests
     [Theory]
     [InlineData(1, 2)]
     [InlineData(256, 64)]
+    [Long]
     public void A_backlog_takes_little_memory_and_gives_its_files_back(int keptEvery, int bytesMax)
     {
         var queue = Create(default);

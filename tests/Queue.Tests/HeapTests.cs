@@ -21,6 +21,7 @@ public sealed class HeapTests
     [InlineData("group", 50)]
     [InlineData("lease expiry group", 64)]
     [InlineData("lease return expiry group", 64)]
+    [Long]
     public void A_message_takes_at_most_64_bytes_and_the_machine_knows_them(string fields, int bytesMax)
     {
         var queue = _replica.Queue("q");
@@ -63,6 +64,7 @@ public sealed class HeapTests
     [Theory]
     [InlineData(100)]
     [InlineData(100_000)]
+    [Long]
     public void A_frontier_counts_for_the_memory_alarm_with_what_it_takes(int hosts)
     {
         var queue = _replica.Queue("q", new(Dedupe: true) { Lanes = new(0, 0), IsPacked = true });

@@ -35,6 +35,7 @@ public class HostileTests
         );
 
     [Fact]
+    [Long]
     public void A_damaged_command_gets_some_reply_and_leaves_a_sound_machine()
     {
         // The truncation, and the overwritten bytes with their values.

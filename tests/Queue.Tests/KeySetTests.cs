@@ -38,6 +38,7 @@ public sealed class KeySetTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public void The_reads_for_a_new_key_do_not_grow_with_the_set()
     {
         const int Step = 128 << 10;

@@ -50,6 +50,7 @@ public sealed class LargeValueTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public void A_list_reads_few_values_from_the_disk_at_a_time()
     {
         var (all, pages) = (new List<KeyValue>(), 0);

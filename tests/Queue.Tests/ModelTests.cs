@@ -4,6 +4,7 @@ using Property = Wetware.Testing.Property;
 namespace Wetware.Queue.Tests;
 
 /// <summary>Compares the machine with the model, and with a replica that is restored from snapshots.</summary>
+[Long]
 public class ModelTests
 {
     [Theory]

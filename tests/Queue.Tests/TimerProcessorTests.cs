@@ -154,6 +154,7 @@ public sealed class TimerProcessorTests
     }
 
     [Fact]
+    [Long]
     public void A_list_has_the_unexpired_keys_after_any_changes()
     {
         Begin();
@@ -199,6 +200,7 @@ public sealed class TimerProcessorTests
     }
 
     [Fact]
+    [Long]
     public void Forgotten_dedupe_keys_are_freed_in_steps()
     {
         var queue = Begin(new(Dedupe: true, MessagesMax: 1) { DropsOldest = true });
@@ -213,6 +215,7 @@ public sealed class TimerProcessorTests
     }
 
     [Fact]
+    [Long]
     public void Any_commands_during_a_backlog_keep_the_replicas_equal_and_lose_no_message()
     {
         var prng = new Prng(Testing.Property.Seed());

@@ -11,6 +11,7 @@ public sealed class QuorumMathTests
     private static Gen<ulong[]> Values => Gen.ArrayOf(Gen.Choose(0, 12).Select(n => (ulong)n)).Where(values => values.Length <= 9);
 
     [Fact]
+    [Long]
     public void ReachedIsTheHighestValueThatMoreThanHalfHaveReached() =>
         Property.Check(
             Values,
@@ -26,6 +27,7 @@ public sealed class QuorumMathTests
         );
 
     [Fact]
+    [Long]
     public void AVoteIsWonOrLostExactlyWhenTheMissingAnswersCannotMatter() =>
         Property.Check(
             Gen.ArrayOf(Gen.Elements<bool?>(true, false, null)).Where(answers => answers.Length is > 0 and <= 9),

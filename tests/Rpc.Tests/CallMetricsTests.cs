@@ -62,6 +62,7 @@ public sealed class CallMetricsTests
 
     /// <summary>A short form of <c>bench rpc alloc</c>. Also checks that the measurement detects a listener.</summary>
     [Fact]
+    [Long]
     public async Task A_call_allocates_nothing_without_a_listener()
     {
         await using var pair = await Pair.SocketAsync(new BenchServer(), new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 0));

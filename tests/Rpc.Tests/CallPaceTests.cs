@@ -9,6 +9,7 @@ public sealed class CallPaceTests
     [InlineData(Receiver.Thread)]
     [InlineData(Receiver.Poller)]
     [InlineData(Receiver.Pool)]
+    [Long]
     public async Task Calls_that_fail_wait_and_are_all_answered(Receiver receiver)
     {
         var pauses = 0;

@@ -232,6 +232,7 @@ public sealed class ConventionTests
     }
 
     [Fact]
+    [Long]
     public async Task Connections_that_share_threads_relay_large_and_small_messages_and_notice_their_end()
     {
         var options = new RpcOptions { ReceiveThreadsMax = 0 };

@@ -11,6 +11,7 @@ public sealed class FirstCallTests
 
     [Theory]
     [MemberData(nameof(Transports))]
+    [Long]
     public async Task A_call_returns_what_the_server_computed(string transport)
     {
         await using var pair = await OpenAsync(transport);

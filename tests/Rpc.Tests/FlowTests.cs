@@ -25,6 +25,7 @@ public sealed class FlowTests
 
     [Theory]
     [MemberData(nameof(Links))]
+    [Long]
     public void Bbr_fills_the_line_and_queues_little(double megabitsPerSecond, double roundTripMicroseconds)
     {
         var rate = megabitsPerSecond * 1e6 / 8;
@@ -74,6 +75,7 @@ public sealed class FlowTests
 
     // The window must stay within its limits for any order and timing of the answers.
     [Fact]
+    [Long]
     public void The_window_is_never_below_the_floor_nor_above_the_ceiling()
     {
         Testing.Property.Check(ArbMap.Default.GeneratorFor<ulong>(), seed =>

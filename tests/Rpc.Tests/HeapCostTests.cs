@@ -43,6 +43,7 @@ public sealed class HeapCostTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Floods))]
+    [Long]
     public async Task The_charge_of_a_flood_is_its_cost(string flood)
     {
         await using var peer = await FloodPeer.StartAsync(new WorkerServer(), Roomy());

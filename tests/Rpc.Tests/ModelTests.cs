@@ -12,6 +12,7 @@ public sealed class ModelTests
     [InlineData(3, false)]
     [InlineData(2, true)]
     [InlineData(3, true)]
+    [Long]
     public void Random_schedules_keep_order_and_leave_nothing_behind(int vats, bool cutsLines)
     {
         var seed = Property.Seed();

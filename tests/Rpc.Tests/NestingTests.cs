@@ -10,6 +10,7 @@ public sealed class NestingTests
     [Theory]
     [InlineData(false, 20_000)]
     [InlineData(true, 1_000_000)]
+    [Long]
     public async Task An_object_that_calls_itself_does_not_exhaust_the_stack(bool isTail, ulong depth)
     {
         var server = new Recursive(isTail);
@@ -26,6 +27,7 @@ public sealed class NestingTests
     [Theory]
     [InlineData(false, 20_000)]
     [InlineData(true, 100_000)]
+    [Long]
     public async Task A_cancellation_reaches_the_end_of_a_chain_of_any_length(bool isTail, ulong depth)
     {
         var server = new Endless(isTail);
@@ -45,6 +47,7 @@ public sealed class NestingTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Long]
     public async Task A_failure_reaches_the_end_of_a_pipeline_of_any_length(bool isRemote)
     {
         var server = new Failing();

@@ -9,6 +9,7 @@ using Bench = Wetware.Bench.Rpc.Generated.Bench;
 /// Vats in a row, on several threads. Calls and answers of both ends meet in the vats between them. The timing differs from run to run, so
 /// a seed cannot replay it. Each test repeats its case for one or two seconds.
 /// </summary>
+[Long]
 public sealed class RelayTests : IAsyncLifetime
 {
     private const int Calls = 20_000;

@@ -8,6 +8,7 @@ public sealed class SampleTests
     [Theory]
     [InlineData("Echo", "say {0} hello there", "hello there")]
     [InlineData("Calculator", "power {0} 5 3", "125")]
+    [Long]
     public async Task A_sample_prints_its_expected_output(string sample, string call, string expected)
     {
         var program = Path.Combine(AppContext.BaseDirectory, sample.ToLowerInvariant() + ".dll");

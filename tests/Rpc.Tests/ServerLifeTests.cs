@@ -91,6 +91,7 @@ public sealed class ServerLifeTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task A_drain_waits_for_the_next_item_of_a_peer_that_holds_a_sink()
     {
         await using var pair = Pair.InMemory(new BenchServer());

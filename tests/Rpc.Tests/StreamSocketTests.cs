@@ -20,6 +20,7 @@ public sealed class StreamSocketTests
 
     [Theory]
     [MemberData(nameof(All))]
+    [Long]
     public async Task Partial_writes_arrive_complete(string implementation, string family)
     {
         using var pair = Pair.Connect(family);

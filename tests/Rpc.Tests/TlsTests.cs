@@ -121,6 +121,7 @@ public sealed class TlsTests
 
     [Theory]
     [MemberData(nameof(Receivers))]
+    [Long]
     public async Task Large_echoes_come_back_whole(Receiver receiver)
     {
         await using var pair = await Pair.TlsAsync(new BenchServer(), receiver);

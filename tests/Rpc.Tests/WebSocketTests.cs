@@ -44,6 +44,7 @@ public sealed class WebSocketTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Long]
     public async Task A_connection_ends_with_the_closing_handshake(bool isPeerFirst)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));

@@ -8,6 +8,7 @@ using Wetware.Samples.Scheduler;
 
 namespace Wetware.Scheduler.Tests;
 
+[Long]
 public sealed class GatewayTests : IDisposable
 {
     private const string Policy = """

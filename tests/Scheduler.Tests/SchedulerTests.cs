@@ -58,6 +58,7 @@ public sealed class SchedulerTests : IDisposable
     [InlineData("trap", "trapped", "unreachable")]
     [InlineData("flood 1000", "output exceeded", "it wrote more than 16384 bytes")]
     [InlineData("exit 7", "exited", "")]
+    [Long]
     public async Task A_program_that_fails_is_told_of_its_run(string arguments, string ending, string reason)
     {
         await using var scheduler = await StartAsync(workers: 1);
@@ -116,6 +117,7 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task An_id_is_free_again_when_its_task_is_deleted()
     {
         await using var scheduler = await StartAsync(workers: 0);
@@ -139,6 +141,7 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task Submitted_tasks_and_results_survive_a_restart()
     {
         await using (var before = await StartAsync(workers: 0))
@@ -159,6 +162,7 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task A_run_whose_worker_is_killed_goes_to_another_and_is_recorded_once()
     {
         using (var killed = new SchedulerProcess(_folder, workers: 1))
@@ -178,6 +182,7 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task A_run_that_takes_every_worker_down_is_given_up()
     {
         await using var scheduler = await StartAsync(workers: 0);
@@ -203,6 +208,7 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task Deleting_a_task_ends_its_current_run()
     {
         await using var scheduler = await StartAsync(workers: 1);
@@ -274,6 +280,7 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task The_system_can_ask_it_to_end()
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(Limit);

@@ -22,6 +22,7 @@ public class CrowdTests
 
     [Theory]
     [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
+    [Long]
     public void Ten_thousand_guests_fit_the_default_of_Linux_and_leave_no_mappings_behind(string engine)
     {
         const int Count = 600;

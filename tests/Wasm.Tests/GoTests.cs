@@ -9,6 +9,7 @@ public class GoTests
 {
     [Theory]
     [MemberData(nameof(Guests.Engines), MemberType = typeof(Guests))]
+    [Long]
     public async Task Goroutines_sleep_and_compute_while_one_waits_for_input(string engine)
     {
         var input = new Pipe();

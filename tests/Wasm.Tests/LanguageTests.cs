@@ -23,6 +23,7 @@ public class LanguageTests
 
     [Theory]
     [MemberData(nameof(Languages))]
+    [Long]
     public void A_program_sees_arguments_environment_input_files_clocks_and_nothing_else(string engine, string language)
     {
         var top = Directory.CreateTempSubdirectory();

@@ -122,6 +122,7 @@ public sealed class LegacyExceptionTests
     }
 
     [Fact]
+    [Long]
     public void A_damaged_module_is_translated_or_refused()
     {
         var original = Module(s_cases);

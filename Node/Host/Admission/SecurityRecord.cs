@@ -52,7 +52,8 @@ internal sealed record SecurityRecord
         {
             IsClosed = !isOpen,
             IsOpened = isOpen && lines[0] == Opened,
-            Authority = named is not null && PeerId.TryParse(named.AsSpan(AuthorityPrefix.Length), out var authority) ? authority : PeerId.None,
+            Authority =
+                named is not null && PeerId.TryParse(named.AsSpan(AuthorityPrefix.Length), out var authority) ? authority : PeerId.None,
             HasPolicy = lines.Contains(Policy),
             HasHttpLogin = lines.Contains(HttpLogin),
             IsRestored = lines.Contains(Restored),

@@ -4,6 +4,7 @@ using Wetware.Fuzz.Processes;
 namespace Wetware.Cli.Tests.Addresses;
 
 /// <summary>Nodes whose advertised address differs from their listen address.</summary>
+[Long]
 public sealed class AdvertiseTests : IDisposable
 {
     private readonly Folder _folder = new();

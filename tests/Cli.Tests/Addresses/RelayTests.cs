@@ -3,6 +3,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Addresses;
 
 /// <summary>Two nodes that cannot reach each other, and a third that both can reach.</summary>
+[Long]
 public sealed class RelayTests : IDisposable
 {
     private readonly Folder _folder = new();

@@ -3,6 +3,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.BadInput;
 
 /// <summary>Invalid command lines: they are refused with code 2 and one line, and have no effect.</summary>
+[Long]
 public class CommandLineTests
 {
     [Theory]

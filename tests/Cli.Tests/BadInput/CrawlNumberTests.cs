@@ -6,6 +6,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.BadInput;
 
 /// <summary>Crawls have numbers. Existing ones can be listed and canceled, others are refused.</summary>
+[Long]
 public sealed class CrawlNumberTests(LiveNode live) : IClassFixture<LiveNode>
 {
     [Theory]

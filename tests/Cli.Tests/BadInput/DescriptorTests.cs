@@ -5,6 +5,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.BadInput;
 
 /// <summary>Silent connections, more than a node may have descriptors.</summary>
+[Long]
 public sealed class DescriptorTests : IDisposable
 {
     private const string Complaint = "too many connections";

@@ -11,6 +11,7 @@ namespace Wetware.Cli.Tests.BadInput;
 /// <summary>
 /// Invalid bytes on the port of a running node, with TLS and without. The node closes the connection, logs the reason, and continues.
 /// </summary>
+[Long]
 public sealed class HostileBytesTests(LiveNode live) : IClassFixture<LiveNode>
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -3,6 +3,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.BadInput;
 
 /// <summary><c>ww kv</c> with real processes.</summary>
+[Long]
 public sealed class KeyCommandTests(LiveNode live) : IClassFixture<LiveNode>
 {
     [Fact]

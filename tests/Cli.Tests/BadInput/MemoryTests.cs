@@ -7,6 +7,7 @@ using Wetware.Core;
 namespace Wetware.Cli.Tests.BadInput;
 
 /// <summary>The memory of a real node.</summary>
+[Long]
 public sealed class MemoryTests
 {
     /// <summary>A heap of 256 MiB.</summary>

@@ -5,6 +5,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Cli.Tests.BadInput;
 
 /// <summary><c>ww queue</c> with real processes.</summary>
+[Long]
 public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
 {
     [Fact]

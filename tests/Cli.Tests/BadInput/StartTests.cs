@@ -6,6 +6,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.BadInput;
 
 /// <summary>Nodes that cannot start with their configuration.</summary>
+[Long]
 public sealed class StartTests : IDisposable
 {
     private const string AnyPort = "/ip4/127.0.0.1/tcp/0";

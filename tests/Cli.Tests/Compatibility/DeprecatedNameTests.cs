@@ -8,6 +8,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.Compatibility;
 
 /// <summary>The commands, flags, variables and fields of commit 11057b5 that have other names still work, and no help shows them.</summary>
+[Long]
 public sealed class DeprecatedNameTests : IDisposable
 {
     private readonly Folder _folder = new();

@@ -5,6 +5,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.Compatibility;
 
 /// <summary><c>.ci/compatibility</c> refuses each way to shrink the records of a release. It runs in a small repository.</summary>
+[Long]
 public sealed class RecordTests : IDisposable
 {
     private const string Repository = """

@@ -3,6 +3,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Configuration;
 
 /// <summary>Options from flags, from the environment and from a file.</summary>
+[Long]
 public sealed class ConfigurationTests : IDisposable
 {
     private readonly Folder _folder = new();

@@ -6,6 +6,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Cli.Tests.Crashes;
 
 /// <summary>Nodes whose clocks are wrong by hours.</summary>
+[Long]
 public sealed class ClockTests : IDisposable
 {
     private const string Faketime = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";

@@ -32,6 +32,7 @@ public sealed class CrawlCrashTests
     }
 
     [Fact]
+    [Long]
     public async Task Without_a_majority_nothing_changes_until_a_node_is_back()
     {
         var prng = new Prng(Property.Seed());

@@ -6,6 +6,7 @@ using Wetware.Client;
 namespace Wetware.Cli.Tests.Crashes;
 
 /// <summary>The effects of failing nodes on a client: only a pause.</summary>
+[Long]
 public sealed class FailoverTests
 {
     private const int Publishers = 8;

@@ -3,6 +3,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Crashes;
 
 /// <summary>Calls through a healthy node to a frozen one.</summary>
+[Long]
 public class FrozenNodeTests
 {
     [Fact]

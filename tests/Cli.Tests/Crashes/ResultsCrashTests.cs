@@ -14,6 +14,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Cli.Tests.Crashes;
 
 /// <summary><c>ww results</c> while the node that it reads from is killed with SIGKILL.</summary>
+[Long]
 public sealed class ResultsCrashTests
 {
     // More than fits into a pipe, a window and a reader's queue, so that the node dies before it has sent all.

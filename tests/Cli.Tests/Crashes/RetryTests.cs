@@ -14,6 +14,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.Crashes;
 
 /// <summary>The same bytes of a command, sent twice. The session and the number in them make it count once.</summary>
+[Long]
 public sealed class RetryTests : IDisposable
 {
     private readonly PeerKey _key = PeerKey.Create();

@@ -8,6 +8,7 @@ using Wetware.Cli.Tests.Programs;
 
 namespace Wetware.Cli.Tests.Crashes;
 
+[Long]
 public sealed class SignalTests : IDisposable
 {
     private readonly Folder _folder = new();

@@ -5,6 +5,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Tests.Disks;
 
+[Long]
 public sealed class BackupTests : IDisposable
 {
     private const int Messages = 40;

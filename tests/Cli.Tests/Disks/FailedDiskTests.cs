@@ -10,6 +10,7 @@ namespace Wetware.Cli.Tests.Disks;
 /// A node whose files can temporarily not be written, as after the system has made a failing disk read-only. A limit of its process has the
 /// same effect.
 /// </summary>
+[Long]
 public sealed class FailedDiskTests : IDisposable
 {
     /// <summary>Without the trap, the system would end the process at the limit.</summary>

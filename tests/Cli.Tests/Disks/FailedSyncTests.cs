@@ -4,6 +4,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Disks;
 
 /// <summary>Commands with a preloaded library in which every fsync fails.</summary>
+[Long]
 public sealed class FailedSyncTests : IDisposable
 {
     private const string Compiler = "/usr/bin/cc";

@@ -7,6 +7,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Cli.Tests.Disks;
 
 /// <summary>Nodes with small disks of their own.</summary>
+[Long]
 public sealed class FullDiskTests : IDisposable
 {
     private readonly Folder _folder = new();

@@ -3,6 +3,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Disks;
 
 /// <summary>A disk that takes a write and never finishes it, as broken controllers and network disks do.</summary>
+[Long]
 public sealed class HungDiskTests : IDisposable
 {
     private readonly Folder _folder = new();

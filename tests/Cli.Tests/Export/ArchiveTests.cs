@@ -9,6 +9,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Export;
 
 /// <summary>A site is archived, changes, and is archived again, with the real command.</summary>
+[Long]
 public sealed class ArchiveTests
 {
     private readonly byte[] _large = RandomNumberGenerator.GetBytes(5 << 20);

@@ -7,6 +7,7 @@ using Wetware.Core;
 namespace Wetware.Cli.Tests.Habits;
 
 /// <summary>What users expect of any command-line tool.</summary>
+[Long]
 public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
 {
     private const string Nowhere = "/ip4/127.0.0.1/tcp/1";

@@ -8,6 +8,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Cli.Tests.Http;
 
 /// <summary>The dashboard in Chromium.</summary>
+[Long]
 public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode>
 {
     private const string Hostile = "<img src=x onerror=alert(1)>/?#&\"";

@@ -7,6 +7,7 @@ using static Wetware.Cli.Tests.Http.ServedNode;
 namespace Wetware.Cli.Tests.Http;
 
 /// <summary>The HTTP port for other machines.</summary>
+[Long]
 public sealed class HttpLoginTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using static Wetware.Cli.Tests.Http.ServedNode;
 namespace Wetware.Cli.Tests.Http;
 
 /// <summary>The HTTP port on loopback, where it has no login.</summary>
+[Long]
 public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
 {
     [Theory]

@@ -3,6 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Cli.Tests.Http;
 
+[Long]
 public sealed class NoQuorumTests
 {
     [Fact]

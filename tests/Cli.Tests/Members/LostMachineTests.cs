@@ -4,6 +4,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Members;
 
 /// <summary>Machines lose their disks and return with empty folders, as the documentation recommends.</summary>
+[Long]
 public class LostMachineTests
 {
     [Fact]

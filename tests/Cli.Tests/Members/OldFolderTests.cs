@@ -4,6 +4,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Members;
 
 /// <summary>The data folder of a member is replaced by an older copy.</summary>
+[Long]
 public class OldFolderTests
 {
     /// <summary>According to the copy, the node can decide everything alone. It must not do so.</summary>

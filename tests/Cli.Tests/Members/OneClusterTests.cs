@@ -6,6 +6,7 @@ using Wetware.Protocol;
 namespace Wetware.Cli.Tests.Members;
 
 /// <summary>Machines lose their disks and start again with the same command. There must be one cluster, and no data may be lost.</summary>
+[Long]
 public class OneClusterTests
 {
     private static readonly string[] s_patient = ["--found-after", "1m"];

@@ -6,6 +6,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Cli.Tests.Members;
 
 /// <summary>The majority of a cluster is lost, and one survivor has the data.</summary>
+[Long]
 public class RecoverTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Wetware.Fuzz.Processes;
 namespace Wetware.Cli.Tests.Members;
 
 /// <summary>A data folder is copied, and the copy is started while the original runs.</summary>
+[Long]
 public class TwinTests
 {
     [Fact]

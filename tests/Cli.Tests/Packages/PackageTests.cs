@@ -8,6 +8,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.Packages;
 
 /// <summary>The client package, used by a program outside this repository, from a feed.</summary>
+[Long]
 public sealed class PackageTests : IDisposable
 {
     private static readonly string[] s_packed = ["Core", "Rpc/Capnp", "Rpc/Rpc", "Node/Protocol", "Node/Client"];

@@ -3,6 +3,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Roms;
 
 /// <summary>Channels from the command line, over two nodes.</summary>
+[Long]
 public sealed class ChannelTests : IDisposable
 {
     private readonly Folder _folder = new();

@@ -3,6 +3,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Roms;
 
 /// <summary>Topics, anchors and the hello world from the command line, over two nodes.</summary>
+[Long]
 public sealed class HelloTests : IDisposable
 {
     private readonly Folder _folder = new();

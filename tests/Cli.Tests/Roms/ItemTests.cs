@@ -7,6 +7,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.Roms;
 
 /// <summary>A crawl with a program that makes the items, from the command line.</summary>
+[Long]
 public sealed class ItemTests : IDisposable
 {
     private const int Pages = 40;

@@ -10,6 +10,7 @@ namespace Wetware.Cli.Tests.Roms;
 /// <summary>
 /// The process tree over three nodes, whose processes and clients are killed with SIGKILL. All programs that they started must end.
 /// </summary>
+[Long]
 public sealed class ProcessTreeTests : IAsyncLifetime
 {
     private readonly Folder _folder = new();

@@ -4,6 +4,7 @@ using Wetware.Core;
 namespace Wetware.Cli.Tests.Roms;
 
 /// <summary>Services from the command line, over two nodes.</summary>
+[Long]
 public sealed class RegistryTests : IDisposable
 {
     private readonly Folder _folder = new();

@@ -5,6 +5,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Roms;
 
 /// <summary>Programs that are run, listed and killed from the command line. Their sources are in Host.Tests and in samples/Guest.</summary>
+[Long]
 public sealed class RomTests : IDisposable
 {
     private readonly Folder _folder = new();

@@ -3,6 +3,7 @@ using Wetware.Cli.Tests.Programs;
 namespace Wetware.Cli.Tests.Schemas;
 
 /// <summary>The tools of <c>ww capnp</c> in a shell: their files, pipes and exit codes.</summary>
+[Long]
 public sealed class CapnpCommandTests : IDisposable
 {
     private const string Point = "struct Point{x@0:Int32;name@1:Text;} const all:List(Point)=[(x=1),(x=2)];";

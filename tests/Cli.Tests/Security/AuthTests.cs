@@ -6,6 +6,7 @@ using Wetware.Core;
 namespace Wetware.Cli.Tests.Security;
 
 /// <summary>The work of an operator with <c>ww auth</c>: a closed cluster, a client with a certificate, and its revocation.</summary>
+[Long]
 public sealed class AuthTests : IDisposable
 {
     private readonly Folder _folder = new();

@@ -6,6 +6,7 @@ using Wetware.Core;
 namespace Wetware.Cli.Tests.Telemetry;
 
 /// <summary>Compares the OTLP export of a cluster of three with docs/telemetry.md.</summary>
+[Long]
 public sealed class TelemetryTests(ExportedStory story) : IClassFixture<ExportedStory>
 {
     /// <summary>Attributes that occur only with errors.</summary>

@@ -5,6 +5,7 @@ using Wetware.Core;
 namespace Wetware.Cli.Tests.Watching;
 
 /// <summary><c>ww ls --watch</c> while nodes join, die and return.</summary>
+[Long]
 public sealed class WatchTests : IDisposable
 {
     private readonly Folder _folder = new();

@@ -8,6 +8,7 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Host.Tests.Admission;
 
 /// <summary>Keys decide who belongs to a cluster, not network access. Tested with real nodes and with strangers.</summary>
+[Long]
 public sealed class AdmissionTests : IDisposable
 {
     private readonly ClosedCluster _cluster = new();

@@ -13,6 +13,7 @@ namespace Wetware.Host.Tests.Admission;
 public sealed class BlobOwnerTests
 {
     [Fact]
+    [Long]
     public async Task A_client_neither_removes_nor_crowds_out_the_blobs_of_another()
     {
         using var cluster = new ClosedCluster { Options = WetwareOptions.Default with { BlobBytesMax = 2 << 20 } };

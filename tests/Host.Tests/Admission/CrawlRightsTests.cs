@@ -5,6 +5,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Host.Tests.Admission;
 
 /// <summary>The right to crawl includes no other one.</summary>
+[Long]
 public sealed class CrawlRightsTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;

@@ -8,6 +8,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Tests.Admission;
 
 /// <summary>A client with few rights gets no further ones by a detour, and needs no further ones to survive its node.</summary>
+[Long]
 public sealed class DetourTests : IDisposable
 {
     private const string Policy = "[role.shop]\nqueues = [\"orders/*\"]\nprocesses = true";

@@ -8,6 +8,7 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Tests.Admission;
 
 /// <summary>What clients may do by a policy, on real nodes.</summary>
+[Long]
 public sealed class PolicyTests : IDisposable
 {
     private const string Policy = """

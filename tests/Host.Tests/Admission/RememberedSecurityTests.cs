@@ -7,6 +7,7 @@ using Wetware.Host.Backup;
 namespace Wetware.Host.Tests.Admission;
 
 /// <summary>A security option that is left out by mistake stops the node, and opens nothing.</summary>
+[Long]
 public sealed class RememberedSecurityTests : IDisposable
 {
     private readonly ClosedCluster _cluster = new();

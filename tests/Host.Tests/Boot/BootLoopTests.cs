@@ -11,6 +11,7 @@ using Wetware.Membership.Boot;
 namespace Wetware.Host.Tests.Boot;
 
 /// <summary>Searches over the real loopback interface.</summary>
+[Long]
 public sealed class BootLoopTests : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);

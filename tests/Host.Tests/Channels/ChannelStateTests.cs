@@ -9,6 +9,7 @@ public sealed class ChannelStateTests
     private const int WaitersMax = 3;
 
     [Fact]
+    [Long]
     public void Under_any_program_it_keeps_its_order_its_bounds_and_every_value() =>
         Property.Check(new ChannelPrograms((items, bytes) => new ChannelWorld(items, bytes, WaitersMax)), cases: 500, steps: 60);
 

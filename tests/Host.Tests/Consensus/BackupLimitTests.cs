@@ -5,6 +5,7 @@ using ConsensusLimits = Wetware.Host.Consensus.Limits;
 namespace Wetware.Host.Tests.Consensus;
 
 /// <summary>Each copy of the state that a client reads takes a file descriptor of the node.</summary>
+[Long]
 public sealed class BackupLimitTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-test-").FullName;

@@ -1,6 +1,7 @@
 namespace Wetware.Host.Tests.Consensus;
 
 /// <summary>The number of heartbeat messages between nodes with many groups.</summary>
+[Long]
 public sealed class HeartbeatTests
 {
     private const int Nodes = 3;

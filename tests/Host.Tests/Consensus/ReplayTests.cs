@@ -14,6 +14,7 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Tests.Consensus;
 
+[Long]
 public sealed class ReplayTests : IMessageTransport
 {
     private const ulong Entries = 100_000;

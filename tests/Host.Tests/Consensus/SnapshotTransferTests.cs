@@ -61,6 +61,7 @@ public sealed class SnapshotTransferTests : IDisposable
     [InlineData(3, 2)]
     [InlineData(2, 3)]
     [InlineData(3, 3)]
+    [Long]
     public void The_partial_transfer_of_another_sender_is_replaced(int chunksLeft, int chunksSent)
     {
         using (var other = Intake(10 * LogLimits.SnapshotChunkBytes))

@@ -5,6 +5,7 @@ using Wetware.Host.Tests.Admission;
 namespace Wetware.Host.Tests.Folders;
 
 /// <summary>Folders that lose their log, while the node runs or while it is stopped.</summary>
+[Long]
 public sealed class VanishedLogTests : IDisposable
 {
     private readonly ClosedCluster _cluster = new();

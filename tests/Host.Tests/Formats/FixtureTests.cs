@@ -4,6 +4,7 @@ using Wetware.Host.Backup;
 namespace Wetware.Host.Tests.Formats;
 
 /// <summary>What a release has stored opens, whole, in every later one. <c>tests/Formats/record</c> adds the fixture of a format.</summary>
+[Long]
 public sealed class FixtureTests : IDisposable
 {
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(

@@ -15,6 +15,7 @@ using static Wetware.Formats.ItemText;
 namespace Wetware.Host.Tests.Formats;
 
 /// <summary>Data folders of format 2. <c>tests/Formats/Recorder/Format2</c> says what they contain.</summary>
+[Long]
 public sealed class MigrationTests : IDisposable
 {
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(

@@ -8,6 +8,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Tests.Groups;
 
 /// <summary>Queues and keys in several placement groups, on real nodes.</summary>
+[Long]
 public sealed class GroupTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);

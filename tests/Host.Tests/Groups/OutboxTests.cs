@@ -26,6 +26,7 @@ public sealed class OutboxTests
     }
 
     [Fact]
+    [Long]
     public void Each_message_arrives_once_and_in_order() =>
         Property.Check(FsCheck.Fluent.Gen.Elements(Enum.GetValues<Move>()), Run, cases: 50, steps: 150);
 

@@ -11,6 +11,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Host.Tests.Groups;
 
 /// <summary>A crawl in three groups. Its pages are a chain through all hosts, so its only URL is often in an outbox.</summary>
+[Long]
 public sealed class PartitionedCrawlTests
 {
     private const int Hosts = 8;

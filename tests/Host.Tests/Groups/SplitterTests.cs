@@ -111,6 +111,7 @@ public sealed class SplitterTests
     }
 
     [Fact]
+    [Long]
     public void Dedupe_keys_that_were_chosen_for_one_bucket_move_in_parts()
     {
         using var world = new World();
@@ -127,6 +128,7 @@ public sealed class SplitterTests
     [InlineData(16)]
     [InlineData(25)]
     [InlineData(28)]
+    [Long]
     public void A_recovery_completes_or_undoes_it(int steps)
     {
         var folder = Directory.CreateTempSubdirectory("ww-test-");

@@ -9,6 +9,7 @@ namespace Wetware.Host.Tests.Membership;
 /// <summary>
 /// What an attacker can read who records all traffic between the nodes of a cluster. WW_CAPTURE_SECONDS=600 records ten minutes.
 /// </summary>
+[Long]
 public sealed class CaptureTests : IAsyncLifetime
 {
     private const int Nodes = 3;

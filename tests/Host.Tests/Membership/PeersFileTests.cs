@@ -9,6 +9,7 @@ using Wetware.Membership.Routing;
 namespace Wetware.Host.Tests.Membership;
 
 /// <summary>The file of known peers.</summary>
+[Long]
 public sealed class PeersFileTests : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

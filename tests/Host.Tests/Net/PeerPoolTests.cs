@@ -29,6 +29,7 @@ public sealed class PeerPoolTests
     }
 
     [Fact]
+    [Long]
     public async Task One_connection_to_a_relay_leads_to_several_peers()
     {
         await using var cluster = await LocalCluster.StartAsync(3);

@@ -18,6 +18,7 @@ public sealed class RelayTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Long]
     public async Task A_client_reaches_a_node_through_a_relay_and_both_prove_their_identity(bool isInsecure)
     {
         await using var cluster = await LocalCluster.StartAsync(2, WetwareOptions.Default with { Insecure = isInsecure });

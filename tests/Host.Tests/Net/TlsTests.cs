@@ -68,6 +68,7 @@ public sealed class TlsTests : IDisposable
     [InlineData("early", "its certificate is not valid yet; compare the clocks")]
     [InlineData("unnamed", "its certificate names no peer")]
     [InlineData("stolen", "the peer key in its certificate did not sign it")]
+    [Long]
     public async Task A_certificate_that_proves_nothing_is_refused_on_either_side_with_the_reason(string flaw, string reason)
     {
         using var bad = new TlsSecurity(_server, _ => Flawed(flaw), "ww", TimeProvider.System);

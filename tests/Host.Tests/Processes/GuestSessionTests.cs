@@ -246,6 +246,7 @@ public abstract class GuestSessionTests : IAsyncDisposable
     [Theory]
     [InlineData("many")]
     [InlineData("many-rust")]
+    [Long]
     public async Task A_program_serves_many_capabilities_at_a_time_and_gets_their_places_back(string rom)
     {
         const int Count = 300;

@@ -6,6 +6,7 @@ namespace Wetware.Host.Tests.Processes;
 /// <summary>Runs alone, because it measures the memory of the process.</summary>
 [CollectionDefinition(nameof(QuotaTests), DisableParallelization = true)]
 [Collection(nameof(QuotaTests))]
+[Long]
 public class QuotaTests
 {
     [Theory]

@@ -145,6 +145,7 @@ public sealed class TopicHubTests : IAsyncDisposable
     }
 
     [Fact]
+    [Long]
     public void Subscriptions_and_their_memory_are_bounded_per_node()
     {
         var message = new byte[Wetware.Membership.Limits.MessageBytesMax];

@@ -19,6 +19,7 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Long]
     public async Task A_cancelled_crawl_gives_back_its_URLs_and_a_deleted_one_everything()
     {
         var crawls = shared.Node.Session.Crawls;

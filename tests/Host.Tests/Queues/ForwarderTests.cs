@@ -5,6 +5,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Tests.Queues;
 
 /// <summary>Commands that reach the leader through another node.</summary>
+[Long]
 public sealed class ForwarderTests
 {
     private const int Rounds = 30;

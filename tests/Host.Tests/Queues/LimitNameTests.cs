@@ -56,6 +56,7 @@ public sealed class LimitNameTests(QueueNode shared) : IClassFixture<QueueNode>
 
     /// <summary>A connection has room for one of the largest messages. Further ones wait in the client.</summary>
     [Fact]
+    [Long]
     public async Task Large_programs_arrive_one_after_another()
     {
         await using var client = await WetwareClient.ConnectAsync([$"{shared.Node.Addresses[0]}"], WetwareClientOptions.Default, Limit);

@@ -40,6 +40,7 @@ public sealed partial class QueueVerbTests(QueueNode shared) : IClassFixture<Que
     }
 
     [Fact]
+    [Long]
     public async Task A_lease_renews_itself_for_as_long_as_it_is_held()
     {
         var queue = await Queues.OpenAsync("long work", cancellationToken: Limit);

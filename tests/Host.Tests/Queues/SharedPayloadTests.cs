@@ -44,6 +44,7 @@ public sealed class SharedPayloadTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public void No_payload_is_lost_and_no_file_is_left_wherever_the_power_fails()
     {
         for (var round = 0; round < 150; round++)

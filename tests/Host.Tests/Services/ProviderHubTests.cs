@@ -35,6 +35,7 @@ public sealed class ProviderHubTests
     }
 
     [Fact]
+    [Long]
     public void Locations_and_their_bytes_are_bounded_for_the_node()
     {
         var ids = new List<ulong>();

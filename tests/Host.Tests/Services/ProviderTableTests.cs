@@ -3,6 +3,7 @@ using Wetware.Testing;
 namespace Wetware.Host.Tests.Services;
 
 /// <summary>Compares the provider table with a simple list.</summary>
+[Long]
 public sealed class ProviderTableTests
 {
     [Fact]

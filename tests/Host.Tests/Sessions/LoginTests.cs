@@ -29,6 +29,7 @@ public sealed class LoginTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Long]
     public async Task Only_accounts_in_the_policy_can_log_in(bool isInsecure)
     {
         await using var node = await StartAsync(isInsecure);
@@ -132,6 +133,7 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task Plain_text_and_TLS_do_not_meet_and_say_so()
     {
         await using var node = await StartAsync(isInsecure: false);
@@ -147,6 +149,7 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task A_node_of_another_namespace_is_not_joined()
     {
         await using var node = await StartAsync(isInsecure: false);

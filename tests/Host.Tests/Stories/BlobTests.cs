@@ -13,6 +13,7 @@ public class BlobTests
     private const int Block = Protocol.Blobs.Limits.BlockBytesMax;
 
     [Fact]
+    [Long]
     public async Task A_pinned_program_outlives_damage_and_its_holder_and_runs_by_its_id()
     {
         await using var cluster = await LocalCluster.StartAsync(3, othersVote: false);

@@ -14,6 +14,7 @@ namespace Wetware.Host.Tests.Stories;
 /// <summary>
 /// A canceled call throws an <see cref="OperationCanceledException"/> with the caller's token, whatever the call was doing.
 /// </summary>
+[Long]
 public sealed class CancellationTests(QueueNode shared) : IClassFixture<QueueNode>
 {
     private static readonly TimeSpan s_moment = TimeSpan.FromMilliseconds(50);

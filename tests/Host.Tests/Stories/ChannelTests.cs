@@ -16,6 +16,7 @@ public sealed class ChannelTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [Long]
     public async Task A_channel_in_an_anchor_can_be_used_from_every_node()
     {
         await using var one = await StartAsync("1");

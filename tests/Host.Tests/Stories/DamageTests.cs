@@ -5,6 +5,7 @@ using Wetware.Host.Backup;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>Bits flip in the files of nodes. No node restarts, and at most the damaged message or value fails.</summary>
+[Long]
 public sealed class DamageTests
 {
     private const int Messages = 200;
@@ -201,7 +202,7 @@ public sealed class DamageTests
         foreach (var file in files)
         {
             using var handle = File.OpenHandle(file, FileMode.OpenOrCreate, FileAccess.Write);
-            RandomAccess.Write(handle, new byte[] { 0xFF }, 0);
+            RandomAccess.Write(handle, [0xFF], 0);
         }
 
         var problems = Verifier.Verify(cluster.Data(0)).Problems;
@@ -262,6 +263,6 @@ public sealed class DamageTests
     {
         var position = Find(file, payload);
         using var handle = File.OpenHandle(file, access: FileAccess.Write, share: FileShare.ReadWrite | FileShare.Delete);
-        RandomAccess.Write(handle, new[] { (byte)(payload[0] ^ 1) }, position);
+        RandomAccess.Write(handle, [(byte)(payload[0] ^ 1)], position);
     }
 }

@@ -3,6 +3,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Stories;
 
+[Long]
 public sealed class DiskUseTests : IDisposable
 {
     private const long SegmentBytes = 64 << 20;

@@ -7,6 +7,7 @@ namespace Wetware.Host.Tests.Stories;
 public sealed class EmbedTests
 {
     [Fact]
+    [Long]
     public async Task The_sample_prints_what_was_published_and_finds_its_node()
     {
         var start = new ProcessStartInfo(

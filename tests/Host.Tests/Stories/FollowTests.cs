@@ -138,6 +138,7 @@ public sealed class FollowTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task A_follower_that_does_not_come_back_is_kept_one_snapshot_and_no_queue()
     {
         for (var n = 0; n < 5_000; n++)

@@ -4,6 +4,7 @@ using Wetware.Core;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>A node whose data is not that of its cluster serves no client, and keeps the data.</summary>
+[Long]
 public sealed class ForkTests
 {
     [Theory]

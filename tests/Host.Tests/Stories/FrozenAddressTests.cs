@@ -9,6 +9,7 @@ namespace Wetware.Host.Tests.Stories;
 public sealed class FrozenAddressTests
 {
     [Fact]
+    [Long]
     public async Task A_client_connects_to_the_next_address_long_before_its_timeout()
     {
         using var frozen = new TcpListener(IPAddress.Loopback, 0);

@@ -7,6 +7,7 @@ using Wetware.Host.Tests.PubSub;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>Topics, anchors and programs over real nodes.</summary>
+[Long]
 public sealed class HelloTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

@@ -12,6 +12,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>Crawls whose items are produced by programs.</summary>
+[Long]
 public sealed class ItemTests : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);

@@ -43,6 +43,7 @@ public sealed class JoinTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task Joining_a_node_that_never_answers_times_out()
     {
         using var silent = new Busy(null, int.MaxValue);

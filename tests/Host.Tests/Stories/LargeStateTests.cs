@@ -5,6 +5,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>What operators do also works with a state whose snapshots refer to files of payloads.</summary>
+[Long]
 public sealed class LargeStateTests : IDisposable
 {
     private const int Messages = 350;

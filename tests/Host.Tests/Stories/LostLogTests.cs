@@ -4,6 +4,7 @@ using Wetware.Host.Backup;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>Files of a log are missing or damaged, so that its node cannot start with it.</summary>
+[Long]
 public sealed class LostLogTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;

@@ -5,6 +5,7 @@ using Wetware.Protocol.Members;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>An operator changes the members of a real cluster, through any of its nodes.</summary>
+[Long]
 public sealed class MemberTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

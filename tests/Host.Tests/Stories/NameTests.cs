@@ -4,6 +4,7 @@ using Wetware.Host.Tests.Processes;
 
 namespace Wetware.Host.Tests.Stories;
 
+[Long]
 public class NameTests
 {
     [Fact]

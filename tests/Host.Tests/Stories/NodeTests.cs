@@ -13,6 +13,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Stories;
 
+[Long]
 public sealed class NodeTests : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

@@ -5,6 +5,7 @@ using Wetware.Host.Tests.Processes;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>The process tree over real nodes: all children of a program end with it, on every node.</summary>
+[Long]
 public sealed class ProcessTreeTests : IAsyncLifetime
 {
     private const string Name = "tree";

@@ -10,6 +10,7 @@ using Wetware.Testing;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>The sample in samples/Guest/rust/raft.</summary>
+[Long]
 public class RaftRomTests
 {
     private readonly History<KeyValueCall> _history = new();

@@ -15,6 +15,7 @@ public sealed class ReachTests
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Long]
     public async Task All_uses_of_a_nodes_session_share_one_budget()
     {
         await using var cluster = await LocalCluster.StartAsync(2, Options(SessionPolicies.AllowAll));

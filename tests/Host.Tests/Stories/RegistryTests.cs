@@ -17,6 +17,7 @@ public sealed class RegistryTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [Long]
     public async Task A_provider_is_found_from_every_node_while_it_runs()
     {
         await using var one = await StartAsync("1");

@@ -3,6 +3,7 @@ using Wetware.Core;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>A damaged snapshot is replaced although no member can help at first.</summary>
+[Long]
 public sealed class RepairTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);

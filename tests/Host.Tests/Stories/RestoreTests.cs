@@ -9,6 +9,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>What a running client holds when its cluster is restored never reaches another object, and never goes quiet.</summary>
+[Long]
 public sealed class RestoreTests : IAsyncLifetime
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);

@@ -3,6 +3,7 @@ using Wetware.Core;
 namespace Wetware.Host.Tests.Stories;
 
 /// <summary>A node whose only address to join is its own.</summary>
+[Long]
 public sealed class SelfJoinTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-test-").FullName;

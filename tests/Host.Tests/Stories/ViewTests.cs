@@ -13,6 +13,7 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Stories;
 
+[Long]
 public class ViewTests
 {
     private const int Peers = 10_000;

@@ -6,6 +6,7 @@ using Wetware.Protocol;
 namespace Wetware.Host.Tests.Upgrades;
 
 /// <summary>The state of a replica changes outside its log, as it does after a command that is not deterministic.</summary>
+[Long]
 public sealed class DivergenceTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

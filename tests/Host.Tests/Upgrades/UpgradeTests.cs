@@ -7,6 +7,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Tests.Upgrades;
 
 /// <summary>Nodes of two releases. This build plays the older one, with its range of levels.</summary>
+[Long]
 public sealed class UpgradeTests
 {
     private static readonly Release s_old = new("0.1.9", "", 1, 1);

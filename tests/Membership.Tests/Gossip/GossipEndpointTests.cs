@@ -57,6 +57,7 @@ public class GossipEndpointTests
     [InlineData(4)]
     [InlineData(6)]
     [InlineData(9)]
+    [Long]
     public void However_few_nodes_are_left_a_silent_one_is_missed_within_five_seconds(int count)
     {
         var seed = Property.Seed();

@@ -10,6 +10,7 @@ namespace Wetware.Membership.Tests.Gossip;
 /// The observers of each member. Nodes with the same view must agree on them, and a member must not depend on one observer if there are
 /// others.
 /// </summary>
+[Long]
 public sealed class RingsTests
 {
     private const int RingCount = 3;

@@ -97,6 +97,7 @@ public sealed class SimulatedClusterTests
     }
 
     [Fact]
+    [Long]
     public void The_samples_of_members_are_uniform()
     {
         const int Nodes = 100;

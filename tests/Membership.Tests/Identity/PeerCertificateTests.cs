@@ -142,6 +142,7 @@ public class PeerCertificateTests
     }
 
     [Fact]
+    [Long]
     public void Truncated_and_changed_certificates_are_refused()
     {
         using var key = PeerKey.Create();

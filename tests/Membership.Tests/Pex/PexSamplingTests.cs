@@ -16,6 +16,7 @@ public class PexSamplingTests
     [Theory]
     [InlineData(0.0, 1.0)]
     [InlineData(0.3, 1.2)]
+    [Long]
     public void Samples_are_uniform_over_all_and_over_time_and_in_degrees_spread_hardly_more_than_at_random(double loss, double spreadMax)
     {
         var measure = PexMeasure.Of(Settled(PexOptions.Default, loss), moments: 40, roundsApart: 20);
@@ -39,6 +40,7 @@ public class PexSamplingTests
     [InlineData(1)]
     [InlineData(5)]
     [InlineData(60)]
+    [Long]
     public void Halves_that_were_cut_apart_for_minutes_find_each_other_and_mix(int minutes)
     {
         var sim = Settled(PexOptions.Default);

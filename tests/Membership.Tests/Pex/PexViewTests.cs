@@ -11,6 +11,7 @@ public class PexViewTests
     private static readonly PexOptions s_options = PexOptions.Default;
 
     [Fact]
+    [Long]
     public void Merging_keeps_unique_peers_with_their_newest_records_within_the_limit()
     {
         var prng = new Prng(Property.Seed());
@@ -58,6 +59,7 @@ public class PexViewTests
     }
 
     [Fact]
+    [Long]
     public void The_oldest_decay_once_in_two_hundred_exchanges_or_so()
     {
         var prng = new Prng(12);

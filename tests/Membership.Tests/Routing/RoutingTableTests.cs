@@ -9,6 +9,7 @@ namespace Wetware.Membership.Tests.Routing;
 public class RoutingTableTests
 {
     [Fact]
+    [Long]
     public void It_agrees_with_the_obviously_right_table_under_any_program() =>
         Property.Check(new TablePrograms(() => new TableRun()), cases: 200, steps: 150);
 
@@ -126,6 +127,7 @@ public class RoutingTableTests
     [Theory]
     [InlineData(1_000)]
     [InlineData(100_000)]
+    [Long]
     public void A_snapshot_costs_nothing_and_the_change_after_it_one_path_of_copies(int count)
     {
         var table = new RoutingTable();

@@ -18,6 +18,7 @@ public sealed partial class EtcdScenarioTests
     public void InteractionFiles() => Replay(Files("interaction"), () => new Interaction().Run);
 
     [Fact]
+    [Long]
     public void GeneratedFiles()
     {
         var path = Published.Require(Root + "generated.tar.gz");

@@ -14,6 +14,7 @@ public class LogCrashTests
     private static readonly LogOptions s_bulk = Logs.Small with { BulkBatchBytes = 0 };
 
     [Fact]
+    [Long]
     public void After_a_crash_at_any_step_the_log_contains_all_acknowledged_entries()
     {
         var seed = Property.Seed();

@@ -14,6 +14,7 @@ public class LogFaultTests
     private static readonly GroupId One = new(1);
 
     [Fact]
+    [Long]
     public void A_failed_sync_stops_the_log_and_a_restart_shows_only_durable_entries()
     {
         var seed = Property.Seed();
@@ -66,6 +67,7 @@ public class LogFaultTests
     }
 
     [Fact]
+    [Long]
     public void A_damaged_sector_anywhere_makes_entries_unknown_and_never_absent_and_peers_mend_it()
     {
         var seed = Property.Seed();

@@ -3,6 +3,7 @@ using Wetware.Testing;
 
 namespace Wetware.Raft.Tests.Log;
 
+[Long]
 public class LogFuzzTests
 {
     [Fact]

@@ -59,6 +59,7 @@ public sealed class GuideTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task Kestrel_serves_TCP_and_TLS_and_WebSockets_through_an_interceptor()
     {
         var log = new ConcurrentQueue<string>();

@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 namespace Wetware.Wasm.Tests.Spec;
 
 /// <summary>All assertions of the core test suite, file by file, on both engines. Skipped commands are counted.</summary>
+[Long]
 public class SpecTests
 {
     public static MatrixTheoryData<string, string> Files() =>
