@@ -5,7 +5,6 @@ using Wetware.Core;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Groups;
-using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 using Wire = Wetware.Protocol.Wire;
