@@ -35,4 +35,10 @@ public enum CommandKind
 
     /// <summary>Removes one message, whatever its state. Needs cluster level 2.</summary>
     Discard = 11,
+
+    /// <summary>Changes the options of a queue. Needs cluster level 2.</summary>
+    UpdateQueue = 12,
+
+    /// <summary>Moves dead letters back to their source queue. Needs cluster level 2.</summary>
+    Redrive = 13,
 }

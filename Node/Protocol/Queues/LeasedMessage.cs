@@ -18,4 +18,7 @@ public readonly record struct LeasedMessage(
 {
     /// <summary>Whether payload and headers are left out, because they exceed <see cref="QueueLimits.InlineBytesMax"/>.</summary>
     public bool IsLeftOut { get; init; }
+
+    /// <summary>Whether an earlier lease has expired, so that the consumer should take no other message while it holds this one.</summary>
+    internal bool IsAlone { get; init; }
 }

@@ -67,6 +67,12 @@ public static class QueueCodec
                 var discard = wire.InitDiscard();
                 (discard.Queue, discard.Offset) = (command.Queue.Value, command.Offset);
                 break;
+            case CommandKind.UpdateQueue:
+                Encode(wire.InitUpdateQueue(), command);
+                break;
+            case CommandKind.Redrive:
+                Encode(wire.InitRedrive(), command);
+                break;
             case CommandKind.DeleteQueue:
                 wire.DeleteQueue = command.Queue.Value;
                 break;
@@ -197,6 +203,23 @@ public static class QueueCodec
         }
     }
 
+    private static void Encode(Generated.Update.Builder wire, QueueCommand command)
+    {
+        wire.Queue = command.Queue.Value;
+        OptionsCodec.Write(wire.InitExpected(), command.Expected);
+        OptionsCodec.Write(wire.InitOptions(), command.Options);
+    }
+
+    private static void Encode(Generated.Redrive.Builder wire, QueueCommand command)
+    {
+        (wire.Queue, wire.Source) = (command.Queue.Value, command.Source.Value);
+        var offsets = wire.InitOffsets(command.Offsets.Count);
+        for (var i = 0; i < command.Offsets.Count; i++)
+        {
+            offsets[i] = command.Offsets[i];
+        }
+    }
+
     private static void Encode(Generated.Command.Across.Builder wire, IReadOnlyList<QueueOperation> operations)
     {
         Encode(wire.InitOperations(operations.Count), operations);
@@ -213,6 +236,7 @@ public static class QueueCodec
         wire.Count = (uint)command.Count;
         wire.Visibility = command.VisibilityMilliseconds;
         wire.IdleOnly = command.IsIdleOnly;
+        wire.Sharing = (byte)command.Sharing;
         wire.Bytes = (uint)command.BytesMax;
     }
 
@@ -243,6 +267,11 @@ public static class QueueCodec
                 nack.Lease = operation.Token.Lease;
                 (nack.Delay, nack.DelayHigh) = ((uint)operation.Milliseconds, (uint)(operation.Milliseconds >> 32));
                 nack.GivesBack = operation.GivesBack;
+                if (operation.Error is { Length: > 0 } error)
+                {
+                    nack.SetError(error);
+                }
+
                 break;
             case OperationKind.Extend:
                 var extend = wire.InitExtend();
@@ -323,6 +352,7 @@ public static class QueueCodec
             )
             {
                 IsLeftOut = wire.Large,
+                IsAlone = wire.Alone,
             };
         }
 
@@ -342,10 +372,19 @@ public static class QueueCodec
                 wire.Payload.ToArray(),
                 wire.Headers.ToArray(),
                 wire.Priority
-            );
+            )
+            {
+                DeadLetter = wire.HasDeadLetter ? Decode(wire.DeadLetter) : null,
+            };
         }
 
         return entries;
+    }
+
+    private static DeadLetter Decode(Generated.DeadLetter.Reader wire)
+    {
+        var time = DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(wire.Time, QueueLimits.TimeMillisecondsMax));
+        return new(wire.Queue.ToString(), wire.Offset, wire.Attempts, wire.Error.ToString(), time) { Group = wire.Group };
     }
 
     private static KeyValue[] Decode(StructListReader<Generated.KeyValue.Reader> list)

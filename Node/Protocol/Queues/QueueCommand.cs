@@ -13,13 +13,13 @@ public sealed record QueueCommand
     /// <summary>The name for CreateQueue.</summary>
     public string Name { get; private init; } = "";
 
-    /// <summary>The options for CreateQueue.</summary>
+    /// <summary>The options for CreateQueue and UpdateQueue.</summary>
     public QueueOptions Options { get; private init; }
 
     /// <summary>The operations of Transact.</summary>
     public IReadOnlyList<QueueOperation> Operations { get; private init; } = [];
 
-    /// <summary>The queue for Lease, Purge, Discard and DeleteQueue.</summary>
+    /// <summary>The queue for Lease, Purge, Discard, UpdateQueue, Redrive and DeleteQueue.</summary>
     public QueueId Queue { get; private init; }
 
     /// <summary>The largest number of messages for Lease.</summary>
@@ -33,6 +33,18 @@ public sealed record QueueCommand
 
     /// <summary>Whether a lease takes messages only from lanes that have none.</summary>
     internal bool IsIdleOnly { get; init; }
+
+    /// <summary>What else the consumer of a lease holds.</summary>
+    internal LeaseSharing Sharing { get; init; }
+
+    /// <summary>The options that UpdateQueue replaces.</summary>
+    internal QueueOptions Expected { get; private init; }
+
+    /// <summary>The queue to which Redrive moves messages.</summary>
+    internal QueueId Source { get; private init; }
+
+    /// <summary>The messages for Redrive.</summary>
+    internal IReadOnlyList<ulong> Offsets { get; private init; } = [];
 
     /// <summary>The first offset that Purge keeps.</summary>
     public ulong Below { get; private init; }
@@ -122,6 +134,36 @@ public sealed record QueueCommand
     /// is <see cref="QueueStatus.Malformed"/>.
     /// </summary>
     public static QueueCommand Discard(QueueId queue, ulong offset) => new(CommandKind.Discard) { Queue = queue, Offset = offset };
+
+    /// <summary>
+    /// Changes the options of a queue, except <see cref="QueueOptions.Dedupe"/>. If it has other options than expected, the status is <see
+    /// cref="QueueStatus.QueueDiffers"/>. Below cluster level 2, it is <see cref="QueueStatus.Malformed"/>.
+    /// </summary>
+    public static QueueCommand UpdateQueue(QueueId queue, in QueueOptions expected, in QueueOptions options) =>
+        new(CommandKind.UpdateQueue)
+        {
+            Queue = queue,
+            Expected = expected,
+            Options = options,
+        };
+
+    /// <summary>
+    /// Moves dead letters back to their source queue. Each has an outcome: done with its new offset, a reached limit if there is no room, or
+    /// absent if it is gone, is leased or has another source. Below cluster level 2, the status is <see cref="QueueStatus.Malformed"/>.
+    /// </summary>
+    /// <param name="queue">The dead-letter queue.</param>
+    /// <param name="source">The source queue, in the same placement group.</param>
+    /// <param name="offsets">
+    /// At most <see cref="QueueLimits.RedriveCountMax"/> messages of the dead-letter queue, which together are not larger than <see
+    /// cref="QueueLimits.CommandBytesMax"/>.
+    /// </param>
+    public static QueueCommand Redrive(QueueId queue, QueueId source, IReadOnlyList<ulong> offsets) =>
+        new(CommandKind.Redrive)
+        {
+            Queue = queue,
+            Source = source,
+            Offsets = offsets,
+        };
 
     /// <summary>Takes a group to a <see cref="ClusterLevel"/>, unless it has reached it. Clients cannot give this command.</summary>
     public static QueueCommand RaiseLevel(int level)

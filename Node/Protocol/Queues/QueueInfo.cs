@@ -3,7 +3,7 @@ namespace Wetware.Protocol.Queues;
 /// <summary>A queue in the answer to a query.</summary>
 /// <param name="Id">The number.</param>
 /// <param name="Name">The name.</param>
-/// <param name="Options">The options of its creation.</param>
+/// <param name="Options">The options.</param>
 /// <param name="Stats">The counts.</param>
 public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, QueueStats Stats)
 {

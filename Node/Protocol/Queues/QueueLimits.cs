@@ -126,6 +126,12 @@ public static class QueueLimits
     /// </summary>
     public const int PurgeCountMax = 32 << 10;
 
+    /// <summary>Dead letters that one command moves back, so that it takes little time. A command with more is malformed.</summary>
+    public const int RedriveCountMax = 1024;
+
+    /// <summary>UTF-8 bytes of the error that a dead letter keeps, which is in memory. The rest of a longer one is cut off.</summary>
+    public const int ErrorBytesMax = 512;
+
     /// <summary>Messages of a scan, so that it takes little time. The answer says where the next scan continues.</summary>
     public const int ScanCountMax = 4096;
 

@@ -23,6 +23,9 @@ public readonly record struct QueueOperation
     /// <summary>Whether a nack gives the attempt back, so that the lease does not count towards the limit.</summary>
     public bool GivesBack { get; private init; }
 
+    /// <summary>Why the attempt of a nack has failed. A dead letter keeps <see cref="QueueLimits.ErrorBytesMax"/> of it.</summary>
+    public string? Error { get; init; }
+
     /// <summary>The expected revision of a key.</summary>
     public ulong Revision { get; private init; }
 

@@ -1,6 +1,6 @@
 namespace Wetware.Protocol.Queues;
 
-/// <summary>The options of a queue, which cannot change after its creation.</summary>
+/// <summary>The options of a queue. From cluster level 2 on, an update can change all but <see cref="Dedupe"/>.</summary>
 /// <param name="Dedupe">Whether every message has a key, and the queue accepts each key once.</param>
 /// <param name="AcceptedMax">The total number of messages that the queue accepts; 0 for no limit. Later messages are rejected.</param>
 /// <param name="AttemptsMax">The number of leases without an ack after which a message is dead; 0 for no limit.</param>

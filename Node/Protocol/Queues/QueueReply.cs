@@ -3,6 +3,9 @@ namespace Wetware.Protocol.Queues;
 /// <summary>The reply to a command.</summary>
 public sealed record QueueReply
 {
+    /// <summary>The value of <see cref="Failed"/> for <see cref="NeedsIdleConsumer"/>. Level 1 fixes the size of replies.</summary>
+    internal const int NeedsIdleMark = 2;
+
     /// <summary>The status.</summary>
     public QueueStatus Status { get; init; }
 
@@ -26,6 +29,9 @@ public sealed record QueueReply
 
     /// <summary>The number of messages that Purge removed.</summary>
     public int Purged { get; init; }
+
+    /// <summary>For a lease: whether it got nothing, because the consumer is busy and the next message is leased alone.</summary>
+    internal bool NeedsIdleConsumer => Status == QueueStatus.Ok && Failed == NeedsIdleMark;
 
     /// <summary>For each leased message that is not in <see cref="Messages"/> because it is damaged, the error that names it.</summary>
     internal IReadOnlyList<Core.WetwareException> Damaged { get; init; } = [];

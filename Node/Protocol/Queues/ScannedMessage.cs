@@ -14,4 +14,8 @@ public readonly record struct ScannedMessage(
     ReadOnlyMemory<byte> Payload,
     ReadOnlyMemory<byte> Headers = default,
     byte Priority = 0
-);
+)
+{
+    /// <summary>Where and why it has died; null if it has not, or before cluster level 2.</summary>
+    public DeadLetter? DeadLetter { get; init; }
+}

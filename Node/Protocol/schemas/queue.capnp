@@ -49,6 +49,11 @@ struct Command {
 
       idleOnly @20 :Bool;
       # Only from lanes that have no lease.
+
+      sharing @27 :UInt8;
+      # What else the consumer holds. 0: it does not say; 1: nothing until these leases end; 2: nothing yet; 3: other leases. From cluster
+      # level 2 on, a message whose lease has expired is leased alone to a consumer that says it. A lease that was not alone is no attempt
+      # if it expires.
     }
 
     purge :group {
@@ -83,11 +88,60 @@ struct Command {
       queue @25 :UInt32;
       offset @26 :UInt64;
     }
+
+    updateQueue @28 :Update;
+    # From cluster level 2 on.
+
+    redrive @29 :Redrive;
+    # From cluster level 2 on.
   }
 
   account @18 :UInt32;
   # The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
   # for it.
+}
+
+struct Options {
+  # As in `createQueue`.
+
+  dedupe @0 :Bool;
+  attemptsMax @1 :UInt32;
+  acceptedMax @2 :UInt64;
+  messagesMax @3 :UInt64;
+  retention @4 :Retention;
+}
+
+struct Update {
+  # Changes the options of a queue. Whether it has keys cannot change.
+
+  queue @0 :UInt32;
+  expected @1 :Options;
+  # If the queue has other options, the status is `queueDiffers`.
+
+  options @2 :Options;
+}
+
+struct Redrive {
+  # Moves dead letters back to their source queue, where they are new messages that need no key. Each has an outcome: `done` with its new
+  # offset, `limitReached` if there is no room, or `absent` if it is gone, is leased, or has not come from there.
+
+  queue @0 :UInt32;
+  # The dead-letter queue.
+
+  source @1 :UInt32;
+  offsets @2 :List(UInt64);
+  # In the dead-letter queue.
+}
+
+struct DeadLetter {
+  # Where and why a message has used all its attempts.
+
+  queue @0 :Text;
+  offset @1 :UInt64;
+  attempts @2 :UInt32;
+  error @3 :Text;
+  time @4 :UInt64;
+  group @5 :UInt64;
 }
 
 struct Transfer {
@@ -236,6 +290,9 @@ struct Operation {
 
       givesBack @9 :Bool;
       # The lease does not count as an attempt.
+
+      error @30 :Text;
+      # Why the attempt has failed. From cluster level 2 on, a message that dies of it keeps the start of this text.
     }
 
     extend :group {
@@ -305,7 +362,8 @@ struct Reply {
   # If not ok, the command changed only the clock.
 
   failed @1 :UInt32;
-  # For a transaction: the index of the operation that failed.
+  # For a transaction: the index of the operation that failed. For a lease without messages: 2 if the next message is leased alone, and the
+  # consumer is busy.
 
   clock @2 :UInt64;
   # The replicated clock after the command.
@@ -342,6 +400,9 @@ struct Reply {
     priority @6 :UInt8;
     large @7 :Bool;
     # Payload and headers are left out, because they have more than 256 KiB. A scan from the offset returns them.
+
+    alone @8 :Bool;
+    # An earlier lease has expired. The consumer should take no other message while it holds this one.
   }
 }
 
@@ -472,6 +533,8 @@ struct Answer {
     payload @3 :Data;
     headers @4 :Data;
     priority @5 :UInt8;
+    deadLetter @6 :DeadLetter;
+    # Null unless the message has died, in this queue or another one.
   }
 
   struct QueueInfo {

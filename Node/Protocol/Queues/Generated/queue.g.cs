@@ -53,6 +53,12 @@ internal static class Command
 
         /// <summary>Removes one message in any state, without reading it. From cluster level 2 on. The reply counts it as purged, if it exists.</summary>
         Discard = 11,
+
+        /// <summary>From cluster level 2 on.</summary>
+        UpdateQueue = 12,
+
+        /// <summary>From cluster level 2 on.</summary>
+        Redrive = 13,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -113,6 +119,18 @@ internal static class Command
 
         /// <summary>Removes one message in any state, without reading it. From cluster level 2 on. The reply counts it as purged, if it exists.</summary>
         public global::Wetware.Protocol.Queues.Generated.Command.Discard.Reader Discard => new(_raw);
+
+        /// <summary>Whether updateQueue is set.</summary>
+        public bool HasUpdateQueue => _raw.GetUInt16(8) == 12 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 2 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Update.Reader UpdateQueue => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Update.Reader>();
+
+        /// <summary>Whether redrive is set.</summary>
+        public bool HasRedrive => _raw.GetUInt16(8) == 13 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 2 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Redrive.Reader Redrive => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Redrive.Reader>();
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -220,6 +238,7 @@ internal static class Command
             _raw.SetUInt32(6, 0);
             _raw.SetUInt32(7, 0);
             _raw.SetUInt32(8, 0);
+            _raw.SetUInt8(36, 0);
             return new(_raw);
         }
 
@@ -319,6 +338,66 @@ internal static class Command
             _raw.SetUInt64(3, 0);
             return new(_raw);
         }
+
+        /// <summary>Whether updateQueue is set.</summary>
+        public bool HasUpdateQueue => _raw.GetUInt16(8) == 12 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 2 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Update.Builder UpdateQueue => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Update.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetUpdateQueue(global::Wetware.Protocol.Queues.Generated.Update.Reader value)
+        {
+            _raw.SetUInt16(8, 12);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Update.Builder InitUpdateQueue()
+        {
+            _raw.SetUInt16(8, 12);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Update.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptUpdateQueue(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(8, 12);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownUpdateQueue() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether redrive is set.</summary>
+        public bool HasRedrive => _raw.GetUInt16(8) == 13 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 2 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Redrive.Builder Redrive => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Redrive.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetRedrive(global::Wetware.Protocol.Queues.Generated.Redrive.Reader value)
+        {
+            _raw.SetUInt16(8, 13);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Redrive.Builder InitRedrive()
+        {
+            _raw.SetUInt16(8, 13);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Redrive.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptRedrive(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(8, 13);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownRedrive() => _raw.GetPointer(0).Disown();
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -504,6 +583,13 @@ internal static class Command
             /// <summary>Only from lanes that have no lease.</summary>
             public bool IdleOnly => _raw.GetBool(144);
 
+            /// <summary>
+            /// What else the consumer holds. 0: it does not say; 1: nothing until these leases end; 2: nothing yet; 3: other leases. From cluster
+            /// level 2 on, a message whose lease has expired is leased alone to a consumer that says it. A lease that was not alone is no attempt
+            /// if it expires.
+            /// </summary>
+            public byte Sharing => _raw.GetUInt8(36);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -553,6 +639,17 @@ internal static class Command
             {
                 get => _raw.GetBool(144);
                 set => _raw.SetBool(144, value);
+            }
+
+            /// <summary>
+            /// What else the consumer holds. 0: it does not say; 1: nothing until these leases end; 2: nothing yet; 3: other leases. From cluster
+            /// level 2 on, a message whose lease has expired is leased alone to a consumer that says it. A lease that was not alone is no attempt
+            /// if it expires.
+            /// </summary>
+            public byte Sharing
+            {
+                get => _raw.GetUInt8(36);
+                set => _raw.SetUInt8(36, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -787,6 +884,439 @@ internal static class Command
 
             static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
         }
+    }
+}
+
+/// <summary>As in `createQueue`.</summary>
+internal static class Options
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xd006cc9bb88d7589UL;
+
+    /// <summary>Reads Options. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The field dedupe.</summary>
+        public bool Dedupe => _raw.GetBool(0);
+
+        /// <summary>The field attemptsMax.</summary>
+        public uint AttemptsMax => _raw.GetUInt32(1);
+
+        /// <summary>The field acceptedMax.</summary>
+        public ulong AcceptedMax => _raw.GetUInt64(1);
+
+        /// <summary>The field messagesMax.</summary>
+        public ulong MessagesMax => _raw.GetUInt64(2);
+
+        /// <summary>Whether retention is set.</summary>
+        public bool HasRetention => _raw.HasPointer(0);
+
+        /// <summary>The field retention.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Retention.Reader Retention => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Retention.Reader>();
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Options. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>The field dedupe.</summary>
+        public bool Dedupe
+        {
+            get => _raw.GetBool(0);
+            set => _raw.SetBool(0, value);
+        }
+
+        /// <summary>The field attemptsMax.</summary>
+        public uint AttemptsMax
+        {
+            get => _raw.GetUInt32(1);
+            set => _raw.SetUInt32(1, value);
+        }
+
+        /// <summary>The field acceptedMax.</summary>
+        public ulong AcceptedMax
+        {
+            get => _raw.GetUInt64(1);
+            set => _raw.SetUInt64(1, value);
+        }
+
+        /// <summary>The field messagesMax.</summary>
+        public ulong MessagesMax
+        {
+            get => _raw.GetUInt64(2);
+            set => _raw.SetUInt64(2, value);
+        }
+
+        /// <summary>Whether retention is set.</summary>
+        public bool HasRetention => _raw.HasPointer(0);
+
+        /// <summary>The field retention.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Retention.Builder Retention => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Retention.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetRetention(global::Wetware.Protocol.Queues.Generated.Retention.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Retention.Builder InitRetention() => _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Retention.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptRetention(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownRetention() => _raw.GetPointer(0).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Options.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 1)));
+    }
+}
+
+/// <summary>Changes the options of a queue. Whether it has keys cannot change.</summary>
+internal static class Update
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xd347a3cb2037af9eUL;
+
+    /// <summary>Reads Update. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The field queue.</summary>
+        public uint Queue => _raw.GetUInt32(0);
+
+        /// <summary>Whether expected is set.</summary>
+        public bool HasExpected => _raw.HasPointer(0);
+
+        /// <summary>If the queue has other options, the status is `queueDiffers`.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Options.Reader Expected => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Options.Reader>();
+
+        /// <summary>Whether options is set.</summary>
+        public bool HasOptions => _raw.HasPointer(1);
+
+        /// <summary>The field options.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Options.Reader Options => _raw.GetPointer(1).Get<global::Wetware.Protocol.Queues.Generated.Options.Reader>();
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Update. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>The field queue.</summary>
+        public uint Queue
+        {
+            get => _raw.GetUInt32(0);
+            set => _raw.SetUInt32(0, value);
+        }
+
+        /// <summary>Whether expected is set.</summary>
+        public bool HasExpected => _raw.HasPointer(0);
+
+        /// <summary>If the queue has other options, the status is `queueDiffers`.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Options.Builder Expected => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Options.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetExpected(global::Wetware.Protocol.Queues.Generated.Options.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Options.Builder InitExpected() => _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Options.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptExpected(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownExpected() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether options is set.</summary>
+        public bool HasOptions => _raw.HasPointer(1);
+
+        /// <summary>The field options.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Options.Builder Options => _raw.GetPointer(1).Get<global::Wetware.Protocol.Queues.Generated.Options.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetOptions(global::Wetware.Protocol.Queues.Generated.Options.Reader value) => _raw.GetPointer(1).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Options.Builder InitOptions() => _raw.GetPointer(1).Init<global::Wetware.Protocol.Queues.Generated.Options.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptOptions(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownOptions() => _raw.GetPointer(1).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Update.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+    }
+}
+
+/// <summary>
+/// Moves dead letters back to their source queue, where they are new messages that need no key. Each has an outcome: `done` with its new
+/// offset, `limitReached` if there is no room, or `absent` if it is gone, is leased, or has not come from there.
+/// </summary>
+internal static class Redrive
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xacecf1453918da80UL;
+
+    /// <summary>Reads Redrive. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The dead-letter queue.</summary>
+        public uint Queue => _raw.GetUInt32(0);
+
+        /// <summary>The field source.</summary>
+        public uint Source => _raw.GetUInt32(1);
+
+        /// <summary>Whether offsets is set.</summary>
+        public bool HasOffsets => _raw.HasPointer(0);
+
+        /// <summary>In the dead-letter queue.</summary>
+        public global::Wetware.Capnp.ScalarListReader<ulong> Offsets => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Redrive. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>The dead-letter queue.</summary>
+        public uint Queue
+        {
+            get => _raw.GetUInt32(0);
+            set => _raw.SetUInt32(0, value);
+        }
+
+        /// <summary>The field source.</summary>
+        public uint Source
+        {
+            get => _raw.GetUInt32(1);
+            set => _raw.SetUInt32(1, value);
+        }
+
+        /// <summary>Whether offsets is set.</summary>
+        public bool HasOffsets => _raw.HasPointer(0);
+
+        /// <summary>In the dead-letter queue.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ulong> Offsets => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListBuilder<ulong>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetOffsets(global::Wetware.Capnp.ScalarListReader<ulong> value) => _raw.GetPointer(0).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<ulong> InitOffsets(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.ScalarListBuilder<ulong>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptOffsets(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownOffsets() => _raw.GetPointer(0).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Redrive.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+    }
+}
+
+/// <summary>Where and why a message has used all its attempts.</summary>
+internal static class DeadLetter
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xc788f38658d14b91UL;
+
+    /// <summary>Reads DeadLetter. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>Whether queue is set.</summary>
+        public bool HasQueue => _raw.HasPointer(0);
+
+        /// <summary>The field queue.</summary>
+        public global::Wetware.Capnp.TextReader Queue => _raw.GetPointer(0).GetText();
+
+        /// <summary>The field offset.</summary>
+        public ulong Offset => _raw.GetUInt64(0);
+
+        /// <summary>The field attempts.</summary>
+        public uint Attempts => _raw.GetUInt32(2);
+
+        /// <summary>Whether error is set.</summary>
+        public bool HasError => _raw.HasPointer(1);
+
+        /// <summary>The field error.</summary>
+        public global::Wetware.Capnp.TextReader Error => _raw.GetPointer(1).GetText();
+
+        /// <summary>The field time.</summary>
+        public ulong Time => _raw.GetUInt64(2);
+
+        /// <summary>The field group.</summary>
+        public ulong Group => _raw.GetUInt64(3);
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes DeadLetter. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>Whether queue is set.</summary>
+        public bool HasQueue => _raw.HasPointer(0);
+
+        /// <summary>The field queue.</summary>
+        public global::Wetware.Capnp.TextBuilder Queue => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetQueue(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetQueue(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptQueue(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownQueue() => _raw.GetPointer(0).Disown();
+
+        /// <summary>The field offset.</summary>
+        public ulong Offset
+        {
+            get => _raw.GetUInt64(0);
+            set => _raw.SetUInt64(0, value);
+        }
+
+        /// <summary>The field attempts.</summary>
+        public uint Attempts
+        {
+            get => _raw.GetUInt32(2);
+            set => _raw.SetUInt32(2, value);
+        }
+
+        /// <summary>Whether error is set.</summary>
+        public bool HasError => _raw.HasPointer(1);
+
+        /// <summary>The field error.</summary>
+        public global::Wetware.Capnp.TextBuilder Error => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetError(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetError(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptError(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownError() => _raw.GetPointer(1).Disown();
+
+        /// <summary>The field time.</summary>
+        public ulong Time
+        {
+            get => _raw.GetUInt64(2);
+            set => _raw.SetUInt64(2, value);
+        }
+
+        /// <summary>The field group.</summary>
+        public ulong Group
+        {
+            get => _raw.GetUInt64(3);
+            set => _raw.SetUInt64(3, value);
+        }
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 2)));
     }
 }
 
@@ -1734,6 +2264,7 @@ internal static class Operation
         public global::Wetware.Protocol.Queues.Generated.Operation.Nack.Builder InitNack()
         {
             _raw.SetUInt16(4, 2);
+            _raw.ClearPointer(0);
             _raw.SetBool(80, false);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt32(3, 0);
@@ -2160,6 +2691,12 @@ internal static class Operation
             /// <summary>The lease does not count as an attempt.</summary>
             public bool GivesBack => _raw.GetBool(80);
 
+            /// <summary>Whether error is set.</summary>
+            public bool HasError => _raw.HasPointer(0);
+
+            /// <summary>Why the attempt has failed. From cluster level 2 on, a message that dies of it keeps the start of this text.</summary>
+            public global::Wetware.Capnp.TextReader Error => _raw.GetPointer(0).GetText();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -2210,6 +2747,24 @@ internal static class Operation
                 get => _raw.GetBool(80);
                 set => _raw.SetBool(80, value);
             }
+
+            /// <summary>Whether error is set.</summary>
+            public bool HasError => _raw.HasPointer(0);
+
+            /// <summary>Why the attempt has failed. From cluster level 2 on, a message that dies of it keeps the start of this text.</summary>
+            public global::Wetware.Capnp.TextBuilder Error => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetError(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetError(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptError(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownError() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Nack.Reader AsReader() => new(_raw.AsReader());
@@ -2595,7 +3150,10 @@ internal static class Reply
         /// <summary>If not ok, the command changed only the clock.</summary>
         public global::Wetware.Protocol.Queues.Generated.Status Status => (global::Wetware.Protocol.Queues.Generated.Status)_raw.GetUInt16(0);
 
-        /// <summary>For a transaction: the index of the operation that failed.</summary>
+        /// <summary>
+        /// For a transaction: the index of the operation that failed. For a lease without messages: 2 if the next message is leased alone, and the
+        /// consumer is busy.
+        /// </summary>
         public uint Failed => _raw.GetUInt32(1);
 
         /// <summary>The replicated clock after the command.</summary>
@@ -2648,7 +3206,10 @@ internal static class Reply
             set => _raw.SetUInt16(0, (ushort)value);
         }
 
-        /// <summary>For a transaction: the index of the operation that failed.</summary>
+        /// <summary>
+        /// For a transaction: the index of the operation that failed. For a lease without messages: 2 if the next message is leased alone, and the
+        /// consumer is busy.
+        /// </summary>
         public uint Failed
         {
             get => _raw.GetUInt32(1);
@@ -2895,6 +3456,9 @@ internal static class Reply
             /// <summary>Payload and headers are left out, because they have more than 256 KiB. A scan from the offset returns them.</summary>
             public bool Large => _raw.GetBool(200);
 
+            /// <summary>An earlier lease has expired. The consumer should take no other message while it holds this one.</summary>
+            public bool Alone => _raw.GetBool(201);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -2987,6 +3551,13 @@ internal static class Reply
             {
                 get => _raw.GetBool(200);
                 set => _raw.SetBool(200, value);
+            }
+
+            /// <summary>An earlier lease has expired. The consumer should take no other message while it holds this one.</summary>
+            public bool Alone
+            {
+                get => _raw.GetBool(201);
+                set => _raw.SetBool(201, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -4302,6 +4873,12 @@ internal static class Answer
             /// <summary>The field priority.</summary>
             public byte Priority => _raw.GetUInt8(10);
 
+            /// <summary>Whether deadLetter is set.</summary>
+            public bool HasDeadLetter => _raw.HasPointer(2);
+
+            /// <summary>Null unless the message has died, in this queue or another one.</summary>
+            public global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader DeadLetter => _raw.GetPointer(2).Get<global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -4382,14 +4959,32 @@ internal static class Answer
                 set => _raw.SetUInt8(10, value);
             }
 
+            /// <summary>Whether deadLetter is set.</summary>
+            public bool HasDeadLetter => _raw.HasPointer(2);
+
+            /// <summary>Null unless the message has died, in this queue or another one.</summary>
+            public global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder DeadLetter => _raw.GetPointer(2).Get<global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder>();
+
+            /// <summary>Copies a struct in.</summary>
+            public void SetDeadLetter(global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader value) => _raw.GetPointer(2).Set(value.Raw);
+
+            /// <summary>Creates a new struct of zeros.</summary>
+            public global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder InitDeadLetter() => _raw.GetPointer(2).Init<global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder>();
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptDeadLetter(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownDeadLetter() => _raw.GetPointer(2).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Entry.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 3)));
         }
     }
 
