@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Text;
 
 namespace Wetware.Membership.Boot;
 
@@ -28,7 +29,7 @@ public sealed record BootTarget(BootKind Kind, Multiaddr Address, IPEndPoint? En
     public static bool TryParse(string text, [NotNullWhen(true)] out BootTarget? target, [NotNullWhen(false)] out string? error)
     {
         target = null;
-        if (!Multiaddr.TryParse(text, out var address, out error))
+        if (!TryRead(text, out var address, out error))
         {
             return false;
         }
@@ -62,6 +63,30 @@ public sealed record BootTarget(BootKind Kind, Multiaddr Address, IPEndPoint? En
         return true;
     }
 
+    /// <summary>Besides multiaddrs, reads a network such as 10.0.1.0/24 and a peer such as host:2020. A bare name can be a typing error.</summary>
+    private static bool TryRead(string text, [NotNullWhen(true)] out Multiaddr? address, [NotNullWhen(false)] out string? error)
+    {
+        if (text.Split('/') is [var network, var bits] && AddressText.IpOf(network) is { } ip && bits.Length > 0)
+        {
+            var family = network.Contains(':', StringComparison.Ordinal) ? "ip6" : "ip4";
+            return Multiaddr.TryParse($"/{family}/{ip}/udp/{AddressText.DefaultPort}/cidr/{bits}", out address, out error);
+        }
+
+        if (
+            AddressText.TrySplit(text, out var host, out var port)
+            && AddressText.IpOf(host) is var one
+            && (one is null ? port is null : IsGroup(one))
+        )
+        {
+            (address, error) = (null, $"write host:port, a network such as 10.0.1.0/24, or a multicast group as in {Default}");
+            return false;
+        }
+
+        return AddressText.TryParse(text, IPAddress.Loopback, out address, out error);
+    }
+
+    private static bool IsGroup(IPAddress address) => address.IsIPv6Multicast || address.GetAddressBytes() is [>= 224 and < 240, _, _, _];
+
     private static bool TrySurvey(
         Multiaddr address,
         IPEndPoint group,
@@ -72,10 +97,9 @@ public sealed record BootTarget(BootKind Kind, Multiaddr Address, IPEndPoint? En
     )
     {
         target = null;
-        var isGroup = group.Address.IsIPv6Multicast || (group.Address.GetAddressBytes() is [>= 224 and < 240, _, _, _]);
         error =
             cidr ? "a multicast group cannot be crawled; use a survey"
-            : isGroup ? null
+            : IsGroup(group.Address) ? null
             : $"not a multicast addr: {group.Address}";
         if (error is null)
         {

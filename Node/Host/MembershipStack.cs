@@ -80,7 +80,10 @@ internal sealed class MembershipStack : IAsyncDisposable
     public TimeSpan Listening =>
         _remembered.Count > 0 ? s_listeningMin
         : !_boot.IsSearching
-        && (_options.Advertise.Count > 0 || _options.Listen.Any(static text => !text.EndsWith("/tcp/0", StringComparison.Ordinal)))
+        && (
+            _options.Advertise.Count > 0
+            || _options.Listen.Any(static text => Endpoints.ToEndPoint(Endpoints.ParseListen(text)) is not IPEndPoint { Port: 0 })
+        )
             ? _options.FoundAfter
         : TimeSpan.Zero;
 

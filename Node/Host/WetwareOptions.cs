@@ -42,7 +42,11 @@ public sealed record WetwareOptions
     /// Multiaddrs to accept connections on, such as <c>/ip4/127.0.0.1/tcp/9000</c> or <c>/unix/run/ww.sock</c>. Port 0 lets the system
     /// choose.
     /// </summary>
-    [Setting("Multiaddr to accept connections on. With port 0, the system chooses one. Repeat for several.", "-l", Value = "multiaddr")]
+    [Setting(
+        "Address to accept connections on: host:port or a multiaddr. With port 0, the system chooses one. Repeat for several.",
+        "-l",
+        Value = "multiaddr"
+    )]
     public IReadOnlyList<string> Listen { get; init; } = ["/ip4/127.0.0.1/tcp/0"];
 
     /// <summary>
@@ -51,7 +55,7 @@ public sealed record WetwareOptions
     /// must both lead to the same port of this node.
     /// </summary>
     [Setting(
-        "Multiaddr where others reach this node, if it differs from --listen: behind NAT, in a container. Names "
+        "Address where others reach this node, if it differs from --listen: behind NAT, in a container. Names "
             + "(/dns4/a.example.org/tcp/9000) are resolved for each connection. Map TCP and UDP. A node that accepts no "
             + "connections names another one and /p2p-circuit. Repeat for several.",
         Value = "multiaddr"
@@ -60,7 +64,7 @@ public sealed record WetwareOptions
 
     /// <summary>The multiaddrs of peers to join. Without any, and with an empty data folder, the node founds a new cluster.</summary>
     [Setting(
-        "Multiaddr of a peer to join. Without any, a node with an empty data folder founds a new cluster. Repeat for several.",
+        "Address of a peer to join: host:port or a multiaddr. Without any, a node with an empty data folder founds a new cluster. Repeat for several.",
         "-j",
         Value = "multiaddr"
     )]
@@ -399,7 +403,7 @@ public sealed record WetwareOptions
             $"Advertise '{address}': this address names no machine"
         );
         Require(
-            !Multiaddr.Parse(address).TryFind(MultiaddrProtocol.Tcp, out var tcp) || tcp.Port != 0,
+            !Endpoints.ParseAdvertised(address).TryFind(MultiaddrProtocol.Tcp, out var tcp) || tcp.Port != 0,
             $"Advertise '{address}': port 0 cannot be reached"
         );
     }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Core.Identity;
 
 namespace Wetware.Client.Identity;
@@ -9,6 +10,9 @@ namespace Wetware.Client.Identity;
 /// </summary>
 internal static class IdentityFile
 {
+    /// <summary>The largest file of a key or a certificate. Either has a few hundred bytes.</summary>
+    private const int BytesMax = 64 << 10;
+
     /// <summary>Loads the key. Creates the file, and its folder, if they do not exist.</summary>
     /// <param name="path">The file.</param>
     /// <param name="kind">The kind of a new key.</param>
@@ -36,7 +40,7 @@ internal static class IdentityFile
     /// <summary>Reads the certificate of a key; empty if there is none.</summary>
     /// <exception cref="FormatException">The file is not base64.</exception>
     public static byte[] ReadCertificate(string path) =>
-        File.Exists(CertificateOf(path)) ? Convert.FromBase64String(File.ReadAllText(CertificateOf(path)).Trim()) : [];
+        File.Exists(CertificateOf(path)) ? Convert.FromBase64String(TextFile.Read(CertificateOf(path), BytesMax).Trim()) : [];
 
     /// <summary>Takes up a renewed certificate of a key that is in use. An unusable file changes nothing.</summary>
     /// <param name="path">The file of the key.</param>
@@ -65,7 +69,7 @@ internal static class IdentityFile
 
     private static PeerKey Read(string path)
     {
-        var key = PeerKey.FromPem(File.ReadAllText(path), ReadCertificate(path));
+        var key = PeerKey.FromPem(TextFile.Read(path, BytesMax), ReadCertificate(path));
         if (!PrivateFile.IsShared(path))
         {
             return key;

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Text;
 
 namespace Wetware.Client.Net;
 
@@ -13,10 +14,12 @@ internal static class Endpoints
     /// <exception cref="WetwareOptionsException">The address is malformed, or this node cannot listen on it.</exception>
     public static Multiaddr ParseListen(string text)
     {
-        var address = Parse(text, "listen address");
+        var address = Parse(text, "listen address", IPAddress.Any);
         if (ToEndPoint(address) is null or DnsEndPoint)
         {
-            throw new WetwareOptionsException($"listen address '{text}': a node can only listen on /ip4|ip6/…/tcp/PORT and /unix/PATH");
+            throw new WetwareOptionsException(
+                $"listen address '{text}': a node can only listen on an IP address and a port, as in 127.0.0.1:8822, or on /unix/PATH"
+            );
         }
 
         return address;
@@ -26,7 +29,7 @@ internal static class Endpoints
     /// <exception cref="WetwareOptionsException">The address is malformed, or this node cannot dial it.</exception>
     public static Multiaddr ParseDial(string text)
     {
-        var address = Parse(text, "address");
+        var address = Parse(text, "address", IPAddress.Loopback);
         var isWhole = !address.TrySplitCircuit(out var relay) || !address.Peer.IsNone;
         if (ToEndPoint(relay ?? address) is null || !isWhole)
         {
@@ -43,8 +46,8 @@ internal static class Endpoints
     /// <exception cref="WetwareOptionsException">The address is malformed, or others cannot dial it.</exception>
     public static Multiaddr ParseAdvertised(string text)
     {
-        var address = Parse(text, "address");
-        return !address.TrySplitCircuit(out var relay) ? ParseDial(text)
+        var address = Parse(text, "address", IPAddress.Any);
+        return !address.TrySplitCircuit(out var relay) ? ParseDial(address.ToString())
             : ToEndPoint(relay) is not null && !relay.Peer.IsNone ? address
             : throw new WetwareOptionsException($"address '{text}': name the relay, as in /ip4/10.0.0.1/tcp/9000/p2p/RELAY/p2p-circuit");
     }
@@ -123,30 +126,8 @@ internal static class Endpoints
     /// <summary>Removes the peer id from an address, so that any node may answer there.</summary>
     public static Multiaddr WithoutPeer(Multiaddr address) => Multiaddr.Parse(address.ToString().Split("/p2p/")[0]);
 
-    private static Multiaddr Parse(string text, string what) =>
-        Multiaddr.TryParse(text, out var address, out var error)
+    private static Multiaddr Parse(string text, string what, IPAddress noHost) =>
+        AddressText.TryParse(text, noHost, out var address, out var error)
             ? address
-            : throw new WetwareOptionsException($"{what} '{text}': {error}{Advice(text)}");
-
-    /// <summary>Translates the usual <c>host:port</c> into what to type instead.</summary>
-    private static string Advice(string text)
-    {
-        if (text.StartsWith('/'))
-        {
-            return "";
-        }
-
-        if (!Uri.TryCreate("tcp://" + text, UriKind.Absolute, out var url) || url.Port < 0)
-        {
-            return ", as in /ip4/127.0.0.1/tcp/8822";
-        }
-
-        var protocol = url.HostNameType switch
-        {
-            UriHostNameType.IPv4 => "ip4",
-            UriHostNameType.IPv6 => "ip6",
-            _ => "dns4",
-        };
-        return $"; write /{protocol}/{url.DnsSafeHost}/tcp/{url.Port}";
-    }
+            : throw new WetwareOptionsException($"{what} '{text}': {error}");
 }

@@ -1,6 +1,7 @@
 using Tomlyn;
 using Tomlyn.Serialization;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Host.Sessions;
 using Wetware.Host.Settings;
 
@@ -15,6 +16,9 @@ internal sealed class PolicyReader
     /// <summary>The largest policy, in bytes: thousands of lines. It is stored as one message in the replicated state.</summary>
     public const int BytesMax = 64 << 10;
 
+    /// <summary>The largest file of a policy. It holds the largest policy in any encoding.</summary>
+    private const int FileBytesMax = 512 << 10;
+
     private readonly string _source;
     private readonly IReadOnlyCollection<string> _services;
     private readonly Dictionary<string, List<string>> _sections = new(StringComparer.Ordinal);
@@ -27,11 +31,11 @@ internal sealed class PolicyReader
     {
         try
         {
-            return Read(File.ReadAllText(path), path, services);
+            return Read(TextFile.Read(path, FileBytesMax), path, services);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new WetwareOptionsException($"policy {path}: {failure.Message}");
+            throw new WetwareOptionsException("policy " + TextFile.Explain(path, failure));
         }
     }
 
@@ -43,7 +47,7 @@ internal sealed class PolicyReader
     public static ClusterPolicy Read(string text, string source, IReadOnlyCollection<string> services)
     {
         var policy = new PolicyReader(source, services);
-        policy.Require(text.Length <= BytesMax, 1, $"a policy has at most {BytesMax} characters");
+        policy.Require(text.Length <= BytesMax, 1, $"the policy has {text.Length:N0} characters; the limit is {BytesMax:N0}");
         try
         {
             var reader = TomlReader.Create(text);

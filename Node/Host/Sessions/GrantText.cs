@@ -1,5 +1,6 @@
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Host.Settings;
 
 namespace Wetware.Host.Sessions;
@@ -85,7 +86,7 @@ internal static class GrantText
         );
         if (service == ServiceNames.Processes)
         {
-            var limits = action is null || name is null ? null : ProgramLimits.Parse(action, name);
+            var limits = action is null || name is null ? null : Reading(text, () => ProgramLimits.Parse(action, name));
             Require(limits is not null, $"'{text}': the value of a limit is missing or invalid");
             return (service, null, limits);
         }
@@ -100,7 +101,7 @@ internal static class GrantText
     /// <exception cref="WetwareOptionsException">Its value is invalid.</exception>
     public static long? ParseQuota(string text) =>
         Split(text, '=') is not (QueueQuota, var value) ? null
-        : SettingText.Parse(typeof(long), value ?? "") is long bytes and >= 0 ? bytes
+        : value is not null && Reading(text, () => SizeText.Parse<long>(value)) is >= 0 and var bytes ? bytes
         : throw new WetwareOptionsException($"'{text}': the quota needs a size, such as 10GiB");
 
     /// <summary>The text of a quota.</summary>
@@ -130,6 +131,18 @@ internal static class GrantText
             $"'{text}': write the path without '.', '..' and empty names, such as /jobs/*"
         );
         return path;
+    }
+
+    private static T Reading<T>(string grant, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (ValueException failure)
+        {
+            throw new WetwareOptionsException($"'{grant}': the value {failure.Message}");
+        }
     }
 
     private static (string Left, string? Right) Split(string text, char separator)

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Host.Settings;
 
 namespace Wetware.Host.Sessions;
@@ -21,13 +22,14 @@ internal sealed record ProgramLimits(int? CountMax = null, long? MemoryBytesMax 
     /// <summary>No further limits.</summary>
     public static ProgramLimits None { get; } = new();
 
-    /// <summary>Parses one limit; null if the value is invalid.</summary>
+    /// <summary>Parses one limit; null if the value is out of its range.</summary>
+    /// <exception cref="ValueException">The value is malformed.</exception>
     public static ProgramLimits? Parse(string name, string value) =>
         name switch
         {
-            Count when SettingText.Parse(typeof(int), value) is int count and >= 0 => new(CountMax: count),
-            Memory when SettingText.Parse(typeof(long), value) is long bytes and >= PageBytes => new(MemoryBytesMax: bytes),
-            Time when SettingText.Parse(typeof(TimeSpan), value) is TimeSpan { Ticks: > 0 } time => new(WallTimeMax: time),
+            Count when SettingText.Read(typeof(int), value, isSize: false) is int count and >= 0 => new(CountMax: count),
+            Memory when SizeText.Parse<long>(value) is >= PageBytes and var bytes => new(MemoryBytesMax: bytes),
+            Time when DurationText.Parse(value) is { Ticks: > 0 } time => new(WallTimeMax: time),
             _ => null,
         };
 

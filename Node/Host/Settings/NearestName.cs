@@ -6,7 +6,7 @@ internal static class NearestName
     /// <summary>" Did you mean 'x'?" if a name is similar enough; empty if none is.</summary>
     public static string Advice(string typed, IEnumerable<string> names)
     {
-        var nearest = names.Select(name => (Name: name, Edits: Edits(typed, name))).MinBy(static found => found.Edits);
+        var nearest = names.Select(name => (Name: name, Edits: Edits(typed, name))).DefaultIfEmpty().MinBy(static found => found.Edits);
         return nearest.Name is { } name && nearest.Edits <= Math.Max(2, typed.Length / 3) ? $"; did you mean '{name}'?" : "";
     }
 

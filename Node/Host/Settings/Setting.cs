@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text;
+using Wetware.Core.Text;
 
 namespace Wetware.Host.Settings;
 
@@ -77,7 +78,7 @@ internal sealed class Setting
     public static bool IsSame(string one, string other) => Plain(one) == Plain(other);
 
     /// <summary>Splits the text of a list, as in an environment variable.</summary>
-    public static string[] Split(string text) => text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    public static string[] Split(string text) => ListText.Split(text);
 
     /// <summary>Parses the texts of a value.</summary>
     /// <param name="texts">The texts: a single one unless the setting is a list.</param>
@@ -102,8 +103,17 @@ internal sealed class Setting
             return "takes one value";
         }
 
-        value = SettingText.Parse(_type, texts[0]);
-        return value is null ? $"takes {Expected()}, not '{texts[0]}'" : Refuse(value);
+        try
+        {
+            var isRate =
+                Property.EndsWith("PerSecond", StringComparison.Ordinal) && texts[0].EndsWith("/s", StringComparison.OrdinalIgnoreCase);
+            value = SettingText.Read(_type, isRate ? texts[0][..^2] : texts[0], IsSize);
+            return Refuse(value);
+        }
+        catch (ValueException failure)
+        {
+            return $"takes {Expected()}, not '{texts[0]}'{failure.Advice}";
+        }
     }
 
     /// <summary>Sets the property of a record. No other code may have a reference to the record or to a nested one.</summary>
@@ -178,12 +188,12 @@ internal sealed class Setting
 
     private string Expected()
     {
-        var type = Nullable.GetUnderlyingType(_type) ?? _type;
+        var (type, range) = (Nullable.GetUnderlyingType(_type) ?? _type, Range.Length > 0 ? $" ({Range})" : "");
         return type == typeof(bool) ? "true or false"
-            : type == typeof(TimeSpan) ? $"a duration such as 500ms, 30s or 5m {Range}".TrimEnd()
+            : type == typeof(TimeSpan) ? $"a duration such as 500ms, 30s or 1h30m{range}"
             : type.IsEnum ? string.Join(", ", Enum.GetNames(type)).ToLowerInvariant()
-            : IsSize ? $"a number of bytes such as 4096 or 64MiB {Range}".TrimEnd()
-            : $"a whole number {Range}".TrimEnd();
+            : IsSize ? $"a number of bytes such as 4096, 10MB or 64MiB{range}"
+            : $"a whole number{range}";
     }
 
     private string? Refuse(object value)

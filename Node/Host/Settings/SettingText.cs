@@ -1,42 +1,41 @@
 using System.Globalization;
+using Wetware.Core.Text;
 
 namespace Wetware.Host.Settings;
 
-/// <summary>
-/// Converts values to text and back: <c>90</c>, <c>1.5s</c>, <c>500ms</c>, <c>5m</c> and <c>00:01:30</c> are durations, <c>64MiB</c> is a
-/// size.
-/// </summary>
+/// <summary>Converts values to text and back, with the reader that fits their type.</summary>
 internal static class SettingText
 {
-    private static readonly (string Unit, decimal Factor)[] s_durations =
-    [
-        ("ms", 0.001m),
-        ("s", 1m),
-        ("m", 60m),
-        ("h", 3_600m),
-        ("d", 86_400m),
-    ];
-
-    private static readonly (string Unit, decimal Factor)[] s_sizes =
-    [
-        ("KiB", 1L << 10),
-        ("MiB", 1L << 20),
-        ("GiB", 1L << 30),
-        ("TiB", 1L << 40),
-    ];
-
-    /// <summary>Parses a value.</summary>
+    /// <summary>Parses a value. A number counts as a size.</summary>
     /// <param name="type">The type of the value. A nullable type counts as its underlying type.</param>
     /// <param name="text">The text from the user.</param>
     /// <returns>Null if the text is invalid.</returns>
     public static object? Parse(Type type, string text)
     {
+        try
+        {
+            return Read(type, text, isSize: true);
+        }
+        catch (ValueException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Parses a value.</summary>
+    /// <param name="type">The type of the value. A nullable type counts as its underlying type.</param>
+    /// <param name="text">The text from the user.</param>
+    /// <param name="isSize">Whether a number is a size in bytes.</param>
+    /// <exception cref="ValueException">The text is invalid.</exception>
+    public static object Read(Type type, string text, bool isSize)
+    {
         type = Nullable.GetUnderlyingType(type) ?? type;
         return type == typeof(string) ? text
-            : type == typeof(bool) ? (bool.TryParse(text, out var flag) ? flag : null)
-            : type == typeof(TimeSpan) ? ParseDuration(text)
-            : type.IsEnum ? (Enum.TryParse(type, text, ignoreCase: true, out var named) && Enum.IsDefined(type, named) ? named : null)
-            : ParseNumber(type, text);
+            : type == typeof(bool) ? BooleanText.Parse(text)
+            : type == typeof(TimeSpan) ? DurationText.Parse(text)
+            : type == typeof(double) ? NumberText.Real<double>(text)
+            : type.IsEnum ? ReadName(type, text)
+            : ReadWhole(type, text, isSize);
     }
 
     /// <summary>Converts a value to the text that <see cref="Parse"/> reads.</summary>
@@ -47,73 +46,34 @@ internal static class SettingText
         {
             null => "",
             bool flag => flag ? "true" : "false",
-            TimeSpan duration => WithUnit((decimal)duration.Ticks / TimeSpan.TicksPerSecond, s_durations, "s"),
-            IFormattable number and (int or long or ulong) when isSize => WithUnit(Convert.ToDecimal(number, null), s_sizes, ""),
+            TimeSpan duration => DurationText.Format(duration),
+            int or long or ulong when isSize => SizeText.Format(Convert.ToDecimal(value, CultureInfo.InvariantCulture)),
             IFormattable other => other.ToString(null, CultureInfo.InvariantCulture),
             _ => value.ToString() ?? "",
         };
 
     /// <summary>Parses a duration; null if the text is invalid.</summary>
-    public static TimeSpan? ParseDuration(string text)
-    {
-        if (text.Contains(':', StringComparison.Ordinal))
-        {
-            return TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var duration) ? duration : null;
-        }
+    public static TimeSpan? ParseDuration(string text) => (TimeSpan?)Parse(typeof(TimeSpan), text);
 
-        // A limit of many days is effectively none, and is far below the largest duration.
-        return Measure(text, s_durations) is { } seconds && Math.Abs(seconds) < 1e9m
-            ? new TimeSpan((long)(seconds * TimeSpan.TicksPerSecond))
-            : null;
-    }
+    /// <summary>The framework would combine several names into a value that is none of them.</summary>
+    private static object ReadName(Type type, string text) =>
+        !text.Contains(',', StringComparison.Ordinal)
+        && Enum.TryParse(type, text, ignoreCase: true, out var named)
+        && Enum.IsDefined(type, named)
+            ? named
+            : throw new ValueException("one of " + string.Join(", ", Enum.GetNames(type)).ToLowerInvariant(), text);
 
-    private static object? ParseNumber(Type type, string text)
+    /// <summary>A count can have a binary unit too, as in 1GiB of fuel.</summary>
+    private static object ReadWhole(Type type, string text, bool isSize)
     {
+        var number = isSize || text.EndsWith("iB", StringComparison.OrdinalIgnoreCase) ? SizeText.Parse(text) : NumberText.Whole(text);
         try
         {
-            return Measure(text, s_sizes) is { } number && decimal.IsInteger(number)
-                ? Convert.ChangeType(number, type, CultureInfo.InvariantCulture)
-                : null;
+            return Convert.ChangeType(number, type, CultureInfo.InvariantCulture);
         }
         catch (OverflowException)
         {
-            return null;
+            throw new ValueException(isSize ? "a size" : "a whole number", text, number < 0 ? "it cannot be negative" : "it is too large");
         }
-    }
-
-    /// <summary>Parses a number with an optional unit.</summary>
-    private static decimal? Measure(string text, (string Unit, decimal Factor)[] units)
-    {
-        var digits = text.AsSpan().TrimEnd("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ");
-        var unit = text.AsSpan(digits.Length);
-        if (!decimal.TryParse(digits.TrimEnd(), CultureInfo.InvariantCulture, out var number) || Math.Abs(number) > ulong.MaxValue)
-        {
-            return null;
-        }
-
-        foreach (var (name, factor) in units)
-        {
-            if (unit.Equals(name, StringComparison.OrdinalIgnoreCase))
-            {
-                return number * factor;
-            }
-        }
-
-        return unit.IsEmpty ? number : null;
-    }
-
-    /// <summary>Uses the largest unit that gives a whole number.</summary>
-    private static string WithUnit(decimal value, (string Unit, decimal Factor)[] units, string otherwise)
-    {
-        for (var i = units.Length - 1; i >= 0; i--)
-        {
-            var (unit, factor) = units[i];
-            if (value != 0 && value % factor == 0)
-            {
-                return (value / factor).ToString("0", CultureInfo.InvariantCulture) + unit;
-            }
-        }
-
-        return value.ToString("0.#######", CultureInfo.InvariantCulture) + otherwise;
     }
 }

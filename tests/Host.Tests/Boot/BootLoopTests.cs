@@ -148,7 +148,7 @@ public sealed class BootLoopTests : IDisposable
 
     [Theory]
     [InlineData("/ip4/127.0.0.1/udp/1/multicast/lo", "not a multicast addr")]
-    [InlineData("nonsense", "a multiaddr starts with")]
+    [InlineData("nonsense", "write host:port")]
     public async Task An_invalid_target_is_reported(string target, string why)
     {
         var failure = await Assert.ThrowsAsync<WetwareOptionsException>(() => BootFinder.FindAsync([target], s_client, Limit));

@@ -66,7 +66,9 @@ public sealed class SessionGrantTests
     [InlineData("queues=a*b", "a star can only be the last character")]
     [InlineData("view=a", "'view' can only be granted as a whole")]
     [InlineData("anchors=/jobs/../secret", "write the path without '.', '..'")]
-    [InlineData("processes.count-max=many", "the value of a limit is missing or invalid")]
+    [InlineData("processes.count-max=many", "the value must be a whole number")]
+    [InlineData("processes.count-max=-1", "the value of a limit is missing or invalid")]
+    [InlineData("queues.bytes-max=1,5GiB", "write a decimal point")]
     [InlineData("all=a", "'all' has no actions and names")]
     public void An_invalid_grant_is_explained(string grant, string part) =>
         Assert.Contains(part, Assert.Throws<WetwareOptionsException>(() => SessionGrant.Parse(grant)).Message, StringComparison.Ordinal);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Wasm;
 using Wetware.Wasm.Wasi;
 
@@ -53,15 +54,28 @@ internal sealed class EntryPoint(string? start, string? function, Value[] argume
 
     private static Value Parse(ValType type, string text)
     {
-        var isWhole = Int128.TryParse(text, CultureInfo.InvariantCulture, out var whole);
-        return type switch
+        try
         {
-            ValType.I32 when isWhole && whole >= int.MinValue && whole <= uint.MaxValue => Value.From((int)whole),
-            ValType.I64 when isWhole && whole >= long.MinValue && whole <= ulong.MaxValue => Value.From((long)whole),
-            ValType.F32 when float.TryParse(text, CultureInfo.InvariantCulture, out var number) => Value.From(number),
-            ValType.F64 when double.TryParse(text, CultureInfo.InvariantCulture, out var number) => Value.From(number),
-            _ => throw Invalid($"the argument '{text}' is not a number of type {type}"),
-        };
+            // Infinity and NaN have no digits.
+            var isNamed =
+                double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var named) && !text.Any(char.IsAsciiDigit);
+            return type switch
+            {
+                ValType.I32 when NumberText.Whole(text) is >= int.MinValue and <= uint.MaxValue and var whole => Value.From(
+                    (int)(Int128)whole
+                ),
+                ValType.I64 when NumberText.Whole(text) is >= long.MinValue and <= ulong.MaxValue and var whole => Value.From(
+                    (long)(Int128)whole
+                ),
+                ValType.F32 => Value.From(isNamed ? (float)named : NumberText.Real<float>(text)),
+                ValType.F64 => Value.From(isNamed ? named : NumberText.Real<double>(text)),
+                _ => throw Invalid($"the argument '{text}' is not a number of type {type}"),
+            };
+        }
+        catch (ValueException failure)
+        {
+            throw Invalid($"the argument '{text}' is not a number of type {type}{failure.Advice}");
+        }
     }
 
     private static string Text(Value value) =>

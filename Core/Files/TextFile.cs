@@ -1,0 +1,85 @@
+using System.Globalization;
+using System.Text;
+using Wetware.Core.Text;
+
+namespace Wetware.Core.Files;
+
+/// <summary>
+/// Reads text as people save it: UTF-8, UTF-16 or UTF-32, with or without a byte order mark, and with LF, CR LF or CR at the ends of lines.
+/// Bytes that cannot be decoded are refused, never replaced. The length of a pipe or a device is unknown, so limits apply while reading.
+/// </summary>
+internal static class TextFile
+{
+    private const int ReadBytes = 16 << 10;
+
+    /// <summary>Reads a file whole. Each line end becomes LF.</summary>
+    /// <exception cref="IOException">It cannot be read, is larger than the limit, or is no text. The message names it.</exception>
+    /// <exception cref="UnauthorizedAccessException">It cannot be opened.</exception>
+    public static string Read(string path, int bytesMax)
+    {
+        using var file = Directory.Exists(path)
+            ? throw new IOException($"{path} is a folder, not a file")
+            : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        return Read(file, path, bytesMax);
+    }
+
+    /// <summary>Reads a stream to its end. Each line end becomes LF.</summary>
+    /// <exception cref="IOException">It cannot be read, is larger than the limit, or is no text. The message names it.</exception>
+    public static string Read(Stream input, string name, int bytesMax)
+    {
+        var buffer = new byte[ReadBytes];
+        using var all = new MemoryStream();
+        while (input.Read(buffer) is > 0 and var count)
+        {
+            all.Write(
+                buffer,
+                0,
+                all.Length + count <= bytesMax
+                    ? count
+                    : throw new IOException($"{name} is larger than the limit of {SizeText.Format(bytesMax)}")
+            );
+        }
+
+        return TextDecoder.Decode(all.GetBuffer().AsSpan(0, (int)all.Length), name);
+    }
+
+    /// <summary>Says why a file could not be read, beginning with its name.</summary>
+    public static string Explain(string path, Exception failure) =>
+        failure is FileNotFoundException or DirectoryNotFoundException ? $"{path} does not exist"
+        : failure.Message.StartsWith(path, StringComparison.Ordinal) ? failure.Message
+        : $"{path}: {failure.Message}";
+
+    /// <summary>Reads lines as they arrive, without their ends.</summary>
+    /// <exception cref="IOException">It cannot be read, is no text, or has a line above the limit. The message names the line.</exception>
+    public static IEnumerable<string> Lines(Stream input, string name, int lineCharsMax)
+    {
+        var (decoder, text, buffer, number) = (new TextDecoder(name), new StringBuilder(), new byte[ReadBytes], 1L);
+        for (var isLast = false; !isLast; )
+        {
+            var count = input.Read(buffer);
+            isLast = count == 0;
+            decoder.Decode(buffer.AsSpan(0, count), isLast, text);
+            var lines = text.ToString().Split('\n');
+            for (var i = 0; i < lines.Length; i++)
+            {
+                if (lines[i].Length > lineCharsMax)
+                {
+                    throw new IOException(
+                        string.Create(
+                            CultureInfo.InvariantCulture,
+                            $"{name}:{number}: the line is longer than the limit of {lineCharsMax:N0} characters"
+                        )
+                    );
+                }
+
+                if (i < lines.Length - 1 || (isLast && lines[i].Length > 0))
+                {
+                    number++;
+                    yield return lines[i];
+                }
+            }
+
+            text.Clear().Append(lines[^1]);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Globalization;
+
+namespace Wetware.Core.Text;
+
+/// <summary>
+/// Reads and writes durations: with units (<c>1.5s</c>, <c>5min</c>, <c>1h30m</c>, <c>2 weeks</c>), as on a clock (<c>48:00:00</c>, and
+/// .NET's <c>2.00:00:00</c> and <c>01:30</c> for hours and minutes), and as in ISO 8601 (<c>PT1H30M</c>).
+/// </summary>
+internal static class DurationText
+{
+    private const string Expected = "a duration such as 500ms, 90s, 1h30m or 7d";
+    private const long TicksPerWeek = 7 * TimeSpan.TicksPerDay;
+
+    /// <summary>About 31 years. It is effectively no limit, and can still be added to any date of our time.</summary>
+    private const long TicksMax = 1_000_000_000 * TimeSpan.TicksPerSecond;
+
+    private static readonly (string Unit, long Ticks)[] s_written =
+    [
+        ("d", TimeSpan.TicksPerDay),
+        ("h", TimeSpan.TicksPerHour),
+        ("m", TimeSpan.TicksPerMinute),
+        ("s", TimeSpan.TicksPerSecond),
+        ("ms", TimeSpan.TicksPerMillisecond),
+    ];
+
+    /// <summary>Reads a duration, which can be negative.</summary>
+    /// <param name="text">The text from the user.</param>
+    /// <param name="bare">The unit of a number that stands alone. The default is a second.</param>
+    /// <exception cref="ValueException">The text is no duration, or can mean several.</exception>
+    public static TimeSpan Parse(string text, TimeSpan? bare = null)
+    {
+        var rest = Quantity.Unsigned(text, out var isNegative);
+        var ticks =
+            rest.Contains(':') ? ReadClock(rest.ToString(), text)
+            : rest is ['P' or 'p', .. var iso] ? ReadIso(iso.ToString().ToUpperInvariant(), text)
+            : ReadUnits(rest, bare?.Ticks ?? TimeSpan.TicksPerSecond, text);
+        return new TimeSpan(isNegative ? -ticks : ticks);
+    }
+
+    /// <summary>Writes a duration with the largest unit that gives a whole number.</summary>
+    public static string Format(TimeSpan time) =>
+        Array.Find(s_written, unit => time.Ticks != 0 && time.Ticks % unit.Ticks == 0) is ({ } name, var ticks)
+            ? (time.Ticks / ticks).ToString(CultureInfo.InvariantCulture) + name
+            : ((decimal)time.Ticks / TimeSpan.TicksPerSecond).ToString("0.#######", CultureInfo.InvariantCulture) + "s";
+
+    /// <summary>The units must fall, so that a typing error such as 1m30m is noticed.</summary>
+    private static long ReadUnits(ReadOnlySpan<char> rest, long bare, string text)
+    {
+        var (sum, last) = (0m, long.MaxValue);
+        do
+        {
+            var quantity = Quantity.Take(ref rest);
+            var unit = quantity.Unit is "" && last == long.MaxValue && rest.IsEmpty ? bare : TicksOf(quantity.Unit);
+            var advice = quantity.Unit is "MO" or "MONTH" or "MONTHS" or "Y" or "YR" or "YEAR" or "YEARS"
+                ? "months and years vary in length, so write days: 30d, 365d"
+                : null;
+            if (
+                unit == 0
+                || unit >= last
+                || quantity.Times(unit, unit <= TimeSpan.TicksPerMillisecond && !IsFraction(quantity), out advice) is not { } ticks
+            )
+            {
+                throw new ValueException(Expected, text, advice);
+            }
+
+            (sum, last) = (sum + Math.Min(ticks, TicksMax), unit);
+        } while (!rest.IsEmpty);
+
+        return sum is 0 or (>= 1 and < TicksMax)
+            ? (long)sum
+            : throw new ValueException(Expected, text, sum < 1 ? "it is too short" : "it is too long");
+
+        static bool IsFraction(Quantity quantity) => quantity.Number.Contains('.', StringComparison.Ordinal);
+    }
+
+    private static long ReadClock(string clock, string text)
+    {
+        // The framework reads 48:00:00 as 48 days.
+        if (clock.Split(':') is [var hours, { Length: 1 or 2 } minutes, var seconds] && !hours.Contains('.', StringComparison.Ordinal))
+        {
+            return
+                uint.TryParse(hours, NumberStyles.None, CultureInfo.InvariantCulture, out var whole)
+                && whole < TicksMax / TimeSpan.TicksPerHour
+                && TimeSpan.TryParse($"0:{minutes}:{seconds}", CultureInfo.InvariantCulture, out var part)
+                ? (whole * TimeSpan.TicksPerHour) + part.Ticks
+                : throw new ValueException(Expected, text);
+        }
+
+        return char.IsAsciiDigit(clock[0]) && TimeSpan.TryParse(clock, CultureInfo.InvariantCulture, out var time)
+            ? time.Ticks
+            : throw new ValueException(
+                Expected,
+                text,
+                clock.Split(':') is [[_, ..] left, [_, ..] right] && (left + right).All(char.IsAsciiDigit)
+                    ? $"write {left}h{right}m or {left}m{right}s"
+                    : null
+            );
+    }
+
+    /// <summary>Before the T, an M stands for months.</summary>
+    private static long ReadIso(string iso, string text)
+    {
+        var (date, time) = iso.Split('T') is [var before, [_, ..] after] ? (before, after) : (iso, "");
+        return
+            !date.AsSpan().ContainsAnyExcept("0123456789.WD")
+            && !time.AsSpan().ContainsAnyExcept("0123456789.HMS")
+            && date is "" or [.., 'W' or 'D']
+            ? ReadUnits(date + time, bare: 0, text)
+            : throw new ValueException(Expected, text);
+    }
+
+    /// <returns>Zero for an unknown unit.</returns>
+    private static long TicksOf(string unit) =>
+        unit switch
+        {
+            "US" or "USEC" or "MICROSECOND" or "MICROSECONDS" => TimeSpan.TicksPerMicrosecond,
+            "MS" or "MSEC" or "MSECS" or "MILLIS" or "MILLISECOND" or "MILLISECONDS" => TimeSpan.TicksPerMillisecond,
+            "S" or "SEC" or "SECS" or "SECOND" or "SECONDS" => TimeSpan.TicksPerSecond,
+            "M" or "MIN" or "MINS" or "MINUTE" or "MINUTES" => TimeSpan.TicksPerMinute,
+            "H" or "HR" or "HRS" or "HOUR" or "HOURS" => TimeSpan.TicksPerHour,
+            "D" or "DAY" or "DAYS" => TimeSpan.TicksPerDay,
+            "W" or "WK" or "WKS" or "WEEK" or "WEEKS" => TicksPerWeek,
+            _ => 0,
+        };
+}

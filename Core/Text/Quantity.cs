@@ -1,0 +1,109 @@
+using System.Globalization;
+
+namespace Wetware.Core.Text;
+
+/// <summary>A number and the unit behind it, as typed. Numbers, sizes and durations share this grammar.</summary>
+/// <param name="Number">Digits with their separators, and an exponent.</param>
+/// <param name="Unit">Letters, in upper case; empty if there are none.</param>
+internal readonly record struct Quantity(string Number, string Unit)
+{
+    /// <summary>Larger numbers are refused. With the largest unit, this still fits in a <see cref="decimal"/>.</summary>
+    private const decimal ProductMax = 1e28m;
+
+    /// <summary>Removes white space and the sign from a text.</summary>
+    public static ReadOnlySpan<char> Unsigned(string text, out bool isNegative)
+    {
+        var rest = text.AsSpan().Trim();
+        isNegative = rest is ['-', ..];
+        return rest is ['-' or '+', .. var digits] ? digits : rest;
+    }
+
+    /// <summary>Takes a number, its unit and the white space around that from the start of a text.</summary>
+    public static Quantity Take(ref ReadOnlySpan<char> rest)
+    {
+        var end = rest.IndexOfAnyExcept("0123456789.,_") is >= 0 and var other ? other : rest.Length;
+        if (end > 0 && rest[end..] is ['e' or 'E', >= '0' and <= '9', ..] or ['e' or 'E', '+' or '-', >= '0' and <= '9', ..])
+        {
+            end = rest[(end + 2)..].IndexOfAnyExceptInRange('0', '9') is >= 0 and var digits ? end + 2 + digits : rest.Length;
+        }
+
+        var number = rest[..end].ToString();
+        rest = rest[end..].TrimStart();
+        var letters = 0;
+        while (letters < rest.Length && char.IsLetter(rest[letters]))
+        {
+            letters++;
+        }
+
+        // The micro sign and the Greek letter look alike, and in upper case both look like an M.
+        var unit = rest[..letters].ToString().Replace('\u00b5', 'u').Replace('\u03bc', 'u').ToUpperInvariant();
+        rest = rest[letters..].TrimStart();
+        return new Quantity(number, unit);
+    }
+
+    /// <summary>The number times the factor of its unit.</summary>
+    /// <param name="factor">Above zero.</param>
+    /// <param name="isIndivisible">Whether the unit has no fractions, so that "1,500" can only have a thousands separator.</param>
+    /// <param name="advice">What to write instead of an ambiguous or too large number.</param>
+    /// <returns>Null if the number is malformed, ambiguous or too large.</returns>
+    public decimal? Times(decimal factor, bool isIndivisible, out string? advice)
+    {
+        const NumberStyles Styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
+        if (
+            Digits(isIndivisible, out advice) is not { } digits
+            || !double.TryParse(digits, Styles, CultureInfo.InvariantCulture, out var rough)
+        )
+        {
+            return null;
+        }
+
+        if (decimal.TryParse(digits, Styles, CultureInfo.InvariantCulture, out var number) && number <= ProductMax / Math.Max(1, factor))
+        {
+            return number == 0 && rough != 0 ? null : number * factor;
+        }
+
+        advice = "it is too large";
+        return null;
+    }
+
+    /// <summary>The number without separators of thousands; null if they are misplaced or can be a decimal comma.</summary>
+    /// <inheritdoc cref="Times"/>
+    public string? Digits(bool isIndivisible, out string? advice)
+    {
+        advice = null;
+        var parts = Number.Split('_');
+        if (!Array.TrueForAll(parts, static part => part is [>= '0' and <= '9', ..] && char.IsAsciiDigit(part[^1])) && parts.Length > 1)
+        {
+            return null;
+        }
+
+        var number = string.Concat(parts);
+        var point = number.IndexOf('.', StringComparison.Ordinal);
+        var groups = (point < 0 ? number : number[..point]).Split(',');
+        if (!number.Contains(',', StringComparison.Ordinal))
+        {
+            // A whole number with three decimals comes from a country that separates thousands with points.
+            var isPointed = isIndivisible && number.Split('.') is [_, _, ..] pieces && AreThousands(pieces);
+            advice = isPointed ? $"leave out separators of thousands: {number.Replace(".", "", StringComparison.Ordinal)}" : null;
+            return isPointed ? null : number;
+        }
+
+        var plain = number.Replace(",", "", StringComparison.Ordinal);
+        var isGrouped = AreThousands(groups) && number.LastIndexOf(',') < (point < 0 ? number.Length : point);
+        if (isGrouped && (isIndivisible || groups.Length > 2 || point >= 0))
+        {
+            return plain;
+        }
+
+        advice =
+            isGrouped ? $"the comma is ambiguous: write {plain} or {number.Replace(',', '.')}"
+            : point < 0 && groups is [[_, ..], [_, ..]] && !isIndivisible ? $"write a decimal point: {number.Replace(',', '.')}"
+            : null;
+        return null;
+    }
+
+    private static bool AreThousands(string[] groups) =>
+        groups[0] is [not '0', ..] and { Length: <= 3 }
+        && groups.Skip(1).All(static group => group.Length == 3)
+        && groups.All(static group => group.All(char.IsAsciiDigit));
+}

@@ -1,0 +1,77 @@
+using System.Globalization;
+using System.Numerics;
+
+namespace Wetware.Core.Text;
+
+/// <summary>
+/// Reads and writes sizes in bytes. <c>10MB</c> counts in powers of 1,000, and <c>10MiB</c> and <c>10Mi</c> in powers of 1,024. A single
+/// letter is refused, because other tools read <c>10m</c> as either, or as a thousandth.
+/// </summary>
+internal static class SizeText
+{
+    private const string Expected = "a size such as 4096, 10MB or 64MiB";
+    private const string Prefixes = "KMGTP";
+
+    /// <summary>Reads a size. A fraction of a byte, as in 0.1MiB, is dropped.</summary>
+    /// <exception cref="ValueException">The text is no size, or the type cannot hold it.</exception>
+    public static T Parse<T>(string text)
+        where T : IBinaryInteger<T>, IMinMaxValue<T> => NumberText.Narrow<T>(Parse(text), Expected, text);
+
+    /// <summary>Reads a size of any type.</summary>
+    /// <exception cref="ValueException">The text is no size.</exception>
+    public static decimal Parse(string text)
+    {
+        var rest = Quantity.Unsigned(text, out var isNegative);
+        if (rest is ['0', 'x' or 'X', ..])
+        {
+            return NumberText.Whole(text);
+        }
+
+        var quantity = Quantity.Take(ref rest);
+        var (factor, number) = (FactorOf(quantity.Unit), quantity.Number);
+        var advice =
+            quantity.Unit is [var letter] && Prefixes.Contains(letter, StringComparison.Ordinal) && number.Length > 0
+                ? $"write {number}{letter}B for powers of 1,000, or {number}{letter}iB for powers of 1,024"
+                : null;
+        return
+            rest.IsEmpty
+            && factor > 0
+            && quantity.Times(factor, isIndivisible: factor == 1, out advice) is { } bytes
+            && (decimal.IsInteger(bytes) || (factor > 1 && bytes >= 1))
+            ? decimal.Truncate(isNegative ? -bytes : bytes)
+            : throw new ValueException(Expected, text, advice);
+    }
+
+    /// <summary>Writes a size with the largest binary unit that gives a whole number.</summary>
+    public static string Format(decimal bytes)
+    {
+        var power = 0;
+        for (; power < 4 && bytes != 0 && bytes % 1024 == 0; power++)
+        {
+            bytes /= 1024;
+        }
+
+        return bytes.ToString("0", CultureInfo.InvariantCulture) + (power == 0 ? "" : Prefixes[power - 1] + "iB");
+    }
+
+    /// <returns>Zero for an unknown unit.</returns>
+    private static decimal FactorOf(string unit)
+    {
+        if (unit is "" or "B" or "BYTE" or "BYTES")
+        {
+            return 1;
+        }
+
+        var (power, factor) = (Prefixes.IndexOf(unit[0], StringComparison.Ordinal) + 1, 1m);
+        var radix =
+            unit[1..] is "B" ? 1000
+            : unit[1..] is "I" or "IB" ? 1024
+            : 0;
+        for (var i = 0; i < power; i++)
+        {
+            factor *= radix;
+        }
+
+        return power == 0 ? 0 : factor;
+    }
+}
