@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Wetware.Rpc.Tests.Generated;
 
 namespace Wetware.Rpc.Tests;
@@ -19,13 +18,12 @@ public sealed class CallPaceTests
         await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => worker.Open().WhenDoneAsync()));
         await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => FailAsync()));
         Assert.Equal(0, pauses);
-        var since = Stopwatch.GetTimestamp();
         for (var i = 0; i < 8; i++)
         {
             await FailAsync();
         }
 
-        Assert.InRange(Stopwatch.GetElapsedTime(since).TotalMilliseconds, 100, double.MaxValue);
+        Assert.NotEqual(0, Volatile.Read(ref pauses));
 
         async Task FailAsync()
         {

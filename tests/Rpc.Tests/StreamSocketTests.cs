@@ -73,13 +73,20 @@ public sealed class StreamSocketTests
     {
         using var pair = Pair.Connect(family);
         var sender = Make(implementation, pair.One);
-        var block = new List<ArraySegment<byte>> { new(new byte[1 << 20]) };
-        var filling = Task.Run(() =>
-        {
-            while (sender.Send(block) >= 0) { }
-        });
-        await filling.WaitAsync(s_patience, TestContext.Current.CancellationToken);
-        Assert.Equal(-1, sender.Send([new(new byte[10]), new(new byte[1 << 20])]));
+
+        // The kernel can make room at any time, by moving bytes to the receiver. So only the first refusal is certain.
+        Assert.Equal(-1, await FillAsync([new(new byte[1 << 20])]));
+        Assert.Equal(-1, await FillAsync([new(new byte[10]), new(new byte[1 << 20])]));
+
+        Task<int> FillAsync(List<ArraySegment<byte>> buffers) =>
+            Task.Run(() =>
+                {
+                    int sent;
+                    while ((sent = sender.Send(buffers)) > 0) { }
+
+                    return sent;
+                })
+                .WaitAsync(s_patience, TestContext.Current.CancellationToken);
     }
 
     [Theory]
