@@ -46,7 +46,12 @@ internal sealed class Scrubber(RaftLoop loop, WriteAheadLog log, GroupRouter rou
     /// <param name="stop">Ends them.</param>
     public async Task RunAsync(TimeSpan interval, CancellationToken stop)
     {
-        for (var wait = interval < s_firstAfter ? interval : s_firstAfter; interval > TimeSpan.Zero; wait = interval)
+        // A new log has no data at rest, and a pass would only read back what the node has just written.
+        for (
+            var wait = interval < s_firstAfter || log.Recovery.IsFresh ? interval : s_firstAfter;
+            interval > TimeSpan.Zero;
+            wait = interval
+        )
         {
             await Task.Delay(wait, stop).ConfigureAwait(false);
             var started = Stopwatch.GetTimestamp();
