@@ -58,7 +58,7 @@ internal static class Limits
     internal const int OrderedExpiriesMax = 64;
 
     /// <summary>Items of each kind of due work that a command does, so that it takes a few milliseconds. The others stay overdue.</summary>
-    internal const int StepItemsMax = 4096;
+    internal const int StepItemsMax = 1024;
 
     /// <summary>The same for a command of a client while work is overdue, so that it takes about a tenth of a millisecond.</summary>
     internal const int BacklogStepItemsMax = 64;
@@ -66,7 +66,7 @@ internal static class Limits
     /// <summary>The items that a key, a lane or a dead letter counts as, because it changes a tree or can read from the disk.</summary>
     internal const int TreeItemCost = 4;
 
-    /// <summary>Bytes of a dead letter that count as another item, so that a step copies a few megabytes.</summary>
+    /// <summary>Bytes of a dead letter that count as another item, so that a step copies about a megabyte.</summary>
     internal const int StepItemBytes = 1024;
 
     /// <summary>Buckets of forgotten dedupe keys that a command frees. They have more keys than a command can add.</summary>

@@ -9,7 +9,7 @@ namespace Wetware.Queue.Tests;
 /// </summary>
 public sealed class TimerProcessorTests
 {
-    private const int Many = 5 * Limits.StepItemsMax;
+    private const int Many = 10 * Limits.StepItemsMax;
     private const ulong Deadline = 1_000;
 
     private readonly Replica _one = new(new QueueMachine());
@@ -17,7 +17,7 @@ public sealed class TimerProcessorTests
 
     [Theory]
     [InlineData(1, 1)]
-    [InlineData(2, 5)]
+    [InlineData(2, 10)]
     public void Delays_end_in_steps_from_level_2_on_and_in_their_order(int level, int ticks)
     {
         var queue = Begin(level: level);
