@@ -31,6 +31,7 @@ public sealed class WetwareSession
         _source = source;
         Queues = new QueueClient(source);
         Keys = new KeyClient(Queues.Commands);
+        Locks = new LockClient(new SessionLockKeys(Queues.Commands), TimeProvider.System);
         Crawls = new CrawlClient(source);
         Processes = new ProcessClient(() => source.Current.Executor);
         Topics = new TopicClient(() => source.Current.PubSub);
@@ -64,6 +65,9 @@ public sealed class WetwareSession
 
     /// <summary>The replicated keys and their values.</summary>
     public KeyClient Keys { get; }
+
+    /// <summary>Locks, semaphores and leader elections.</summary>
+    public LockClient Locks { get; }
 
     /// <summary>The distributed crawler.</summary>
     public CrawlClient Crawls { get; }

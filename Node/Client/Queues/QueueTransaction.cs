@@ -20,6 +20,7 @@ public sealed class QueueTransaction
     private readonly List<Lease> _leases = [];
     private QueueId _keys;
     private QueueBinding? _keysQueue;
+    private LockConditions? _locks;
     private bool _isCommitted;
 
     internal QueueTransaction(QueueCommands commands, GroupId keys) => (_commands, _keys) = (commands, new() { Group = keys });
@@ -101,6 +102,23 @@ public sealed class QueueTransaction
     /// <param name="revision">The revision of its last change; 0 if the key must not exist.</param>
     public QueueTransaction Expect(string key, ulong revision) => Add(QueueOperation.Expect(KeyNames.Encode(key), revision), null);
 
+    /// <summary>
+    /// Requires that a lock is still held when the transaction is applied. Otherwise, it fails as a conflict. Renewals do not disturb it.
+    /// The lock must be in the placement group of the transaction's keys and leases.
+    /// </summary>
+    public QueueTransaction ExpectLock(LockHandle held)
+    {
+        ArgumentNullException.ThrowIfNull(held);
+        return ExpectLock(held.Lease, held.Keeper.Ticket.Revision);
+    }
+
+    /// <inheritdoc cref="ExpectLock(LockHandle)"/>
+    public QueueTransaction ExpectLock(LockLease lease)
+    {
+        ArgumentNullException.ThrowIfNull(lease);
+        return ExpectLock(lease, lease.FencingToken);
+    }
+
     /// <summary>Executes all operations, or none.</summary>
     /// <returns>The result of each published message, in order.</returns>
     /// <exception cref="WetwareException">
@@ -136,6 +154,15 @@ public sealed class QueueTransaction
     internal QueueTransaction KeysBeside(QueueBinding queue)
     {
         (_keys, _keysQueue) = (queue.Id, queue);
+        return this;
+    }
+
+    private QueueTransaction ExpectLock(LockLease lease, ulong revision)
+    {
+        _locks ??= new(new SessionLockKeys(_commands));
+        var condition = _locks.Add(_operations.Count, lease, revision);
+        // It stays in the group of the lock, and does not follow the other keys.
+        Add(condition, null)._operations[^1] = condition;
         return this;
     }
 
@@ -230,7 +257,11 @@ public sealed class QueueTransaction
             try
             {
                 await BindAsync(commands.Session, cancellationToken).ConfigureAwait(false);
-                return await commands.ExecuteAsync(QueueCommand.Transact(_operations), cancellationToken).ConfigureAwait(false);
+                var reply = await commands.ExecuteAsync(QueueCommand.Transact(_operations), cancellationToken).ConfigureAwait(false);
+                if (_locks is null || !await _locks.TryUpdateAsync(reply, _operations, cancellationToken).ConfigureAwait(false))
+                {
+                    return reply;
+                }
             }
             catch (IncarnationException) when (commands.Session.HasEnded)
             {

@@ -1,0 +1,20 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>What locks need of a cluster. Tests connect it directly to a queue machine with a fake clock.</summary>
+internal interface ILockKeys
+{
+    /// <inheritdoc cref="WetwareClientOptions.Held"/>
+    HeldLeases? Held => null;
+
+    /// <inheritdoc cref="QueueCommands.ExecuteAsync"/>
+    ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="QueueCommands.QueryAsync(QueueQuery, CancellationToken)"/>
+    Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken);
+
+    /// <summary>The changes of a group's keys, as from <see cref="KeyClient"/>.</summary>
+    IAsyncEnumerable<KeyChange> WatchAsync(GroupId group, string prefix, ulong from, CancellationToken cancellationToken);
+}

@@ -1,0 +1,78 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>Elects one of the candidates at a time, in the order of their campaigns. Safe for concurrent use.</summary>
+public sealed class LeaderElection
+{
+    private readonly LockClient _locks;
+    private readonly TicketStore _store;
+
+    internal LeaderElection(LockClient locks, string name) => (_locks, _store, Name) = (locks, locks.StoreOf(name), name);
+
+    /// <summary>Its name.</summary>
+    public string Name { get; }
+
+    /// <summary>Waits until the caller leads.</summary>
+    /// <param name="candidate">What observers see as the <see cref="LockLease.Owner"/>, such as an address.</param>
+    /// <param name="timeToLive">How long a dead leader stays in office; null for 15 seconds.</param>
+    /// <param name="cancellationToken">Ends the campaign. It does not end the leadership.</param>
+    /// <returns>Dispose it to resign.</returns>
+    /// <inheritdoc cref="LockClient.AcquireAsync" path="/exception"/>
+    public Task<LockHandle> CampaignAsync(string candidate, TimeSpan? timeToLive = null, CancellationToken cancellationToken = default) =>
+        _locks.AcquireAsync(
+            Name,
+            new() { Owner = candidate, TimeToLive = timeToLive ?? LockOptions.Default.TimeToLive },
+            cancellationToken
+        );
+
+    /// <summary>The current leader; null if there is no candidate.</summary>
+    /// <exception cref="WetwareException">No quorum answered.</exception>
+    public async Task<LockLease?> GetLeaderAsync(CancellationToken cancellationToken = default) =>
+        await _locks.GetHoldersAsync(Name, cancellationToken).ConfigureAwait(false) is [var leader, ..] ? leader : null;
+
+    /// <summary>
+    /// The current leader, and then each new one; null while there is none. An observer that falls far behind skips some.
+    /// </summary>
+    /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="WetwareException">No quorum answered.</exception>
+    public async IAsyncEnumerable<LockLease?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var (isFirst, last) = (true, default(LockLease));
+        await foreach (var leader in LeadersAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (isFirst || leader?.FencingToken != last?.FencingToken)
+            {
+                (isFirst, last) = (false, leader);
+                yield return leader;
+            }
+        }
+    }
+
+    /// <summary>The leader after each change of a ticket.</summary>
+    private async IAsyncEnumerable<LockLease?> LeadersAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (tickets, from) = await _store.ListAsync(cancellationToken).ConfigureAwait(false);
+            var leader = tickets.Values.MinBy(static ticket => ticket.Token);
+            yield return leader?.Lease;
+            await foreach (var (key, ticket) in _store.WatchAsync(_store.Prefix, from, cancellationToken).ConfigureAwait(false))
+            {
+                if (ticket is null)
+                {
+                    tickets.Remove(key);
+                }
+                else if (ticket.Token >= from)
+                {
+                    // An older ticket is in the list, or has left while that was read.
+                    tickets[key] = ticket;
+                }
+
+                leader = leader is not null && tickets.ContainsKey(leader.Key) ? leader : tickets.Values.MinBy(static one => one.Token);
+                yield return leader?.Lease;
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Locks, counting semaphores and leader elections, through any node. Waiters get a lock in the order of their requests. A lock is not
+/// reentrant. It is stored in the keys <c>locks/NAME/*</c>, which the session must be able to read and write. Safe for concurrent use.
+/// </summary>
+public sealed class LockClient
+{
+    private readonly ILockKeys _keys;
+    private readonly TimeProvider _time;
+    private readonly GroupId _group;
+
+    internal LockClient(ILockKeys keys, TimeProvider time, GroupId group = default) =>
+        (_keys, _time, _group) = (keys, time, group == default ? Protocol.Members.GroupInfo.First : group);
+
+    /// <summary>The locks of a placement group. Each group has its own. The default is the first group.</summary>
+    public LockClient In(GroupId group) => new(_keys, _time, group);
+
+    /// <summary>Waits until the caller holds a lock.</summary>
+    /// <param name="name">1 to 512 bytes of UTF-8.</param>
+    /// <param name="options">The time to live, and the number of permits; the defaults if null.</param>
+    /// <param name="cancellationToken">Stops waiting. It does not release the acquired lock.</param>
+    /// <returns>Dispose it to release the lock.</returns>
+    /// <exception cref="WetwareException">An option is invalid, the policy denies the lock, or no quorum answered.</exception>
+    public async Task<LockHandle> AcquireAsync(string name, LockOptions? options = null, CancellationToken cancellationToken = default) =>
+        (await TryAcquireAsync(name, Timeout.InfiniteTimeSpan, options, cancellationToken).ConfigureAwait(false))!;
+
+    /// <summary>Acquires a lock, unless others keep it for longer than a time.</summary>
+    /// <param name="name">1 to 512 bytes of UTF-8.</param>
+    /// <param name="wait">How long to wait for others: from zero to 49 days, or infinite.</param>
+    /// <param name="options">The time to live, and the number of permits; the defaults if null.</param>
+    /// <param name="cancellationToken">Stops waiting. It does not release the acquired lock.</param>
+    /// <returns>Null if the time is over. Otherwise, dispose it to release the lock.</returns>
+    /// <exception cref="WetwareException">An option is invalid, the policy denies the lock, or no quorum answered.</exception>
+    public async Task<LockHandle?> TryAcquireAsync(
+        string name,
+        TimeSpan wait = default,
+        LockOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        options ??= LockOptions.Default;
+        options.Validate();
+        if (wait != Timeout.InfiniteTimeSpan && (wait < TimeSpan.Zero || wait > LockLimits.WaitMax))
+        {
+            throw new WetwareException(FailureReason.Invalid, "the wait for a lock must be from zero to 49 days, or infinite");
+        }
+
+        var (store, wanted) = (StoreOf(name), Ticket.New(_group, name, id: "", options));
+        return await new LockWaiter(store, _time).AcquireAsync(wanted, wait, cancellationToken).ConfigureAwait(false) is { } keeper
+            ? new LockHandle(store, keeper, _time)
+            : null;
+    }
+
+    /// <summary>
+    /// Acquires a lock that nothing renews by itself, for a caller without a process of its own here, such as an HTTP client. Its time to
+    /// live starts with its turn. Any client can then call <see cref="RenewAsync"/> and <see cref="ReleaseAsync"/>.
+    /// </summary>
+    /// <returns>Null if the time is over.</returns>
+    /// <inheritdoc cref="TryAcquireAsync" path="/param|/exception"/>
+    public async Task<LockLease?> TryLeaseAsync(
+        string name,
+        TimeSpan wait = default,
+        LockOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        if (await TryAcquireAsync(name, wait, options, cancellationToken).ConfigureAwait(false) is not { } handle)
+        {
+            return null;
+        }
+
+        try
+        {
+            await handle.Keeper.StopAsync().ConfigureAwait(false);
+            return (await StoreOf(name).RenewAsync(handle.Keeper.Ticket, cancellationToken).ConfigureAwait(false))?.Lease
+                ?? throw new WetwareException(FailureReason.Unavailable, $"lock '{name}' has expired before the cluster confirmed it");
+        }
+        catch
+        {
+            await handle.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Starts the time to live of a lease again. The caller must count it from before this call.</summary>
+    /// <param name="name">The name of the lock.</param>
+    /// <param name="id">The <see cref="LockLease.Id"/>.</param>
+    /// <param name="cancellationToken">Stops waiting. The lease may have been renewed.</param>
+    /// <returns>The lease, with the same fencing token.</returns>
+    /// <exception cref="WetwareException">The lease has expired or was released (a conflict), or no quorum answered.</exception>
+    public async Task<LockLease> RenewAsync(string name, string id, CancellationToken cancellationToken = default)
+    {
+        var store = StoreOf(name);
+        var ticket = await store.FindAsync(id, cancellationToken).ConfigureAwait(false);
+        return (await store.RenewAsync(ticket, cancellationToken).ConfigureAwait(false))?.Lease ?? throw LockConditions.Lost(name);
+    }
+
+    /// <summary>Ends a lease, and passes the lock to the next waiter. A handle of that lease notices it only at its next renewal.</summary>
+    /// <param name="name">The name of the lock.</param>
+    /// <param name="id">The <see cref="LockLease.Id"/>.</param>
+    /// <param name="cancellationToken">Stops waiting. The lease may have ended.</param>
+    /// <returns>False if it had expired or was released before.</returns>
+    /// <exception cref="WetwareException">No quorum answered.</exception>
+    public Task<bool> ReleaseAsync(string name, string id, CancellationToken cancellationToken = default) =>
+        StoreOf(name).RemoveAsync(id, cancellationToken);
+
+    /// <summary>Who holds a lock, the oldest first; empty if it is free.</summary>
+    /// <exception cref="WetwareException">No quorum answered.</exception>
+    public async Task<IReadOnlyList<LockLease>> GetHoldersAsync(string name, CancellationToken cancellationToken = default)
+    {
+        var (tickets, _) = await StoreOf(name).ListAsync(cancellationToken).ConfigureAwait(false);
+        return Ticket.HoldersOf(tickets.Values).ConvertAll(static ticket => ticket.Lease);
+    }
+
+    /// <summary>The election with a name. Its leader is the holder of the lock with that name.</summary>
+    /// <exception cref="WetwareException">The name is too long.</exception>
+    public LeaderElection Election(string name) => new(this, name);
+
+    internal TicketStore StoreOf(string name) => new(_keys, _group, name);
+}

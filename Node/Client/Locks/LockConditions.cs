@@ -1,0 +1,48 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// The locks that a transaction requires. Each is a condition on the revision of a ticket. A renewal changes that too, so a transaction
+/// that fails on it is sent again with the new revision, for as long as the ticket exists.
+/// </summary>
+internal sealed class LockConditions(ILockKeys keys)
+{
+    private readonly Dictionary<int, LockLease> _leases = [];
+    private int _retries;
+
+    public static WetwareException Lost(string name) =>
+        new(FailureReason.Conflict, $"lock '{name}' is lost: it expired or was released, and another holder may have it");
+
+    /// <summary>Returns the condition for a place in the transaction.</summary>
+    /// <param name="index">The index of the operation.</param>
+    /// <param name="lease">The lease.</param>
+    /// <param name="revision">The last known revision of its ticket.</param>
+    public QueueOperation Add(int index, LockLease lease, ulong revision)
+    {
+        // A revision of 0 would require that the ticket does not exist.
+        ArgumentOutOfRangeException.ThrowIfZero(lease.FencingToken, nameof(lease));
+        _leases[index] = lease;
+        return new Ticket(lease, Permits: 1, revision).Condition;
+    }
+
+    /// <summary>Updates the condition on which a transaction has failed. Returns false if it has not failed on a lock.</summary>
+    /// <exception cref="WetwareException">The lock is lost, or no quorum answered. The transaction had no effect.</exception>
+    public async ValueTask<bool> TryUpdateAsync(QueueReply reply, List<QueueOperation> operations, CancellationToken cancellationToken)
+    {
+        if (reply.Status != QueueStatus.KeyChanged || !_leases.TryGetValue(reply.Failed, out var lease))
+        {
+            return false;
+        }
+
+        var ticket = await new TicketStore(keys, lease.Group, lease.Name).FindAsync(lease, cancellationToken).ConfigureAwait(false);
+        operations[reply.Failed] = ticket?.Condition ?? throw Lost(lease.Name);
+        return ++_retries <= LockLimits.ConditionRetriesMax + _leases.Count
+            ? true
+            : throw new WetwareException(
+                FailureReason.Unavailable,
+                $"lock '{lease.Name}' is renewed more often than the transaction can be committed; use a longer time to live"
+            );
+    }
+}

@@ -1,0 +1,12 @@
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>One holder's claim to a lock. It is plain data: any client can renew or release it by its name and id.</summary>
+/// <param name="Name">The name of the lock.</param>
+/// <param name="Id">Identifies this claim: 32 hex digits. It is no secret; the policy decides who can use it.</param>
+/// <param name="FencingToken">Greater than that of each earlier holder, and the same after a renewal. Below 2^53.</param>
+/// <param name="Owner">What the holder has said about itself.</param>
+/// <param name="TimeToLive">How long the claim outlives a renewal.</param>
+/// <param name="Group">The placement group of the lock.</param>
+public sealed record LockLease(string Name, string Id, ulong FencingToken, string Owner, TimeSpan TimeToLive, GroupId Group);

@@ -1,0 +1,47 @@
+using System.Globalization;
+using System.Text;
+using Wetware.Core;
+using Wetware.Protocol;
+
+namespace Wetware.Client;
+
+/// <summary>How a lock is acquired.</summary>
+public sealed record LockOptions
+{
+    /// <summary>The defaults.</summary>
+    public static LockOptions Default { get; } = new();
+
+    /// <summary>
+    /// How long the lock outlives its last renewal: from 1 second to 1 day, by default 15 seconds. A handle renews it after a third of this
+    /// time, and counts it as lost after four fifths.
+    /// </summary>
+    public TimeSpan TimeToLive { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>
+    /// How many can hold the lock at a time. With more than 1, it is a counting semaphore. If callers disagree, the smallest number among
+    /// the holders and the earlier waiters applies.
+    /// </summary>
+    public int Permits { get; init; } = 1;
+
+    /// <summary>
+    /// What others see of the holder, such as its address: at most 1,024 bytes of UTF-8. By default, "machine:process id".
+    /// </summary>
+    public string Owner { get; init; } = string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}:{Environment.ProcessId}");
+
+    /// <summary>Checks the options.</summary>
+    /// <exception cref="WetwareException">One cannot work.</exception>
+    public void Validate()
+    {
+        ArgumentNullException.ThrowIfNull(Owner);
+        PeerText.Require("the owner of a lock", Encoding.UTF8.GetByteCount(Owner), ExceededLimit.Of(LockLimits.OwnerBytesMax));
+        if (TimeToLive < LockLimits.TimeToLiveMin || TimeToLive > LockLimits.TimeToLiveMax)
+        {
+            throw new WetwareException(FailureReason.Invalid, "the time to live of a lock must be from 1 second to 1 day");
+        }
+
+        if (Permits < 1)
+        {
+            throw new WetwareException(FailureReason.Invalid, "a lock needs at least 1 permit");
+        }
+    }
+}

@@ -1,0 +1,19 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>The keys of a session, for its locks.</summary>
+internal sealed class SessionLockKeys(QueueCommands commands) : ILockKeys
+{
+    public HeldLeases? Held => commands.Held;
+
+    public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken) =>
+        commands.ExecuteAsync(command, cancellationToken);
+
+    public Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken) =>
+        commands.QueryAsync(query, cancellationToken);
+
+    public IAsyncEnumerable<KeyChange> WatchAsync(GroupId group, string prefix, ulong from, CancellationToken cancellationToken) =>
+        new KeyClient(commands).In(group).WatchAsync(prefix, from, cancellationToken);
+}

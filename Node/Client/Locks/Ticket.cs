@@ -1,0 +1,107 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// The place of a holder or waiter in the order of a lock: the key <c>locks/NAME/ID</c>, with a time to live. The revision that created the
+/// key is its place and its fencing token. The value is <c>TOKEN PERMITS MILLISECONDS OWNER</c>, where a token of 0 stands for the revision
+/// of the key. Clients of all releases share this format.
+/// </summary>
+/// <remarks>
+/// Invariant: a ticket that is gone never returns, because each renewal expects a revision. So the tickets before another one only get
+/// fewer, and one that holds the lock does so for as long as it exists.
+/// </remarks>
+/// <param name="Lease">What users see of it.</param>
+/// <param name="Permits">How many holders it tolerates, with itself.</param>
+/// <param name="Revision">The revision of its last known change; 0 before it is stored.</param>
+internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
+{
+    private const int IdLength = 32;
+    private static readonly SearchValues<char> s_idDigits = SearchValues.Create("0123456789abcdef");
+
+    public ulong Token => Lease.FencingToken;
+
+    public string Key => KeyOf(Lease.Name, Lease.Id);
+
+    /// <summary>Holds if the ticket exists, and has not been renewed since <see cref="Revision"/>.</summary>
+    public QueueOperation Condition => QueueOperation.Expect(KeyNames.Encode(Key), Revision).In(Lease.Group);
+
+    /// <summary>Creates or renews the ticket. Clients batch no command with a condition, so no two tickets get the same token.</summary>
+    public QueueCommand Write
+    {
+        get
+        {
+            var milliseconds = (ulong)Math.Ceiling(Lease.TimeToLive.TotalMilliseconds);
+            var value = string.Create(CultureInfo.InvariantCulture, $"{Token} {Permits} {milliseconds} {Lease.Owner}");
+            var put = QueueOperation.Put(KeyNames.Encode(Key), Encoding.UTF8.GetBytes(value), milliseconds);
+            return QueueCommand.Transact(Condition, put.In(Lease.Group));
+        }
+    }
+
+    public static Ticket New(GroupId group, string name, string id, LockOptions options) =>
+        new(new(name, id, 0, options.Owner, options.TimeToLive, group), options.Permits, 0);
+
+    /// <summary>The start of the keys of a lock. Those of a lock named "NAME/more" have it too.</summary>
+    /// <exception cref="WetwareException">The name is too long.</exception>
+    public static string PrefixOf(string name)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        PeerText.Require("the name of a lock", Encoding.UTF8.GetByteCount(name), ExceededLimit.Of(LockLimits.NameBytesMax));
+        return $"locks/{name}/";
+    }
+
+    /// <exception cref="WetwareException">The name is too long, or the id is malformed.</exception>
+    public static string KeyOf(string name, string id) =>
+        IsId(id)
+            ? PrefixOf(name) + id
+            : throw new WetwareException(FailureReason.Invalid, $"the id of a lock's lease must be {IdLength} lower-case hex digits");
+
+    /// <summary>Returns null if a key with the prefix of the lock is not one of its tickets.</summary>
+    /// <exception cref="WetwareException">The value is malformed. To ignore the ticket could admit a second holder.</exception>
+    public static Ticket? Decode(GroupId group, string name, string key, ReadOnlySpan<byte> value, ulong revision)
+    {
+        var id = key[PrefixOf(name).Length..];
+        return !IsId(id) ? null
+            : Encoding.UTF8.GetString(value).Split(' ', 4) is [var first, var second, var third, var owner]
+            && ulong.TryParse(first, CultureInfo.InvariantCulture, out var token)
+            && int.TryParse(second, CultureInfo.InvariantCulture, out var permits)
+            && uint.TryParse(third, CultureInfo.InvariantCulture, out var milliseconds)
+            && permits > 0
+            && milliseconds > 0
+                ? new Ticket(new(name, id, token, owner, TimeSpan.FromMilliseconds(milliseconds), group), permits, 0).At(revision)
+            : throw new WetwareException(FailureReason.Invalid, $"key '{key}' is not valid for lock '{name}'; delete it");
+    }
+
+    /// <summary>The tickets that hold their lock, the oldest first. None of them has more company than it permits.</summary>
+    public static List<Ticket> HoldersOf(IEnumerable<Ticket> tickets)
+    {
+        var (holders, permits) = (new List<Ticket>(), int.MaxValue);
+        foreach (var ticket in tickets.OrderBy(static ticket => ticket.Token))
+        {
+            permits = Math.Min(permits, ticket.Permits);
+            if (holders.Count >= permits)
+            {
+                break;
+            }
+
+            holders.Add(ticket);
+        }
+
+        return holders;
+    }
+
+    /// <summary>The ticket after a <see cref="Write"/> with this revision.</summary>
+    public Ticket At(ulong revision) =>
+        this with
+        {
+            Lease = Token == 0 ? Lease with { FencingToken = revision } : Lease,
+            Revision = revision,
+        };
+
+    private static bool IsId(ReadOnlySpan<char> id) => id.Length == IdLength && !id.ContainsAnyExcept(s_idDigits);
+}

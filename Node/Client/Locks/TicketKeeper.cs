@@ -1,0 +1,118 @@
+using System.Diagnostics;
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Renews a ticket until it is released or lost. Invariant: <see cref="Ended"/> is cancelled before the ticket can expire. The cluster
+/// counts the time to live from the commit of a renewal, and this counts four fifths of it from before the renewal was sent. Safe for
+/// concurrent use.
+/// </summary>
+internal sealed class TicketKeeper
+{
+    private readonly TicketStore _store;
+    private readonly TimeProvider _time;
+    private readonly CancellationTokenSource _ended = new();
+    private volatile Ticket _ticket;
+    private volatile Exception? _failure;
+
+    /// <summary>When the last successful write was sent.</summary>
+    private long _sent;
+
+    /// <param name="store">The tickets of the lock.</param>
+    /// <param name="ticket">A stored ticket.</param>
+    /// <param name="sent">The timestamp from before it was sent.</param>
+    /// <param name="time">The clock.</param>
+    public TicketKeeper(TicketStore store, Ticket ticket, long sent, TimeProvider time)
+    {
+        (_store, _ticket, _sent, _time, Ended) = (store, ticket, sent, time, _ended.Token);
+        store.Held?.Add(this);
+        _ = WatchDeadlineAsync();
+        _ = KeepAsync();
+    }
+
+    public Ticket Ticket => _ticket;
+
+    public CancellationToken Ended { get; }
+
+    /// <summary>Why the last renewal has failed; null if it has not.</summary>
+    public Exception? Failure => _failure;
+
+    /// <summary>Reads the clock, because timers are late after a pause of the process. Once false, it stays false.</summary>
+    public bool IsAlive
+    {
+        get
+        {
+            if (Left <= TimeSpan.Zero)
+            {
+                _ = _ended.CancelAsync();
+            }
+
+            return !Ended.IsCancellationRequested;
+        }
+    }
+
+    private TimeSpan Age => _time.GetElapsedTime(Volatile.Read(ref _sent));
+
+    private TimeSpan Left => (_ticket.Lease.TimeToLive * 4 / 5) - Age;
+
+    /// <summary>Stops the renewals, and waits for the callbacks of <see cref="Ended"/>, so that linked tokens are cancelled too.</summary>
+    public async Task StopAsync() => await _ended.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Tries one renewal. It ends the keeper if the ticket is gone.</summary>
+    /// <returns>Whether the ticket was renewed.</returns>
+    public async Task<bool> RenewAsync()
+    {
+        var sent = _time.GetTimestamp();
+        try
+        {
+            if (await _store.RenewAsync(_ticket, Ended).ConfigureAwait(false) is { } renewed)
+            {
+                (_ticket, _failure) = (renewed, null);
+                Volatile.Write(ref _sent, sent);
+                return true;
+            }
+
+            _failure = new WetwareException(FailureReason.Conflict, "its key has expired or was deleted");
+            _ = _ended.CancelAsync();
+        }
+        catch (Exception failure) when (failure is WetwareException or ObjectDisposedException)
+        {
+            // A handle can outlive its client.
+            _failure = failure;
+        }
+        catch (OperationCanceledException) when (Ended.IsCancellationRequested)
+        {
+            _failure ??= new WetwareException(FailureReason.TimedOut, "the cluster has not answered in time");
+        }
+
+        return false;
+    }
+
+    private async Task WatchDeadlineAsync()
+    {
+        while (IsAlive)
+        {
+            await DelayAsync(Left).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task KeepAsync()
+    {
+        // Renewals are not part of the trace that has acquired the lock.
+        Activity.Current = null;
+        for (var isRenewed = true; ; )
+        {
+            await DelayAsync(isRenewed ? (_ticket.Lease.TimeToLive / 3) - Age : LockLimits.RetryDelay)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!IsAlive)
+            {
+                return;
+            }
+
+            isRenewed = await RenewAsync().ConfigureAwait(false);
+        }
+    }
+
+    private Task DelayAsync(TimeSpan time) => Task.Delay(TimeSpan.FromMilliseconds(Math.Max(1, time.TotalMilliseconds)), _time, Ended);
+}
