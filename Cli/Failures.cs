@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Sockets;
 using Wetware.Cli.Connections;
 using Wetware.Core;
+using Wetware.Host;
 using Wetware.Raft.Log;
 
 namespace Wetware.Cli;

@@ -6,6 +6,7 @@ using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Http;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Host;
 
 namespace Wetware.Cli.Health;
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Core;
+using Wetware.Host;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 

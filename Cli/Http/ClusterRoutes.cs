@@ -1,6 +1,8 @@
 using Wetware.Cli.Administration;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host;
+using Wetware.Host.Admission;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
@@ -45,6 +47,7 @@ internal static class ClusterRoutes
         return new
         {
             problem = Readiness.WhyNot(call.Node.Groups),
+            exposure = Exposure.FindPublic(call.Node.Options) is { } address ? Exposure.Describe(address) : null,
             mayChange = call.May(ServiceNames.MemberAdmin, GrantText.Change),
             up = members.Count(static member => member.IsLive) + others.Length,
             count = members.Count + others.Length,

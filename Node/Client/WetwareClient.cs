@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 
 namespace Wetware.Client;
 
@@ -15,47 +16,65 @@ public sealed class WetwareClient : IAsyncDisposable
     /// <summary>How long an address is tried before the next one is tried too. A healthy node answers in milliseconds.</summary>
     private static readonly TimeSpan s_nextAddressAfter = TimeSpan.FromSeconds(2);
 
-    private readonly ClusterLink _link;
-    private readonly Dialer _dialer;
-    private readonly ConcurrentBag<HeldSession> _parts = [];
+    private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(2);
 
-    private WetwareClient(ClusterLink link, Dialer dialer)
+    private readonly Multiaddr[] _given;
+    private readonly Dialer _dialer;
+    private readonly SessionSwitch _source;
+    private readonly ConcurrentBag<GrantedServices> _parts = [];
+    private readonly CancellationTokenSource _stop = new();
+    private volatile ClusterLink? _link;
+    private Task _dialing = Task.CompletedTask;
+    private volatile bool _keepsNode;
+    private int _isDisposed;
+
+    private WetwareClient(Multiaddr[] given, Dialer dialer, WetwareClientOptions options)
     {
-        _link = link;
-        _dialer = dialer;
-        Session = new WetwareSession(link);
+        (_given, _dialer) = (given, dialer);
+        _source = new SessionSwitch("the client is not connected; it connects when the host starts", options.OutageMax);
+        Session = new WetwareSession(_source);
+        Session.Queues.Commands.Held = options.Held;
     }
 
     /// <summary>The capabilities that the cluster grants to this client.</summary>
     public WetwareSession Session { get; }
 
     /// <summary>The address of the current node.</summary>
-    public Multiaddr Address => _link.Remote.Address;
+    /// <exception cref="WetwareException">The client of a host has not connected yet.</exception>
+    public Multiaddr Address => Link.Remote.Address;
 
     /// <summary>
     /// Whether the address contains a peer id. If not, any node may have answered; <see cref="WetwareSession.Peer"/> tells which.
     /// </summary>
-    public bool IsPinned => !_link.Remote.Address.Peer.IsNone;
+    public bool IsPinned => !Link.Remote.Address.Peer.IsNone;
 
     /// <summary>
     /// The id of the cluster's incarnation; zero until the first node has joined a cluster. It changes when the client reaches a cluster
     /// that was restored, recovered or founded anew. Queues are then found again by their names, and watches reset. Leases, readers and
     /// crawls from before fail as conflicts. Offsets that the program has stored can stand for other messages.
     /// </summary>
-    public ulong Incarnation => _link.Current.Incarnation.Id;
+    public ulong Incarnation => _source.Current.Incarnation.Id;
 
     /// <summary>Completes when the connection to the current node has ended. The client then looks for another node.</summary>
-    public Task Closed => _link.Remote.Closed;
+    public Task Closed => _link?.Remote.Closed ?? WaitForFirstCloseAsync();
 
     /// <summary>The addresses of nodes that the client has learned from the cluster. They stay readable after it is disposed.</summary>
-    public IReadOnlyList<string> Addresses =>
-        [.. _link.Learned.Select(static node => Endpoints.ToPeer(node.Address, node.Peer).ToString())];
+    public IReadOnlyList<string> Addresses => [.. Learned.Select(static node => Endpoints.ToPeer(node.Address, node.Peer).ToString())];
 
     /// <summary>The nodes of <see cref="Addresses"/>.</summary>
-    internal IReadOnlyList<(Multiaddr Address, PeerId Peer)> Learned => _link.Learned;
+    internal IReadOnlyList<(Multiaddr Address, PeerId Peer)> Learned => _link?.Learned ?? [];
 
     /// <summary>Opens further connections with the identity of this client. Borrowed.</summary>
     internal Dialer Dialer => _dialer;
+
+    /// <summary>Why no write can commit through this client; empty if one can.</summary>
+    internal string Trouble => _source.Trouble is { Length: > 0 } trouble ? trouble : Link.Trouble;
+
+    /// <summary>Whether the client is disposed.</summary>
+    internal bool IsDisposed => _source.HasEnded;
+
+    private ClusterLink Link => _link ?? throw new WetwareException(FailureReason.Unavailable, _source.Trouble);
 
     /// <summary>Connects to the first of several nodes that answers.</summary>
     /// <param name="addresses">
@@ -72,6 +91,22 @@ public sealed class WetwareClient : IAsyncDisposable
         CancellationToken cancellationToken = default
     )
     {
+        var client = Create(addresses, options);
+        try
+        {
+            await client.DialAsync(cancellationToken).ConfigureAwait(false);
+            return client;
+        }
+        catch
+        {
+            await client.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Creates a client whose calls wait until <see cref="KeepDialing"/> has reached a node.</summary>
+    internal static WetwareClient Create(IReadOnlyList<string> addresses, WetwareClientOptions options)
+    {
         ArgumentNullException.ThrowIfNull(addresses);
         ArgumentNullException.ThrowIfNull(options);
         var parsed = addresses.Select(Endpoints.ParseDial).ToArray();
@@ -81,17 +116,34 @@ public sealed class WetwareClient : IAsyncDisposable
             ContinuesElsewhere = true,
             BeforeDial = () => options.RenewCertificate(key),
         };
-        try
+        return new WetwareClient(parsed, dialer, options);
+    }
+
+    /// <summary>Dials in the background until a node answers, or the client is disposed.</summary>
+    /// <returns>The failure of the first round; null if a node has answered in it.</returns>
+    internal Task<WetwareException?> KeepDialing()
+    {
+        var first = new TaskCompletionSource<WetwareException?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _source.Detach("no node has answered yet");
+        _dialing = RunAsync(_stop.Token);
+        return first.Task;
+
+        async Task RunAsync(CancellationToken stop)
         {
-            var remote = await DialAnyAsync(dialer, parsed, cancellationToken).ConfigureAwait(false);
-            var client = new WetwareClient(new ClusterLink(remote, dialer, parsed, options.OutageMax), dialer);
-            client.Session.Queues.Commands.Held = options.Held;
-            return client;
-        }
-        catch
-        {
-            Release(dialer);
-            throw;
+            for (var retry = new Retry(s_pauseMin) { DelayMax = s_pauseMax }; ; await retry.DelayAsync(stop).ConfigureAwait(false))
+            {
+                try
+                {
+                    await DialAsync(stop).ConfigureAwait(false);
+                    first.TrySetResult(null);
+                    return;
+                }
+                catch (WetwareException failure)
+                {
+                    _source.Detach($"no node has answered yet: {failure.Message}");
+                    first.TrySetResult(failure);
+                }
+            }
         }
     }
 
@@ -108,9 +160,11 @@ public sealed class WetwareClient : IAsyncDisposable
             {
                 ArgumentNullException.ThrowIfNull(grants);
                 var request = SessionRequest.Own with { Grants = grants };
-                var held = await _link.Remote.NewSessionAsync(request, cancellationToken).ConfigureAwait(false);
-                _parts.Add(held);
-                var part = new WetwareSession(held);
+                _ = await _source.WaitAsync(cancellationToken).ConfigureAwait(false)
+                    ?? throw new ObjectDisposedException(null, _source.Trouble);
+                var source = new FixedSession(await Link.Remote.NewSessionAsync(request, cancellationToken).ConfigureAwait(false));
+                _parts.Add(source.Current);
+                var part = new WetwareSession(source);
                 part.Queues.Commands.Held = Session.Queues.Commands.Held;
                 return part;
             },
@@ -126,25 +180,58 @@ public sealed class WetwareClient : IAsyncDisposable
     public Task<T> KeepRunningAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return _link.AskAsync(_ => work(), cancellationToken);
+        return _source.AskAsync(_ => work(), cancellationToken);
     }
 
     /// <summary>
     /// From now on, the client leaves its node only if that is lost. By default, it also leaves one without a leader, as in a slow
     /// election, and that ends the programs that it has started.
     /// </summary>
-    public void KeepNode() => _link.KeepsNode = true;
+    public void KeepNode()
+    {
+        _keepsNode = true;
+        _link?.KeepsNode = true;
+    }
 
-    /// <summary>Closes the connection.</summary>
+    /// <summary>Closes the connection. Calls in progress fail, and later ones throw <see cref="ObjectDisposedException"/>.</summary>
     public async ValueTask DisposeAsync()
     {
-        foreach (var part in _parts)
+        if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
         {
-            part.Dispose();
+            return;
         }
 
-        await _link.DisposeAsync().ConfigureAwait(false);
-        Release(_dialer);
+        _source.End(ClusterLink.Disposed);
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _dialing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (var part in _parts)
+        {
+            part.End(ClusterLink.Disposed);
+            part.Session.Dispose();
+        }
+
+        if (_link is { } link)
+        {
+            await link.DisposeAsync().ConfigureAwait(false);
+        }
+
+        _dialer.Security.Dispose();
+        _dialer.Key.Dispose();
+        _stop.Dispose();
+    }
+
+    private async Task DialAsync(CancellationToken cancellationToken)
+    {
+        var remote = await DialAnyAsync(_dialer, _given, cancellationToken).ConfigureAwait(false);
+        var link = _link = new ClusterLink(remote, _dialer, _given, _source.OutageMax, _source.Current.Incarnation);
+        link.KeepsNode = _keepsNode;
+        _source.Attach(link);
+    }
+
+    private async Task WaitForFirstCloseAsync()
+    {
+        await _dialing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await (_link?.Remote.Closed ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -200,11 +287,5 @@ public sealed class WetwareClient : IAsyncDisposable
         {
             await late.Result.DisposeAsync().ConfigureAwait(false);
         }
-    }
-
-    private static void Release(Dialer dialer)
-    {
-        dialer.Security.Dispose();
-        dialer.Key.Dispose();
     }
 }

@@ -7,10 +7,9 @@ namespace Wetware.Host;
 /// <summary>Checks the tokens of <c>ww auth token</c> against the admission and the policy of a cluster. Safe for concurrent use.</summary>
 public sealed class BearerTokens
 {
-    private readonly string _namespace;
-    private readonly ServiceStack _services;
+    private readonly NodeSupervisor _node;
 
-    internal BearerTokens(string ns, ServiceStack services) => (_namespace, _services) = (ns, services);
+    internal BearerTokens(NodeSupervisor node) => _node = node;
 
     /// <summary>Returns the account of a request if it has a right, such as <c>queues.write=orders</c>.</summary>
     /// <param name="authorization">The header <c>Authorization</c>.</param>
@@ -20,8 +19,9 @@ public sealed class BearerTokens
     /// <exception cref="WetwareException">The token is <c>Invalid</c>, or the account is <c>Denied</c>.</exception>
     public async Task<TokenAccount> AuthorizeAsync(string authorization, string service, string action, string name)
     {
-        var token = LoginToken.Read(authorization, _namespace);
-        var rights = await _services.AdmitAsync(token.Account, token.Certificate).ConfigureAwait(false);
+        var run = await _node.WhenRunningAsync().ConfigureAwait(false);
+        var token = LoginToken.Read(authorization, run.Options.Namespace);
+        var rights = await run.Services.AdmitAsync(token.Account, token.Certificate).ConfigureAwait(false);
         Invariant.Check(rights.Account == token.Account);
         rights.Require(service, action, name);
         return new TokenAccount(token.Account, token.Certificate, rights.Describe(service));
@@ -35,7 +35,8 @@ public sealed class BearerTokens
     {
         ArgumentNullException.ThrowIfNull(account);
         ArgumentNullException.ThrowIfNull(work);
-        using var session = (await _services.LogInAsync(account.Peer, account.Certificate, account.Grants).ConfigureAwait(false)).Session;
+        var services = (await _node.WhenRunningAsync().ConfigureAwait(false)).Services;
+        using var session = (await services.LogInAsync(account.Peer, account.Certificate, account.Grants).ConfigureAwait(false)).Session;
         return await work(new WetwareSession(session)).ConfigureAwait(false);
     }
 }

@@ -36,6 +36,9 @@ internal sealed class ClusterEntry(
 {
     private readonly ClusterWatch _watch = new(consensus, membership.Gossip.Table, folder.FullPath, logger);
 
+    /// <summary>Whether a first start also succeeds while no configured peer answers. The node then keeps asking them.</summary>
+    public bool JoinsInBackground { get; init; }
+
     /// <summary>Starts all work that lasts as long as the node. A first start waits until a configured peer has answered.</summary>
     /// <exception cref="WetwareException">None of them answered.</exception>
     /// <exception cref="StorageException">The folder has lost its log, and no member has found the node.</exception>
@@ -56,7 +59,7 @@ internal sealed class ClusterEntry(
         var founds = isFirstStart && await membership.FoundsAsync(cancellationToken).ConfigureAwait(false);
         // Other nodes may be waiting for this one to found the cluster.
         membership.Advertise();
-        if (isFirstStart && membership.Told.Any())
+        if (isFirstStart && !JoinsInBackground && membership.Told.Any())
         {
             // At the first start, the user must learn that the address is wrong. Later, the node waits for its peers.
             await MeetAsync(joiner, cancellationToken).ConfigureAwait(false);

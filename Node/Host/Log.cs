@@ -88,6 +88,12 @@ internal static partial class Log
     )]
     public static partial void LogSetAside(ILogger logger, string folder);
 
+    [LoggerMessage(3101, LogLevel.Warning, "the node restarts: {Reason}")]
+    public static partial void Restarting(ILogger logger, string reason);
+
+    [LoggerMessage(3102, LogLevel.Critical, "the node has failed and cannot restart, so the host stops")]
+    public static partial void Failed(ILogger logger, Exception failure);
+
     [LoggerMessage(1707, LogLevel.Error, "disposing an RPC server or canceling a call failed")]
     public static partial void CleanupFailed(ILogger logger, Exception failure);
 }

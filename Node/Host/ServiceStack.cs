@@ -43,6 +43,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     private CrawlRunner? _crawls;
     private NodeServices? _services;
     private HeldSession? _own;
+    private RightsLife? _ownLife;
     private PeeringDoor? _door;
     private ClientGuide? _guide;
 
@@ -67,9 +68,6 @@ internal sealed class ServiceStack : IAsyncDisposable
         _processes = new ProcessTable(options.Processes, logger);
         _topics = new TopicHub(publish);
     }
-
-    /// <summary>The node's own session, which has all services. Valid after <see cref="Open"/>.</summary>
-    public WetwareSession Session { get; private set; } = null!;
 
     /// <summary>Receives the messages of topics from gossip.</summary>
     public Action<Wetware.Membership.Gossip.TopicMessage> Deliver => _topics.Deliver;
@@ -163,10 +161,16 @@ internal sealed class ServiceStack : IAsyncDisposable
                 new AnchorsService(hosts),
             ]
         );
-        using var own = _services.Open(_admission.RightsOf(peer));
-        _own = HeldSession.Make(own.Write);
-        Session = new WetwareSession(_own);
+        var rights = _admission.RightsOf(peer);
+        using var own = _services.Open(rights);
+        (_own, _ownLife) = (HeldSession.Make(own.Write), rights.Life);
     }
+
+    /// <summary>Returns the node's own session, which has all services. Valid after <see cref="Open"/>.</summary>
+    public ISessionSource OwnSession(Incarnation incarnation) => new FixedSession(_own!, incarnation);
+
+    /// <summary>Ends the calls and streams of the node's own session, and of the objects that it has returned.</summary>
+    public void DisconnectOwn(string reason) => _ownLife?.Disconnect(reason);
 
     private IService[] NamesAndBlobs(ServerId server, ClusterHosts hosts, Func<string, ReservedKeys> keys)
     {

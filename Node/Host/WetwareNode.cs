@@ -1,23 +1,9 @@
-using System.Diagnostics;
-using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
-using Wetware.Client.Identity;
 using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Admission;
-using Wetware.Host.Consensus.Alarms;
-using Wetware.Host.Founding;
-using Wetware.Host.Loops;
-using Wetware.Host.Net;
-using Wetware.Host.Repair;
-using Wetware.Host.Services.Digests;
-using Wetware.Host.Services.Members;
-using Wetware.Host.Storage;
-using Wetware.Raft.Log;
 
 namespace Wetware.Host;
 
@@ -26,133 +12,62 @@ namespace Wetware.Host;
 /// the node cannot continue, it stops and <see cref="Completion"/> fails.
 /// </summary>
 /// <remarks>
-/// The node owns its data folder, its key, its connections to peers, and three stacks. They start in this order, because each uses those
-/// before it, and stop in reverse: membership (listeners, gossip, search for peers), consensus (log, Raft groups, queue machine), services
-/// (sessions, programs, crawls). The node accepts connections after all three have started.
+/// The node of <c>AddWetware</c> exists before the host starts it, and stays valid when it restarts. Before the start, its asynchronous
+/// members wait, and those that describe it throw <see cref="InvalidOperationException"/>.
 /// </remarks>
 public sealed class WetwareNode : IAsyncDisposable
 {
-    /// <summary>The interval at which a failed disk is tried.</summary>
-    private static readonly TimeSpan s_diskPause = TimeSpan.FromSeconds(5);
+    private readonly NodeSupervisor _supervisor;
 
-    private readonly WetwareOptions _options;
-    private readonly ILogger _logger;
-    private readonly DataFolder _folder;
-    private readonly FolderHistory _history;
-    private readonly SecurityGuard _guard;
-    private readonly CertificateWatch _certificate;
-    private readonly PeerKey _key;
-    private readonly bool _hasNewKey;
-    private readonly ClusterAdmission _admission;
-    private readonly PolicyWatch _policy;
-    private readonly IConnectionSecurity _security;
-    private readonly Dialer _dialer;
-    private readonly PeerPool _pool;
-    private readonly MembershipStack _membership;
-    private readonly ServiceStack _services;
-    private readonly List<Task> _tasks = [];
-    private readonly CancellationTokenSource _stop = new();
-    private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private ConsensusStack? _consensus;
-    private IDisposable? _readings;
-    private int _isStopping;
-
-    private WetwareNode(WetwareOptions options, DataFolder folder, PeerKey key, bool hasNewKey, ILogger logger)
+    internal WetwareNode(NodeSupervisor supervisor)
     {
-        _hasNewKey = hasNewKey;
-        _options = options;
-        _logger = logger;
-        _folder = folder;
-        _key = key;
-        _history = FolderHistory.Open(folder);
-        _guard = new SecurityGuard(options, folder, _history, key, logger);
-        _certificate = new CertificateWatch(
-            options.IdentityFile ?? folder.IdentityFile,
-            key,
-            options.Namespace,
-            TimeProvider.System,
-            logger
-        );
-        _admission = new ClusterAdmission(key.Peer, options, TimeProvider.System);
-        foreach (var statement in folder.LoadRevocations())
-        {
-            _admission.Authorities.Accept(statement);
-        }
-
-        _security = Dialer.NewSecurity(key, options.Namespace, options.Insecure, _admission);
-        _dialer = new Dialer(key, options.Namespace, _security, options.DialTimeout)
-        {
-            IsPeer = true,
-            NewQuota = PeerMemory.NewLink,
-            Gate = new(options.Release),
-        };
-        _pool = new PeerPool(_dialer, logger);
-        _membership = new MembershipStack(options, folder, key, _admission, logger);
-        // A lambda, because the gossip does not exist yet.
-        _policy = new PolicyWatch(options, folder, _admission.Rules, logger);
-        _services = new ServiceStack(options, _admission, _policy, (topic, data) => _membership.Gossip.PublishAsync(topic, data), logger);
-        Server = ServerId.Create(TimeProvider.System.GetUtcNow(), BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+        _supervisor = supervisor;
+        Session = new WetwareSession(supervisor.Session);
     }
 
     /// <summary>The id of this peer. It stays the same over restarts with the same data folder.</summary>
-    public PeerId Peer => _key.Peer;
+    public PeerId Peer => _supervisor.Run.Peer;
 
     /// <summary>The id of this run of the node. Each start has a new one.</summary>
-    public ServerId Server { get; }
+    public ServerId Server => _supervisor.Run.Server;
 
     /// <summary>The addresses where it can be dialed.</summary>
-    public IReadOnlyList<Multiaddr> Addresses => _membership.Addresses;
+    public IReadOnlyList<Multiaddr> Addresses => _supervisor.Run.Addresses;
 
-    /// <summary>The capabilities of this node, for the application that embeds it.</summary>
-    public WetwareSession Session => _services.Session;
+    /// <summary>
+    /// The capabilities of this node, for the application that embeds it. When the node stops, calls in progress fail at once, and later
+    /// ones throw <see cref="ObjectDisposedException"/>.
+    /// </summary>
+    public WetwareSession Session { get; }
 
     /// <summary>
     /// Completes when the node has stopped. Fails if it stopped by itself: with <see cref="RestartException"/> if a new node can start at
     /// once with the same options.
     /// </summary>
-    public Task Completion => _completion.Task;
+    public Task Completion => _supervisor.Completion;
 
     /// <summary>The status of the first Raft group, and of the others in which this node votes.</summary>
-    public IReadOnlyList<Protocol.GroupStatus> Groups => [.. Consensus.Loop.Status];
+    public IReadOnlyList<Protocol.GroupStatus> Groups => _supervisor.Run.Groups;
 
     /// <summary>
     /// Completes when <see cref="Groups"/> changes. To miss no change, read this property first, then the groups, then await, and repeat.
     /// </summary>
-    public Task GroupsChanged => Consensus.Loop.Groups.Changed;
+    public Task GroupsChanged => _supervisor.OrNextRun(static run => run.Consensus.Loop.Groups.Changed);
 
-    /// <summary>
-    /// Returns when every group knows its leader and has applied everything that the leader had when they met. Until then,
-    /// commands wait, and queries may find no majority.
-    /// </summary>
-    public async Task WhenReadyAsync(CancellationToken cancellationToken = default)
-    {
-        while (true)
-        {
-            var changed = GroupsChanged;
-            if (Groups.All(group => group.IsReady))
-            {
-                return;
-            }
+    /// <summary>Completes when the known members of the cluster change. Use it like <see cref="GroupsChanged"/>.</summary>
+    public Task MembersChanged => _supervisor.OrNextRun(static run => run.MembersChanged);
 
-            await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
+    /// <summary>Checks requests to the HTTP API of an application.</summary>
+    public BearerTokens Tokens => new(_supervisor);
 
     /// <inheritdoc cref="ConsensusStack.Note"/>
     internal string Note => Consensus.Note;
 
-    /// <summary>Completes when the known members of the cluster change. Use it like <see cref="GroupsChanged"/>.</summary>
-    public Task MembersChanged => _membership.Gossip.Table.Changed;
+    /// <summary>The consensus of the current run.</summary>
+    internal ConsensusStack Consensus => _supervisor.Run.Consensus;
 
-    /// <summary>The consensus. Available after the start.</summary>
-    internal ConsensusStack Consensus
-    {
-        get
-        {
-            Invariant.Check(_consensus is not null);
-            return _consensus;
-        }
-    }
+    /// <summary>The options of the node.</summary>
+    internal WetwareOptions Options => _supervisor.Run.Options;
 
     /// <summary>
     /// Starts a node. When this method returns, the node listens and has recovered its log. It may still be joining the cluster.
@@ -170,40 +85,32 @@ public sealed class WetwareNode : IAsyncDisposable
     )
     {
         ArgumentNullException.ThrowIfNull(options);
-        options.Validate();
-        // From here on, the node's own work is not part of the caller's trace.
-        Activity.Current = null;
-        var logger = (logs ?? NullLoggerFactory.Instance).CreateLogger("Wetware");
-        Migration.FolderMigration.Run(options.DataFolder, logger, cancellationToken);
-        var folder = DataFolder.Open(options.DataFolder);
-        WetwareNode? node = null;
-        try
+        var node = new WetwareNode(new NodeSupervisor(isHosted: false, (logs ?? NullLoggerFactory.Instance).CreateLogger("Wetware")));
+        await node._supervisor.StartAsync(options, cancellationToken).ConfigureAwait(false);
+        return node;
+    }
+
+    /// <summary>
+    /// Returns when every group knows its leader and has applied everything that the leader had when they met. Until then,
+    /// commands wait, and queries may find no majority.
+    /// </summary>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
+    public async Task WhenReadyAsync(CancellationToken cancellationToken = default)
+    {
+        while (true)
         {
-            TellClosed(logger, folder);
-            var identity = options.IdentityFile ?? folder.IdentityFile;
-            var hasNewKey = !File.Exists(identity);
-            node = new WetwareNode(options, folder, IdentityFile.LoadOrCreate(identity, options.KeyType), hasNewKey, logger);
-            await node.RunAsync(cancellationToken).ConfigureAwait(false);
-            return node;
-        }
-        catch (Exception failure)
-        {
-            if (failure is not OperationCanceledException)
+            var changed = GroupsChanged;
+            if (Completion.IsCompleted)
             {
-                // A cancelled start may have announced the node already, so its identity must stay. A failed one has not.
-                folder.ForgetNew();
+                throw new ObjectDisposedException(null, _supervisor.Session.Trouble);
             }
 
-            if (node is null)
+            if (_supervisor.Running?.Groups.All(static group => group.IsReady) == true)
             {
-                folder.Dispose();
-            }
-            else
-            {
-                await node.DisposeAsync().ConfigureAwait(false);
+                return;
             }
 
-            throw;
+            await Task.WhenAny(changed, Completion).WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -211,235 +118,16 @@ public sealed class WetwareNode : IAsyncDisposable
     /// Reads the policy file and the certificate of this node again within a second, even if the files seem unchanged. An invalid one is
     /// logged, and the last one stays. <c>ww start</c> calls it on SIGHUP.
     /// </summary>
-    public void Reload()
-    {
-        _policy.Reload();
-        _certificate.Reload();
-    }
+    public void Reload() => _supervisor.Running?.Reload();
 
     /// <summary>Stops gracefully: leaves the cluster, waits for work in progress, and closes the log.</summary>
     /// <param name="cancellationToken">Cuts the grace short.</param>
-    public Task StopAsync(CancellationToken cancellationToken = default) => StopAsync(null, cancellationToken);
+    public Task StopAsync(CancellationToken cancellationToken = default) => _supervisor.StopAsync(cancellationToken);
 
     /// <summary>Stops the node.</summary>
     public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
 
-    /// <summary>Checks requests to the HTTP API of an application.</summary>
-    public BearerTokens Tokens => new(_options.Namespace, _services);
-
     /// <inheritdoc cref="ServiceStack.LogInAsync"/>
     internal Task<(HeldSession Session, Sessions.SessionRights Rights)> LogInAsync(PeerId account, ReadOnlyMemory<byte> certificate) =>
-        _services.LogInAsync(account, certificate);
-
-    private static void TellClosed(ILogger logger, DataFolder folder)
-    {
-        var (count, failure) = folder.Close();
-        if (failure is not null)
-        {
-            Log.FolderStaysOpen(logger, folder.FullPath, failure);
-        }
-        else if (count > 0)
-        {
-            Log.FolderClosed(logger, folder.FullPath, count);
-        }
-    }
-
-    private async Task RunAsync(CancellationToken cancellationToken)
-    {
-        if (_options.Insecure)
-        {
-            Log.PlainText(_logger);
-        }
-
-        if (Exposure.Find(_options) is { } address)
-        {
-            Admission.Log.Open(_logger, address);
-        }
-
-        if (!_hasNewKey)
-        {
-            await _membership.RequireNoTwinAsync(_pool, cancellationToken).ConfigureAwait(false);
-        }
-
-        _membership.Listen();
-        var relays = new Services.Relays.ReservationKeeper(Peer, _membership.Bound, _pool, _options.DialTimeout, _logger);
-        _tasks.Add(relays.RunAsync(Addresses, _stop.Token));
-        _membership.Start(_key, Server, _pool, _services.Deliver);
-        var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
-        var reception = new Reception(_membership.Listeners, _security, repair, _logger, _stop.Token);
-        var replacement = new LogReplacement(_options, _folder, Peer, _membership, _pool, _logger);
-        _consensus = await replacement
-            .StartAsync(() => repair.StartAsync(() => StartConsensus(repair), cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
-        _services.Open(_key, Server, _consensus, _membership, _pool);
-        var damage = WatchDamage(_consensus, repair);
-        await _guard.CompleteAsync(_consensus.IsFresh ? null : _services.Security).ConfigureAwait(false);
-        Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
-        var servers = reception.Servers;
-        _tasks.Add(reception.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
-        _tasks.Add(StateMemory.WatchAsync(_logger, _stop.Token));
-        _tasks.Add(WatchAdmission(servers).RunAsync(_stop.Token));
-        _tasks.Add(Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), _stop.Token));
-        _tasks.Add(Heap.WatchAsync(_stop.Token));
-        _readings = Gauges.Add(Readings(_consensus, servers));
-        var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _history, _guard, _dialer, _pool, _services.Copy, _logger);
-        _tasks.AddRange(await entry.StartAsync(_stop.Token, cancellationToken).ConfigureAwait(false));
-        _services.StartCrawls();
-        _tasks.Add(_membership.FollowAsync(_stop.Token));
-        Task[] ends =
-        [
-            WatchDiskAsync(_consensus.Loop.Ended),
-            _consensus.Links.Refused,
-            _guard.Refused,
-            new DigestMonitor(_consensus.Loop, _services.Digests, _options.Release, _logger).RunAsync(
-                replacement.Marker,
-                () => replacement.HasRoom,
-                _stop.Token
-            ),
-            damage.Ended,
-            repair.RestartAsync(_consensus.Group, _stop.Token),
-            _membership.Gossip.Ended,
-            _membership.Gossip.Yielded,
-        ];
-        Array.ForEach(ends, end => _ = WatchAsync(end));
-    }
-
-    /// <summary>Starts the scrubber, and the repair of the damage that it or any other reader finds.</summary>
-    private DamageRepair WatchDamage(ConsensusStack consensus, StateRepair atStart)
-    {
-        var (loop, log, router) = (consensus.Loop, consensus.StoredLog, _services.Router);
-        var repair = new DamageRepair(loop, log, consensus.Backups, consensus.Queues, router, _logger)
-        {
-            StaysSuspect = atStart.Trouble.Length > 0,
-        };
-        consensus.Damage = () => repair.StaysSuspect ? atStart.Trouble : repair.Trouble;
-        var scrubber = new Scrubber(loop, log, router, _services.Blocks, repair, _logger) { BytesPerSecond = _options.ScrubBytesPerSecond };
-        _tasks.Add(repair.RunAsync(_stop.Token));
-        _tasks.Add(scrubber.RunAsync(_options.ScrubInterval, _stop.Token));
-        return repair;
-    }
-
-    private ConsensusStack StartConsensus(StateRepair repair)
-    {
-        var hosts = new GossipedHosts(_membership.Gossip.Table);
-        return ConsensusStack.Start(_options, _folder, Peer, Addresses, Server, _pool, _membership.Find, hosts.ZoneOf, repair, _logger);
-    }
-
-    private NodeReadings Readings(ConsensusStack consensus, ConnectionServer[] servers) =>
-        new(
-            Peer,
-            () => _membership.Gossip.Table.Snapshot.Count,
-            () => servers.Sum(static server => server.Open),
-            () => _services.Programs,
-            () => Groups,
-            () => consensus.IsBlocked,
-            () => consensus.Damage().Length > 0,
-            () => consensus.Unreached.Length > 0,
-            _services.Queues,
-            () => consensus.Queues.Machines.Sum(static machine => machine.Keys)
-        );
-
-    private AdmissionWatch WatchAdmission(ConnectionServer[] servers) =>
-        new(
-            _admission,
-            _services.Revocations,
-            _policy,
-            _services.Policies,
-            _folder.SaveRevocations,
-            admission => Close(servers, admission),
-            _certificate,
-            _logger
-        );
-
-    /// <summary>Closes the connections of the peers that an admission refuses.</summary>
-    private void Close(ConnectionServer[] servers, IAdmission admission)
-    {
-        _pool.CloseRefused(admission);
-        foreach (var server in servers)
-        {
-            server.CloseRefused(admission);
-        }
-    }
-
-    /// <summary>
-    /// If the log's disk fails or is full, the stored data cannot be relied on. Consensus then ends on this node, and the other nodes
-    /// continue. Gossip, calls and programs continue on this node too, until the disk works again.
-    /// </summary>
-    /// <exception cref="RestartException">The disk works again, and only a new start can read the log.</exception>
-    private async Task WatchDiskAsync(Task loop)
-    {
-        try
-        {
-            await loop.ConfigureAwait(false);
-        }
-        catch (Exception failure) when (failure is LogFailedException or DiskFullException or IOException or UnauthorizedAccessException)
-        {
-            Consensus.Note = "consensus has stopped on this node: " + failure.Message;
-            Log.ConsensusEnded(_logger, failure.Message);
-            if (failure.InnerException is LogRemovedException)
-            {
-                // A start could succeed with what is left, and hide the loss. An operator must decide.
-                return;
-            }
-
-            do
-            {
-                await Task.Delay(s_diskPause, _stop.Token).ConfigureAwait(false);
-            } while (!_folder.CanWrite(needsRoom: failure is DiskFullException));
-            throw new RestartException($"the disk of {_folder.FullPath} can be written again", failure);
-        }
-    }
-
-    private async Task WatchAsync(Task loop)
-    {
-        try
-        {
-            await loop.ConfigureAwait(false);
-        }
-        catch (Exception failure)
-        {
-            await StopAsync(failure, CancellationToken.None).ConfigureAwait(false);
-        }
-    }
-
-    private async Task StopAsync(Exception? failure, CancellationToken cancellationToken)
-    {
-        if (Interlocked.Exchange(ref _isStopping, 1) == 0)
-        {
-            if (failure is GaveWayException)
-            {
-                _history.Reset();
-                _folder.ForgetLog();
-            }
-
-            await ShutDownAsync(cancellationToken).ConfigureAwait(false);
-            Log.Stopped(_logger);
-            _ = failure is null ? _completion.TrySetResult() : _completion.TrySetException(failure);
-        }
-
-        await _completion.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    private async Task ShutDownAsync(CancellationToken cancellationToken)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(_options.StopTimeout);
-        _readings?.Dispose();
-        await _services.DrainAsync(limit.Token).ConfigureAwait(false);
-        if (_consensus is not null)
-        {
-            await _consensus.TransferLeadershipAsync().WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(_tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _membership.DisposeAsync().ConfigureAwait(false);
-        await _services.DisposeAsync().ConfigureAwait(false);
-        _consensus?.Dispose();
-        await _pool.DisposeAsync().ConfigureAwait(false);
-        _security.Dispose();
-        _key.Dispose();
-        _folder.Dispose();
-        _stop.Dispose();
-    }
+        _supervisor.Run.Services.LogInAsync(account, certificate);
 }

@@ -146,7 +146,14 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Ends the connection. Calls in progress in both directions fail as disconnected.</summary>
-    public void Dispose() => End(new CloseReason(CloseKind.Local, "this side closed the connection"));
+    public void Dispose() => Close("this side closed the connection");
+
+    /// <summary>Closes the connection as <see cref="Dispose"/> does. The calls in progress fail with this message.</summary>
+    public void Close(string reason)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(reason);
+        End(new CloseReason(CloseKind.Local, reason));
+    }
 
     /// <summary>Ends the connection and waits until its loop has stopped.</summary>
     public async ValueTask DisposeAsync()

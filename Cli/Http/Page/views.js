@@ -17,7 +17,7 @@ function memberActions({ name, member, role, live }) {
 export const cluster = {
   title: () => "Cluster",
   route: () => "cluster",
-  render({ problem, mayChange, up, count: all, nodes, groups }, memory) {
+  render({ problem, exposure, mayChange, up, count: all, nodes, groups }, memory) {
     const first = groups.items[0];
     // Without a leader, this node cannot tell which of the others are up.
     const isBlind = first && !first.leader;
@@ -27,6 +27,7 @@ export const cluster = {
     return [
       problem && !isExplained && notice(problem, "bad"),
       [...notes].map((note) => notice(note, problem && note.startsWith(problem) ? "bad" : "warn")),
+      exposure && notice(exposure, "warn"),
       tiles(
         problem ? tile("This node", "Not ready", null, "bad") : tile("This node", "Ready", "caught up, knows a leader", "good"),
         tile("Nodes up", `${isBlind ? "?" : up} of ${all}`, first && `voters: ${first.voters}, learners: ${first.learners}`, up < all ? "warn" : ""),

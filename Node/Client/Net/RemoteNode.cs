@@ -245,8 +245,16 @@ internal sealed class RemoteNode : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => DisposeAsync(reason: null);
+
+    /// <param name="reason">The message with which the calls in progress fail; null for that of the connection.</param>
+    public async ValueTask DisposeAsync(string? reason)
     {
+        if (reason is not null)
+        {
+            _connection.Close(reason);
+        }
+
         Session.Dispose();
         Consensus.Dispose();
         Gossip.Dispose();

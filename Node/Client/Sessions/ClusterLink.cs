@@ -13,6 +13,9 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 {
+    /// <summary>The message of the calls that end with the link.</summary>
+    public const string Disposed = "the client is disposed";
+
     /// <summary>The interval at which the node is checked.</summary>
     private static readonly TimeSpan s_pulse = TimeSpan.FromSeconds(0.5);
 
@@ -52,12 +55,13 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <param name="dialer">Dials other nodes.</param>
     /// <param name="addresses">The addresses from the user.</param>
     /// <param name="outageMax">How long a call waits for another node.</param>
-    public ClusterLink(RemoteNode remote, Dialer dialer, IReadOnlyList<Multiaddr> addresses, TimeSpan outageMax)
+    /// <param name="incarnation">The incarnation of the calls that have waited for the first node.</param>
+    public ClusterLink(RemoteNode remote, Dialer dialer, IReadOnlyList<Multiaddr> addresses, TimeSpan outageMax, Incarnation incarnation)
     {
         OutageMax = outageMax;
         _dialer = dialer;
         _nodes = new KnownNodes(addresses);
-        _connected = new Connected(remote, new Incarnation());
+        _connected = new Connected(remote, incarnation);
         _watching = Task.Run(WatchAsync);
     }
 
@@ -72,6 +76,15 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 
     /// <summary>Whether only the loss of its node makes the link change to another.</summary>
     public bool KeepsNode { get; set; }
+
+    /// <summary>Why no write can commit through this link, as of its last check; empty if one can.</summary>
+    public string Trouble =>
+        _connected switch
+        {
+            { Remote.Closed.IsCompleted: true } => $"there is no connection to the cluster: {_trouble}",
+            { IsLed: false } connected => $"the node at {connected.Remote.Address} knows no leader",
+            _ => "",
+        };
 
     public async ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken)
     {
@@ -118,7 +131,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         await _stop.CancelAsync().ConfigureAwait(false);
         await _watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _connected.Replaced.TrySetResult();
-        await _connected.Remote.DisposeAsync().ConfigureAwait(false);
+        await _connected.Remote.DisposeAsync(Disposed).ConfigureAwait(false);
         _stop.Dispose();
     }
 
@@ -199,6 +212,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         _nodes.Learn(directions);
         // The first node may have joined its cluster after the login. It restarts before it joins another.
         _ = Current.Incarnation.Learn(directions.Clusters.FirstOrDefault());
+        _connected.IsLed = directions.Leader != NodeId.None;
         NodeId? others = directions.LeadsOthers ? NodeId.None : null;
         return (directions.Leader != NodeId.None, directions.Leads ? directions.Leader : others);
     }
@@ -354,6 +368,8 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         public RemoteNode Remote => remote;
 
         public GrantedServices Services { get; } = new(remote.Session, before.Learn(remote.Directions.Clusters.FirstOrDefault()));
+
+        public bool IsLed { get; set; } = remote.Directions.Leader != NodeId.None;
 
         public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -4,9 +4,10 @@ namespace Wetware.Client;
 
 /// <summary>A session with one node. It ends with that node.</summary>
 /// <param name="held">The session. Borrowed until this object is no longer used.</param>
-internal sealed class FixedSession(HeldSession held) : ISessionSource
+/// <param name="incarnation">The incarnation that it continues; null for a new one.</param>
+internal sealed class FixedSession(HeldSession held, Incarnation? incarnation = null) : ISessionSource
 {
-    public GrantedServices Current { get; } = new(held, new Incarnation());
+    public GrantedServices Current { get; } = new(held, incarnation ?? new Incarnation());
 
     public ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken) => ValueTask.FromResult(false);
 }

@@ -22,6 +22,7 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
     private readonly BlobStore.Client _blobs = held.Wire.Blobs;
     private readonly MemberAdmin.Client _members = held.Wire.Members;
     private volatile bool _isLost;
+    private volatile string? _endReason;
 
     public HeldSession Session { get; } = held;
 
@@ -35,10 +36,10 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
     }
 
     /// <summary>The node that serves the session.</summary>
-    public PeerId Peer { get; } = PeerId.TryFromBytes(held.Wire.Local.Peer.Utf8, out var peer) ? peer : PeerId.None;
+    public PeerId Peer { get; init; } = PeerId.TryFromBytes(held.Wire.Local.Peer.Utf8, out var peer) ? peer : PeerId.None;
 
     /// <summary>The run of the node's process.</summary>
-    public ServerId Server { get; } = new(held.Wire.Local.Server);
+    public ServerId Server { get; init; } = new(held.Wire.Local.Server);
 
     public View.Client View => Require(_view, ServiceNames.View);
 
@@ -62,9 +63,22 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
 
     public MemberAdmin.Client Members => Require(_members, ServiceNames.MemberAdmin);
 
-    /// <exception cref="WetwareException">The capability was not granted.</exception>
+    /// <summary>Returns a service by its name.</summary>
+    /// <exception cref="WetwareException">It was not granted.</exception>
+    public Capability Find(string service) => Require(SessionParts.Find(Session.Wire, service), service);
+
+    /// <summary>Records that the client or node is disposed. Reading a capability then throws with this message.</summary>
+    public void End(string reason) => _endReason = reason;
+
     private T Require<T>(T client, string service)
-        where T : struct, ICapabilityClient<T> => client.Capability is null or { IsNull: true } ? throw Denied(service) : client;
+        where T : struct, ICapabilityClient<T> => T.From(Require(client.Capability, service));
+
+    /// <exception cref="WetwareException">The capability was not granted.</exception>
+    /// <exception cref="ObjectDisposedException">The session has ended.</exception>
+    private Capability Require(Capability? capability, string service) =>
+        _endReason is { } reason ? throw new ObjectDisposedException(null, reason)
+        : capability is null or { IsNull: true } ? throw Denied(service)
+        : capability;
 
     private WetwareException Denied(string service)
     {

@@ -9,17 +9,17 @@ internal static class SessionParts
 {
     private static readonly Part[] s_parts =
     [
-        new(ServiceNames.View, static held => held.View.Capability, static wire => wire.SetView(default)),
-        new(ServiceNames.Queues, static held => held.Queue.Capability, static wire => wire.SetQueue(default)),
-        new(ServiceNames.Crawls, static held => held.Crawler.Capability, static wire => wire.SetCrawler(default)),
-        new(ServiceNames.MemberAdmin, static held => held.Members.Capability, static wire => wire.SetMembers(default)),
-        new(ServiceNames.Processes, static held => held.Executor.Capability, static wire => wire.SetExecutor(default)),
-        new(ServiceNames.PubSub, static held => held.PubSub.Capability, static wire => wire.SetPubSub(default)),
-        new(ServiceNames.Anchors, static held => held.Anchor.Capability, static wire => wire.SetAnchor(default)),
-        new(ServiceNames.Channels, static held => held.Channels.Capability, static wire => wire.SetChannels(default)),
-        new(ServiceNames.Registry, static held => held.Registry.Capability, static wire => wire.SetRegistry(default)),
-        new(ServiceNames.Names, static held => held.Names.Capability, static wire => wire.SetNames(default)),
-        new(ServiceNames.Blobs, static held => held.Blobs.Capability, static wire => wire.SetBlobs(default)),
+        new(ServiceNames.View, static held => held.View.Capability, static (wire, one) => wire.SetView(new(one))),
+        new(ServiceNames.Queues, static held => held.Queue.Capability, static (wire, one) => wire.SetQueue(new(one))),
+        new(ServiceNames.Crawls, static held => held.Crawler.Capability, static (wire, one) => wire.SetCrawler(new(one))),
+        new(ServiceNames.MemberAdmin, static held => held.Members.Capability, static (wire, one) => wire.SetMembers(new(one))),
+        new(ServiceNames.Processes, static held => held.Executor.Capability, static (wire, one) => wire.SetExecutor(new(one))),
+        new(ServiceNames.PubSub, static held => held.PubSub.Capability, static (wire, one) => wire.SetPubSub(new(one))),
+        new(ServiceNames.Anchors, static held => held.Anchor.Capability, static (wire, one) => wire.SetAnchor(new(one))),
+        new(ServiceNames.Channels, static held => held.Channels.Capability, static (wire, one) => wire.SetChannels(new(one))),
+        new(ServiceNames.Registry, static held => held.Registry.Capability, static (wire, one) => wire.SetRegistry(new(one))),
+        new(ServiceNames.Names, static held => held.Names.Capability, static (wire, one) => wire.SetNames(new(one))),
+        new(ServiceNames.Blobs, static held => held.Blobs.Capability, static (wire, one) => wire.SetBlobs(new(one))),
     ];
 
     /// <summary>The names of the services in a session. Those of the application come last.</summary>
@@ -42,6 +42,21 @@ internal static class SessionParts
         return names;
     }
 
+    /// <summary>Returns a service that every node has; the null capability if it is not granted.</summary>
+    public static Capability? Find(Session.Reader held, string service) => s_parts.First(part => part.Service == service).Get(held);
+
+    /// <summary>Sets each service that every node has.</summary>
+    /// <param name="wire">The session in a message.</param>
+    /// <param name="create">Creates a service from its name. The message takes the reference over.</param>
+    public static void Fill(Session.Builder wire, Func<string, Capability> create)
+    {
+        foreach (var part in s_parts)
+        {
+            using var capability = create(part.Service);
+            part.Set(wire, capability);
+        }
+    }
+
     /// <summary>Removes all services from a session except those to keep.</summary>
     /// <param name="wire">The session in a message.</param>
     /// <param name="isKept">Told the name of a service.</param>
@@ -51,7 +66,8 @@ internal static class SessionParts
         {
             if (!isKept(part.Service))
             {
-                part.Drop(wire);
+                using var none = Capability.Null();
+                part.Set(wire, none);
             }
         }
 
@@ -72,5 +88,5 @@ internal static class SessionParts
         }
     }
 
-    private sealed record Part(string Service, Func<Session.Reader, Capability?> Get, Action<Session.Builder> Drop);
+    private sealed record Part(string Service, Func<Session.Reader, Capability?> Get, Action<Session.Builder, Capability> Set);
 }

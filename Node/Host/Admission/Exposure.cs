@@ -30,7 +30,12 @@ internal static class Exposure
         }
     }
 
-    private static string? FindPublic(WetwareOptions options) =>
+    /// <summary>The warning about an address of <see cref="FindPublic"/>.</summary>
+    public static string Describe(string address) =>
+        $"this cluster is open: every machine that can reach {address} can join it; set an authority or an allow list to close it";
+
+    /// <summary>The first address at which other machines can reach a node without access control; null if there is none.</summary>
+    public static string? FindPublic(WetwareOptions options) =>
         options.Authority is null && options.Allow.Count == 0 && ReferenceEquals(options.SessionPolicy, SessionPolicies.AllowAll)
             ? options.Listen.FirstOrDefault(static text =>
                 Endpoints.ToEndPoint(Endpoints.ParseListen(text)) is IPEndPoint { Address: var address } && !IPAddress.IsLoopback(address)

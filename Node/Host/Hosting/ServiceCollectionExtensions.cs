@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
+using Wetware.Client.Hosting;
 using Wetware.Core;
 
 namespace Wetware.Host.Hosting;
@@ -13,8 +13,9 @@ namespace Wetware.Host.Hosting;
 public static class ServiceCollectionExtensions
 {
     /// <summary>
-    /// Runs a node together with the host. If the node fails, the host stops. After the start, the node's <see cref="WetwareNode"/> and
-    /// <see cref="WetwareSession"/> can be injected. Adds a health check named "wetware".
+    /// Runs a node together with the host. Its <see cref="WetwareNode"/> and <see cref="WetwareSession"/> can be injected anywhere, and
+    /// calls wait for the start. After a transient fault the node restarts behind them. After a fatal one the host stops, and its
+    /// <c>Run</c> throws. Adds the health checks "wetware" with the tag "ready", and "wetware-live" with the tag "live".
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Changes the default options. The result is checked at once.</param>
@@ -59,85 +60,21 @@ public static class ServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        Refuse<WetwareHostedService>(
-            services,
-            "AddWetware was already called: a host runs one node. Start further nodes with WetwareNode.StartAsync"
-        );
-        Refuse<WetwareClientHostedService>(
-            services,
-            "AddWetwareClient was already called: its session would conflict with the node's. Use WetwareClient.ConnectAsync instead"
-        );
-        services.AddSingleton(provider => new WetwareHostedService(
+        HostedConnection.Register(services, isNode: true, "wetware", provider => new HostedNode(
             () => configure(provider, WetwareOptions.Default),
-            provider.GetRequiredService<ILoggerFactory>(),
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
             provider.GetRequiredService<IHostApplicationLifetime>()
         ));
-        services.AddHostedService(static provider => provider.GetRequiredService<WetwareHostedService>());
-        services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareHostedService>().Node);
+        services.TryAddSingleton(static provider => provider.GetRequiredService<HostedNode>().Node);
         services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareNode>().Session);
-        services
-            .AddHealthChecks()
-            .Add(
-                new HealthCheckRegistration(
-                    "wetware",
-                    static provider => new WetwareHealthCheck(provider.GetRequiredService<WetwareHostedService>()),
-                    failureStatus: null,
-                    tags: null
-                )
-            );
         return services;
     }
 
-    /// <summary>
-    /// Connects the host to a cluster without running a node. The connection starts and stops with the host. After the start, its <see
-    /// cref="WetwareClient"/> and <see cref="WetwareSession"/> can be injected. Adds a health check named "wetware-client".
-    /// </summary>
-    /// <param name="services">The host's services.</param>
-    /// <param name="addresses">The multiaddrs of at least one node. The first one that answers is used.</param>
-    /// <param name="configure">Changes the default options.</param>
-    /// <exception cref="WetwareOptionsException">No address is given.</exception>
-    /// <exception cref="InvalidOperationException">The host already has a client, or runs a node, whose session would conflict.</exception>
+    /// <inheritdoc cref="ClientServiceCollectionExtensions.AddWetwareClient"/>
+    /// <remarks>The package <c>Wetware.Client.Hosting</c> has the same method, and does not need the packages of a node.</remarks>
     public static IServiceCollection AddWetwareClient(
         this IServiceCollection services,
         IReadOnlyList<string> addresses,
         Func<WetwareClientOptions, WetwareClientOptions>? configure = null
-    )
-    {
-        ArgumentNullException.ThrowIfNull(services);
-        ArgumentNullException.ThrowIfNull(addresses);
-        if (addresses.Count == 0)
-        {
-            throw new WetwareOptionsException("AddWetwareClient requires the address of a node, such as /ip4/10.0.0.1/tcp/9000");
-        }
-
-        Refuse<WetwareClientHostedService>(
-            services,
-            "AddWetwareClient was already called. Connect to further clusters with WetwareClient.ConnectAsync"
-        );
-        Refuse<WetwareHostedService>(services, "AddWetware was already called: use the node's own session instead of a client");
-        var options = configure?.Invoke(WetwareClientOptions.Default) ?? WetwareClientOptions.Default;
-        services.AddSingleton(new WetwareClientHostedService(addresses, options));
-        services.AddHostedService(static provider => provider.GetRequiredService<WetwareClientHostedService>());
-        services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareClientHostedService>().Client);
-        services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareClient>().Session);
-        services
-            .AddHealthChecks()
-            .Add(
-                new HealthCheckRegistration(
-                    "wetware-client",
-                    static provider => provider.GetRequiredService<WetwareClientHostedService>(),
-                    failureStatus: null,
-                    tags: null
-                )
-            );
-        return services;
-    }
-
-    private static void Refuse<T>(IServiceCollection services, string why)
-    {
-        if (services.Any(static service => service.ServiceType == typeof(T)))
-        {
-            throw new InvalidOperationException(why);
-        }
-    }
+    ) => ClientServiceCollectionExtensions.AddWetwareClient(services, addresses, configure);
 }

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Rpc;
 
 namespace Wetware.Host.Sessions;
 
@@ -10,6 +11,7 @@ internal sealed class RightsLife
 {
     private readonly CancellationTokenSource _over = new();
     private volatile string _reason = "";
+    private volatile bool _isDisconnected;
 
     /// <summary>Shared by all sessions with these rights.</summary>
     public AnswerTurns Turns { get; } = new();
@@ -18,7 +20,8 @@ internal sealed class RightsLife
     public CancellationToken Over => _over.Token;
 
     /// <summary>The error for those that call afterwards.</summary>
-    public WetwareException Denial => new(FailureReason.Denied, _reason);
+    public WetwareException Denial =>
+        _isDisconnected ? new RpcException(RpcErrorType.Disconnected, _reason) : new WetwareException(FailureReason.Denied, _reason);
 
     /// <param name="reason">The error for those that still call.</param>
     public void End(string reason)
@@ -26,5 +29,12 @@ internal sealed class RightsLife
         Invariant.Check(reason.Length > 0);
         _reason = reason;
         _over.Cancel();
+    }
+
+    /// <summary>Ends the calls of a session without a connection in the same way as the loss of one would.</summary>
+    public void Disconnect(string reason)
+    {
+        _isDisconnected = true;
+        End(reason);
     }
 }

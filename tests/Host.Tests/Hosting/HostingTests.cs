@@ -5,7 +5,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Hosting;
 
-namespace Wetware.Host.Tests.Stories;
+namespace Wetware.Host.Tests.Hosting;
 
 /// <summary>A node, or a client, in a host with dependency injection.</summary>
 public sealed class HostingTests : IDisposable
@@ -103,11 +103,6 @@ public sealed class HostingTests : IDisposable
         var builder = Builder([]);
         builder.Services.AddWetwareClient([node.Addresses[0].ToString()]);
         using var host = builder.Build();
-        Assert.Contains(
-            "when the host starts",
-            Assert.Throws<InvalidOperationException>(host.Services.GetRequiredService<WetwareSession>).Message,
-            StringComparison.Ordinal
-        );
         await host.StartAsync(Limit);
         Assert.Equal(node.Peer, host.Services.GetRequiredService<WetwareSession>().Peer);
         var client = host.Services.GetRequiredService<WetwareClient>();

@@ -2,7 +2,7 @@ using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 
-namespace Wetware.Cli;
+namespace Wetware.Host;
 
 /// <summary>Decides whether a node should get requests.</summary>
 internal static class Readiness

@@ -1,0 +1,54 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>A client that connects and closes with the host.</summary>
+/// <param name="client">A client that has not dialed yet; owned.</param>
+/// <param name="logger">The log.</param>
+/// <param name="lifetime">Tells when the host begins to stop.</param>
+internal sealed partial class HostedClient(WetwareClient client, ILogger logger, IHostApplicationLifetime lifetime)
+    : HostedConnection(lifetime)
+{
+    /// <summary>How long the host's start waits for nodes that neither answer nor refuse.</summary>
+    private static readonly TimeSpan s_startMax = TimeSpan.FromSeconds(3);
+
+    public WetwareClient Client => client;
+
+    protected override string? EndReason => client.IsDisposed ? client.Trouble : null;
+
+    public override Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
+
+    public override ValueTask DisposeAsync() => client.DisposeAsync();
+
+    /// <exception cref="WetwareException">A node has refused this client, which waiting does not change.</exception>
+    protected override async Task OpenAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await client.KeepDialing().WaitAsync(s_startMax, cancellationToken).ConfigureAwait(false) is not { } failure)
+            {
+                return;
+            }
+
+            if (failure.Reason is FailureReason.Denied or FailureReason.Invalid or FailureReason.Unsupported)
+            {
+                throw failure;
+            }
+
+            NotConnected(logger, failure.Message);
+        }
+        catch (TimeoutException)
+        {
+            NotConnected(logger, client.Trouble);
+        }
+    }
+
+    protected override HealthCheckResult CheckWrites() =>
+        client.Trouble is { Length: > 0 } why ? HealthCheckResult.Unhealthy(why) : HealthCheckResult.Healthy();
+
+    [LoggerMessage(3100, LogLevel.Warning, "the host starts without the cluster, and the client keeps dialing: {Reason}")]
+    private static partial void NotConnected(ILogger logger, string reason);
+}

@@ -1,0 +1,87 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>
+/// The node or client that provides a host's session. It starts before all other hosted services and stops after them, so that they can
+/// use the session in their own start and drain in their own stop, whatever the order of registration.
+/// </summary>
+/// <param name="lifetime">Tells when the host begins to stop.</param>
+internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IHostedLifecycleService, IAsyncDisposable
+{
+    private Task? _start;
+
+    /// <summary>Why it has ended for good; null if it runs, starts or restarts.</summary>
+    protected abstract string? EndReason { get; }
+
+    /// <summary>Adds a connection to a host, with its readiness and liveness checks.</summary>
+    /// <param name="services">The host's services.</param>
+    /// <param name="isNode">Whether it is a node.</param>
+    /// <param name="name">The name of the readiness check.</param>
+    /// <param name="create">Creates it. It must not do I/O before its start.</param>
+    /// <exception cref="InvalidOperationException">The host already has one.</exception>
+    public static void Register<T>(IServiceCollection services, bool isNode, string name, Func<IServiceProvider, T> create)
+        where T : HostedConnection
+    {
+        if (services.FirstOrDefault(static one => one.ServiceType == typeof(Marker))?.ImplementationInstance is Marker first)
+        {
+            throw new InvalidOperationException(
+                (first.IsNode, isNode) switch
+                {
+                    (true, true) => "AddWetware was already called: a host runs one node. Start further nodes with WetwareNode.StartAsync",
+                    (true, false) => "AddWetware was already called: use the node's own session instead of a client",
+                    (false, true) =>
+                        "AddWetwareClient was already called: its session would conflict with the node's. Use WetwareClient.ConnectAsync",
+                    _ => "AddWetwareClient was already called. Connect to further clusters with WetwareClient.ConnectAsync",
+                }
+            );
+        }
+
+        services.AddSingleton(new Marker(isNode));
+        services.AddSingleton(create);
+        services.AddHostedService(static provider => provider.GetRequiredService<T>());
+        services
+            .AddHealthChecks()
+            .Add(new(name, static provider => new Check(provider.GetRequiredService<T>().CheckReady), null, ["ready"]))
+            .Add(new(name + "-live", static provider => new Check(provider.GetRequiredService<T>().CheckLive), null, ["live"]));
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => _start ??= OpenAsync(cancellationToken);
+
+    /// <remarks>A caller that knows only <see cref="IHostedService"/> starts it here.</remarks>
+    public Task StartAsync(CancellationToken cancellationToken) => StartingAsync(cancellationToken);
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public abstract Task StoppedAsync(CancellationToken cancellationToken);
+
+    public abstract ValueTask DisposeAsync();
+
+    /// <summary>Starts it. Does not fail because the cluster is down.</summary>
+    protected abstract Task OpenAsync(CancellationToken cancellationToken);
+
+    /// <summary>Checks whether writes can commit.</summary>
+    protected abstract HealthCheckResult CheckWrites();
+
+    private HealthCheckResult CheckReady() =>
+        (EndReason ?? (lifetime.ApplicationStopping.IsCancellationRequested ? "the host is stopping" : null)) is { } why
+            ? HealthCheckResult.Unhealthy(why)
+            : CheckWrites();
+
+    /// <summary>A restart of the process does not bring a quorum back, so its loss does not count here.</summary>
+    private HealthCheckResult CheckLive() => EndReason is { } why ? HealthCheckResult.Unhealthy(why) : HealthCheckResult.Healthy();
+
+    private sealed record Marker(bool IsNode);
+
+    private sealed class Check(Func<HealthCheckResult> check) : IHealthCheck
+    {
+        public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+            Task.FromResult(check());
+    }
+}

@@ -1,0 +1,140 @@
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Rpc;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// The source of a session that exists before its node or connection does, and outlives each of them. While no other source is attached,
+/// calls wait for one. Safe for concurrent use.
+/// </summary>
+internal sealed class SessionSwitch : ISessionSource
+{
+    private readonly Lock _gate = new();
+
+    /// <summary>Has a <see cref="Waiting"/> for each service.</summary>
+    private readonly HeldSession _standIn;
+
+    private volatile State _state;
+
+    /// <param name="trouble">Why no source is attached yet.</param>
+    /// <param name="outageMax">How long a call waits for one.</param>
+    public SessionSwitch(string trouble, TimeSpan outageMax)
+    {
+        OutageMax = outageMax;
+        _standIn = HeldSession.Make(wire => SessionParts.Fill(wire, service => Capability.Serve(new Waiting(this, service))));
+        _state = new State(null, new GrantedServices(_standIn, new Incarnation()), trouble, HasEnded: false);
+    }
+
+    public GrantedServices Current => _state is var state && state.Target is { } target ? target.Current : state.Fallback;
+
+    public TimeSpan OutageMax { get; }
+
+    /// <summary>Why no source is attached; empty if one is.</summary>
+    public string Trouble => _state.Trouble;
+
+    /// <summary>Whether <see cref="End"/> was called.</summary>
+    public bool HasEnded => _state.HasEnded;
+
+    /// <summary>Sends waiting and later calls to a source. It must continue the incarnation of <see cref="Current"/>.</summary>
+    public void Attach(ISessionSource target) => Change(state => new(target, state.Fallback, "", HasEnded: false));
+
+    /// <summary>Lets later calls wait.</summary>
+    /// <param name="trouble">Why they wait.</param>
+    /// <param name="incarnation">The incarnation of the next source; null if it stays the same.</param>
+    public void Detach(string trouble, Incarnation? incarnation = null) =>
+        Change(_ =>
+        {
+            var last = Current;
+            var waiting = new GrantedServices(_standIn, incarnation ?? last.Incarnation) { Peer = last.Peer, Server = last.Server };
+            return new(null, waiting, trouble, HasEnded: false);
+        });
+
+    /// <summary>Fails the waiting calls. Later ones throw <see cref="ObjectDisposedException"/>.</summary>
+    /// <param name="reason">Their message.</param>
+    public void End(string reason)
+    {
+        Change(_ =>
+        {
+            var last = Current;
+            last.End(reason);
+            return new(null, last, reason, HasEnded: true);
+        });
+        lock (_gate)
+        {
+            _standIn.Dispose();
+        }
+    }
+
+    /// <summary>Waits until a source is attached.</summary>
+    /// <returns>Null if there will be none.</returns>
+    /// <exception cref="WetwareException">None was attached within <see cref="OutageMax"/>.</exception>
+    public async ValueTask<ISessionSource?> WaitAsync(CancellationToken cancellationToken)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        State state;
+        while ((state = _state) is { Target: null, HasEnded: false })
+        {
+            var left = Math.Clamp((OutageMax - TimeProvider.System.GetElapsedTime(started)).TotalMilliseconds, 0, int.MaxValue);
+            try
+            {
+                await state.Replaced.Task.WaitAsync(TimeSpan.FromMilliseconds(left), cancellationToken).ConfigureAwait(false);
+            }
+            catch (TimeoutException late)
+            {
+                throw new WetwareException(FailureReason.Unavailable, $"waited {OutageMax.TotalSeconds:0.###} s, but {Trouble}", late);
+            }
+        }
+
+        return state.Target;
+    }
+
+    public async ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken) =>
+        _state.Target is { } target && target.Current == lost
+            ? await target.RenewAsync(lost, cancellationToken).ConfigureAwait(false)
+            : await WaitAsync(cancellationToken).ConfigureAwait(false) is not null;
+
+    public Task<bool> LeavesAsync(GrantedServices unavailable, CancellationToken cancellationToken) =>
+        _state switch
+        {
+            { Target: { } target } when target.Current == unavailable => target.LeavesAsync(unavailable, cancellationToken),
+            // A call that has waited in vain does not wait again.
+            { Target: null } state => Task.FromResult(!state.HasEnded && unavailable.Session != _standIn),
+            _ => Task.FromResult(true),
+        };
+
+    private void Change(Func<State, State> next)
+    {
+        lock (_gate)
+        {
+            if (_state is { HasEnded: false } before)
+            {
+                _state = next(before);
+                before.Replaced.SetResult();
+            }
+        }
+    }
+
+    /// <param name="Target">The attached source; null if there is none.</param>
+    /// <param name="Fallback">The services without one.</param>
+    /// <param name="Trouble">Why there is none.</param>
+    /// <param name="HasEnded">Whether this is the last state.</param>
+    private sealed record State(ISessionSource? Target, GrantedServices Fallback, string Trouble, bool HasEnded)
+    {
+        public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    /// <summary>Holds each call to a service until a source is attached, and then passes it on.</summary>
+    private sealed class Waiting(SessionSwitch source, string service) : ICapabilityServer
+    {
+        public async ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
+        {
+            var target = await source.WaitAsync(call.Cancellation).ConfigureAwait(false)
+                ?? throw new WetwareException(FailureReason.Unavailable, source.Trouble);
+            var request = target.Current.Find(service).NewRequest(interfaceId, methodId);
+            request.Params.Set(call.Parameters);
+            call.ReleaseParams();
+            call.TailCall(in request);
+        }
+    }
+}

@@ -1,0 +1,400 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Client.Identity;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Admission;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Founding;
+using Wetware.Host.Loops;
+using Wetware.Host.Net;
+using Wetware.Host.Repair;
+using Wetware.Host.Services.Digests;
+using Wetware.Host.Services.Members;
+using Wetware.Host.Storage;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host;
+
+/// <summary>One run of a node, from a start to the next stop. Safe for concurrent use.</summary>
+/// <remarks>
+/// The node owns its data folder, its key, its connections to peers, and three stacks. They start in this order, because each uses those
+/// before it, and stop in reverse: membership (listeners, gossip, search for peers), consensus (log, Raft groups, queue machine), services
+/// (sessions, programs, crawls). The node accepts connections after all three have started.
+/// </remarks>
+internal sealed class NodeRun : IAsyncDisposable
+{
+    /// <summary>The interval at which a failed disk is tried.</summary>
+    private static readonly TimeSpan s_diskPause = TimeSpan.FromSeconds(5);
+
+    private readonly WetwareOptions _options;
+    private readonly SessionSwitch _session;
+    private readonly ILogger _logger;
+    private readonly DataFolder _folder;
+    private readonly FolderHistory _history;
+    private readonly SecurityGuard _guard;
+    private readonly CertificateWatch _certificate;
+    private readonly PeerKey _key;
+    private readonly bool _hasNewKey;
+    private readonly ClusterAdmission _admission;
+    private readonly PolicyWatch _policy;
+    private readonly IConnectionSecurity _security;
+    private readonly Dialer _dialer;
+    private readonly PeerPool _pool;
+    private readonly MembershipStack _membership;
+    private readonly ServiceStack _services;
+    private readonly List<Task> _tasks = [];
+    private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ConsensusStack? _consensus;
+    private IDisposable? _readings;
+    private int _isStopping;
+
+    private NodeRun(WetwareOptions options, SessionSwitch session, DataFolder folder, PeerKey key, bool hasNewKey, ILogger logger)
+    {
+        _hasNewKey = hasNewKey;
+        _options = options;
+        _session = session;
+        _logger = logger;
+        _folder = folder;
+        _key = key;
+        _history = FolderHistory.Open(folder);
+        _guard = new SecurityGuard(options, folder, _history, key, logger);
+        _certificate = new CertificateWatch(
+            options.IdentityFile ?? folder.IdentityFile,
+            key,
+            options.Namespace,
+            TimeProvider.System,
+            logger
+        );
+        _admission = new ClusterAdmission(key.Peer, options, TimeProvider.System);
+        foreach (var statement in folder.LoadRevocations())
+        {
+            _admission.Authorities.Accept(statement);
+        }
+
+        _security = Dialer.NewSecurity(key, options.Namespace, options.Insecure, _admission);
+        _dialer = new Dialer(key, options.Namespace, _security, options.DialTimeout)
+        {
+            IsPeer = true,
+            NewQuota = PeerMemory.NewLink,
+            Gate = new(options.Release),
+        };
+        _pool = new PeerPool(_dialer, logger);
+        _membership = new MembershipStack(options, folder, key, _admission, logger);
+        // A lambda, because the gossip does not exist yet.
+        _policy = new PolicyWatch(options, folder, _admission.Rules, logger);
+        _services = new ServiceStack(options, _admission, _policy, (topic, data) => _membership.Gossip.PublishAsync(topic, data), logger);
+        Server = ServerId.Create(TimeProvider.System.GetUtcNow(), BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+    }
+
+    public WetwareOptions Options => _options;
+
+    public PeerId Peer => _key.Peer;
+
+    public ServerId Server { get; }
+
+    public IReadOnlyList<Multiaddr> Addresses => _membership.Addresses;
+
+    public ServiceStack Services => _services;
+
+    /// <inheritdoc cref="WetwareNode.Completion"/>
+    public Task Completion => _completion.Task;
+
+    public IReadOnlyList<Protocol.GroupStatus> Groups => [.. Consensus.Loop.Status];
+
+    public Task MembersChanged => _membership.Gossip.Table.Changed;
+
+    /// <summary>The consensus. Available after the start.</summary>
+    public ConsensusStack Consensus
+    {
+        get
+        {
+            Invariant.Check(_consensus is not null);
+            return _consensus;
+        }
+    }
+
+    /// <summary>Starts a run; see <see cref="WetwareNode.StartAsync"/>.</summary>
+    /// <param name="options">The options of the node, which are valid.</param>
+    /// <param name="session">The application's session. The run attaches to it while it serves calls.</param>
+    /// <param name="joinsInBackground">See <see cref="ClusterEntry.JoinsInBackground"/>.</param>
+    /// <param name="logger">The logger of the node.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    public static async Task<NodeRun> StartAsync(
+        WetwareOptions options,
+        SessionSwitch session,
+        bool joinsInBackground,
+        ILogger logger,
+        CancellationToken cancellationToken
+    )
+    {
+        // From here on, the node's own work is not part of the caller's trace.
+        Activity.Current = null;
+        Migration.FolderMigration.Run(options.DataFolder, logger, cancellationToken);
+        var folder = DataFolder.Open(options.DataFolder);
+        NodeRun? node = null;
+        try
+        {
+            TellClosed(logger, folder);
+            var identity = options.IdentityFile ?? folder.IdentityFile;
+            var hasNewKey = !File.Exists(identity);
+            node = new NodeRun(options, session, folder, IdentityFile.LoadOrCreate(identity, options.KeyType), hasNewKey, logger);
+            await node.RunAsync(joinsInBackground, cancellationToken).ConfigureAwait(false);
+            return node;
+        }
+        catch (Exception failure)
+        {
+            if (failure is not OperationCanceledException)
+            {
+                // A cancelled start may have announced the node already, so its identity must stay. A failed one has not.
+                folder.ForgetNew();
+            }
+
+            if (node is null)
+            {
+                folder.Dispose();
+            }
+            else
+            {
+                await node.DisposeAsync().ConfigureAwait(false);
+            }
+
+            throw;
+        }
+    }
+
+    public void Reload()
+    {
+        _policy.Reload();
+        _certificate.Reload();
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken = default) => StopAsync(null, cancellationToken);
+
+    public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
+
+    private static void TellClosed(ILogger logger, DataFolder folder)
+    {
+        var (count, failure) = folder.Close();
+        if (failure is not null)
+        {
+            Log.FolderStaysOpen(logger, folder.FullPath, failure);
+        }
+        else if (count > 0)
+        {
+            Log.FolderClosed(logger, folder.FullPath, count);
+        }
+    }
+
+    private async Task RunAsync(bool joinsInBackground, CancellationToken cancellationToken)
+    {
+        if (_options.Insecure)
+        {
+            Log.PlainText(_logger);
+        }
+
+        if (Exposure.Find(_options) is { } address)
+        {
+            Admission.Log.Open(_logger, address);
+        }
+
+        if (!_hasNewKey)
+        {
+            await _membership.RequireNoTwinAsync(_pool, cancellationToken).ConfigureAwait(false);
+        }
+
+        _membership.Listen();
+        var relays = new Wetware.Host.Services.Relays.ReservationKeeper(Peer, _membership.Bound, _pool, _options.DialTimeout, _logger);
+        _tasks.Add(relays.RunAsync(Addresses, _stop.Token));
+        _membership.Start(_key, Server, _pool, _services.Deliver);
+        var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
+        var reception = new Reception(_membership.Listeners, _security, repair, _logger, _stop.Token);
+        var replacement = new LogReplacement(_options, _folder, Peer, _membership, _pool, _logger);
+        _consensus = await replacement
+            .StartAsync(() => repair.StartAsync(() => StartConsensus(repair), cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+        _services.Open(_key, Server, _consensus, _membership, _pool);
+        var damage = WatchDamage(_consensus, repair);
+        await _guard.CompleteAsync(_consensus.IsFresh ? null : _services.Security).ConfigureAwait(false);
+        Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
+        var servers = reception.Servers;
+        _tasks.Add(reception.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
+        _tasks.Add(StateMemory.WatchAsync(_logger, _stop.Token));
+        _tasks.Add(WatchAdmission(servers).RunAsync(_stop.Token));
+        _tasks.Add(Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), _stop.Token));
+        _tasks.Add(Heap.WatchAsync(_stop.Token));
+        _readings = Gauges.Add(Readings(_consensus, servers));
+        var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _history, _guard, _dialer, _pool, _services.Copy, _logger)
+        {
+            JoinsInBackground = joinsInBackground,
+        };
+        _tasks.AddRange(await entry.StartAsync(_stop.Token, cancellationToken).ConfigureAwait(false));
+        _services.StartCrawls();
+        _tasks.Add(_membership.FollowAsync(_stop.Token));
+        _session.Attach(_services.OwnSession(_session.Current.Incarnation));
+        Task[] ends =
+        [
+            WatchDiskAsync(_consensus.Loop.Ended),
+            _consensus.Links.Refused,
+            _guard.Refused,
+            new DigestMonitor(_consensus.Loop, _services.Digests, _options.Release, _logger).RunAsync(
+                replacement.Marker,
+                () => replacement.HasRoom,
+                _stop.Token
+            ),
+            damage.Ended,
+            repair.RestartAsync(_consensus.Group, _stop.Token),
+            _membership.Gossip.Ended,
+            _membership.Gossip.Yielded,
+        ];
+        Array.ForEach(ends, end => _ = WatchAsync(end));
+    }
+
+    /// <summary>Starts the scrubber, and the repair of the damage that it or any other reader finds.</summary>
+    private DamageRepair WatchDamage(ConsensusStack consensus, StateRepair atStart)
+    {
+        var (loop, log, router) = (consensus.Loop, consensus.StoredLog, _services.Router);
+        var repair = new DamageRepair(loop, log, consensus.Backups, consensus.Queues, router, _logger)
+        {
+            StaysSuspect = atStart.Trouble.Length > 0,
+        };
+        consensus.Damage = () => repair.StaysSuspect ? atStart.Trouble : repair.Trouble;
+        var scrubber = new Scrubber(loop, log, router, _services.Blocks, repair, _logger) { BytesPerSecond = _options.ScrubBytesPerSecond };
+        _tasks.Add(repair.RunAsync(_stop.Token));
+        _tasks.Add(scrubber.RunAsync(_options.ScrubInterval, _stop.Token));
+        return repair;
+    }
+
+    private ConsensusStack StartConsensus(StateRepair repair)
+    {
+        var hosts = new GossipedHosts(_membership.Gossip.Table);
+        return ConsensusStack.Start(_options, _folder, Peer, Addresses, Server, _pool, _membership.Find, hosts.ZoneOf, repair, _logger);
+    }
+
+    private NodeReadings Readings(ConsensusStack consensus, ConnectionServer[] servers) =>
+        new(
+            Peer,
+            () => _membership.Gossip.Table.Snapshot.Count,
+            () => servers.Sum(static server => server.Open),
+            () => _services.Programs,
+            () => Groups,
+            () => consensus.IsBlocked,
+            () => consensus.Damage().Length > 0,
+            () => consensus.Unreached.Length > 0,
+            _services.Queues,
+            () => consensus.Queues.Machines.Sum(static machine => machine.Keys)
+        );
+
+    private AdmissionWatch WatchAdmission(ConnectionServer[] servers) =>
+        new(
+            _admission,
+            _services.Revocations,
+            _policy,
+            _services.Policies,
+            _folder.SaveRevocations,
+            admission => Close(servers, admission),
+            _certificate,
+            _logger
+        );
+
+    /// <summary>Closes the connections of the peers that an admission refuses.</summary>
+    private void Close(ConnectionServer[] servers, IAdmission admission)
+    {
+        _pool.CloseRefused(admission);
+        foreach (var server in servers)
+        {
+            server.CloseRefused(admission);
+        }
+    }
+
+    /// <summary>
+    /// If the log's disk fails or is full, the stored data cannot be relied on. Consensus then ends on this node, and the other nodes
+    /// continue. Gossip, calls and programs continue on this node too, until the disk works again.
+    /// </summary>
+    /// <exception cref="RestartException">The disk works again, and only a new start can read the log.</exception>
+    private async Task WatchDiskAsync(Task loop)
+    {
+        try
+        {
+            await loop.ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is LogFailedException or DiskFullException or IOException or UnauthorizedAccessException)
+        {
+            Consensus.Note = "consensus has stopped on this node: " + failure.Message;
+            Log.ConsensusEnded(_logger, failure.Message);
+            if (failure.InnerException is LogRemovedException)
+            {
+                // A start could succeed with what is left, and hide the loss. An operator must decide.
+                return;
+            }
+
+            do
+            {
+                await Task.Delay(s_diskPause, _stop.Token).ConfigureAwait(false);
+            } while (!_folder.CanWrite(needsRoom: failure is DiskFullException));
+            throw new RestartException($"the disk of {_folder.FullPath} can be written again", failure);
+        }
+    }
+
+    private async Task WatchAsync(Task loop)
+    {
+        try
+        {
+            await loop.ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            await StopAsync(failure, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    private async Task StopAsync(Exception? failure, CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _isStopping, 1) == 0)
+        {
+            if (failure is GaveWayException)
+            {
+                _history.Reset();
+                _folder.ForgetLog();
+            }
+
+            await ShutDownAsync(failure, cancellationToken).ConfigureAwait(false);
+            Log.Stopped(_logger);
+            _ = failure is null ? _completion.TrySetResult() : _completion.TrySetException(failure);
+        }
+
+        await _completion.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task ShutDownAsync(Exception? failure, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(_options.StopTimeout);
+        _readings?.Dispose();
+        await _services.DrainAsync(limit.Token).ConfigureAwait(false);
+        if (_consensus is not null)
+        {
+            await _consensus.TransferLeadershipAsync().WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // In this order, so that a call that is repeated after the loss of this run waits for the next one.
+        var reason = failure is null ? "the node has stopped" : $"the node has stopped: {failure.Message}";
+        _session.Detach(reason, failure is GaveWayException ? new Incarnation() : null);
+        _services.DisconnectOwn(reason);
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(_tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _membership.DisposeAsync().ConfigureAwait(false);
+        await _services.DisposeAsync().ConfigureAwait(false);
+        _consensus?.Dispose();
+        await _pool.DisposeAsync().ConfigureAwait(false);
+        _security.Dispose();
+        _key.Dispose();
+        _folder.Dispose();
+        _stop.Dispose();
+    }
+}

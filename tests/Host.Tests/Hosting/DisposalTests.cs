@@ -1,0 +1,69 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Routing;
+
+namespace Wetware.Host.Tests.Hosting;
+
+/// <summary>Calls, loops and streams end with the node or client of their session.</summary>
+public sealed class DisposalTests : IDisposable
+{
+    /// <summary>Shorter than the outage for which calls are repeated, so that a call that ends by its timeout fails the test.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(45);
+    private readonly string _folder = Directory.CreateTempSubdirectory("ww-disposal-").FullName;
+
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData(true, "the node has stopped")]
+    [InlineData(false, "the client is disposed")]
+    public async Task Whatever_waits_fails_and_later_calls_say_why(bool isNode, string reason)
+    {
+        await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = _folder }, cancellationToken: Limit);
+        await using var client = await WetwareClient.ConnectAsync([node.Addresses[0].ToString()], WetwareClientOptions.Default, Limit);
+        var session = isNode ? node.Session : client.Session;
+        var queue = await session.Queues.OpenAsync("q", cancellationToken: Limit);
+        var partitioned = await session.Queues.OpenPartitionedAsync("p", 2, cancellationToken: Limit);
+        using var subscription = await session.Topics.SubscribeAsync("t", cancellationToken: Limit);
+        using var empty = await session.Channels.MakeAsync(cancellationToken: Limit);
+        using var full = await session.Channels.MakeAsync(cancellationToken: Limit);
+        var waits = new Dictionary<string, Task>(StringComparer.Ordinal)
+        {
+            ["consume"] = DrainAsync(queue.ConsumeAsync(cancellationToken: Limit)),
+            ["consume partitions"] = DrainAsync(partitioned.ConsumeAsync(cancellationToken: Limit)),
+            ["follow"] = DrainAsync(queue.FollowAsync(cancellationToken: Limit)),
+            ["watch"] = DrainAsync(session.Keys.WatchAsync(cancellationToken: Limit)),
+            ["members"] = DrainAsync(session.FollowAsync(Query.All, Limit)),
+            ["topic"] = DrainAsync(subscription.ReadAsync(Limit)),
+            ["receive"] = empty.ReceiveAsync(Limit),
+            ["send"] = full.SendAsync(new byte[1], Limit),
+        };
+        await queue.StatsAsync(Limit);
+
+        await (isNode ? node.DisposeAsync() : client.DisposeAsync());
+        foreach (var (name, wait) in waits)
+        {
+            var failure = await Record.ExceptionAsync(() => wait.WaitAsync(s_patience, Limit));
+            Assert.True(
+                failure is WetwareException or ObjectDisposedException && failure.Message.Contains(reason, StringComparison.Ordinal),
+                $"{name}: {failure}"
+            );
+        }
+
+        Func<Task>[] later =
+        [
+            () => queue.PublishAsync(new byte[1], cancellationToken: Limit).AsTask(),
+            () => session.Keys.GetAsync("k", Limit),
+            () => session.Topics.PublishAsync("t", new byte[1], Limit),
+            () => session.StatusAsync(Limit),
+            () => isNode ? node.WhenReadyAsync(Limit) : client.OpenSessionAsync([], Limit),
+        ];
+        foreach (var call in later)
+        {
+            Assert.Equal(reason, (await Assert.ThrowsAsync<ObjectDisposedException>(call)).Message);
+        }
+    }
+
+    private static async Task DrainAsync<T>(IAsyncEnumerable<T> items) => await items.CountAsync(Limit);
+}
