@@ -60,6 +60,8 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
     /// <summary>The value of a put.</summary>
     public ReadOnlySpan<byte> Value => raw.Put.Value.Span;
 
+    public ulong ExpectedOffset => raw.ExpectOffset;
+
     public ulong Revision => raw.Expect.Revision;
 
     public ulong TimeToLive => raw.Put.TimeToLive;

@@ -1,5 +1,6 @@
 using Wetware.Capnp;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Keys;
 using Wetware.Queue.Sessions;
@@ -100,6 +101,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             OperationKind.Drop => _transaction.CheckDead(operation.Queue, operation.Token.Offset, leaves: true),
             OperationKind.Expect or OperationKind.Put or OperationKind.Delete => CheckKey(operation),
             OperationKind.Pace => CheckPace(operation),
+            OperationKind.ExpectOffset when state.Level > ClusterLevel.First => CheckOffset(operation),
             _ => QueueStatus.Malformed,
         };
 
@@ -115,6 +117,11 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             _ => _keys.CheckDelete(key),
         };
     }
+
+    private QueueStatus CheckOffset(in OperationReader operation) =>
+        state.Queues.Find(operation.Queue) is not { } queue ? state.Queues.WhyAbsent(operation.Queue)
+        : queue.Accepted == operation.ExpectedOffset ? QueueStatus.Ok
+        : QueueStatus.OffsetDiffers;
 
     private QueueStatus CheckPace(in OperationReader operation)
     {
@@ -153,7 +160,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             case OperationKind.Pace:
                 state.Queues.Find(operation.Queue)!.Lanes!.Pace(operation.Pace);
                 break;
-            case OperationKind.Expect:
+            case OperationKind.Expect or OperationKind.ExpectOffset:
                 break;
             default:
                 Invariant.Check(operation.Kind == OperationKind.Drop);

@@ -55,6 +55,20 @@ public sealed class QueueClient
         return new MessageQueue<T>(await OpenAsync(name, options, cancellationToken).ConfigureAwait(false), serializer);
     }
 
+    /// <summary>Creates a log, or finds an existing one. It is stored as the queue with its name.</summary>
+    /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
+    /// <param name="options">Its limits and retention, without deduplication. They are those of its queue.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <inheritdoc cref="OpenAsync(string, QueueOptions, CancellationToken)" path="/exception"/>
+    public async Task<ReplicatedLog> OpenLogAsync(
+        string name,
+        QueueOptions options = default,
+        CancellationToken cancellationToken = default
+    ) =>
+        options.Dedupe
+            ? throw new WetwareException(FailureReason.Invalid, $"log '{name}' cannot have deduplication; append at an expected offset")
+            : new ReplicatedLog(await OpenAsync(name, options, cancellationToken).ConfigureAwait(false));
+
     /// <summary>Finds an existing queue.</summary>
     /// <exception cref="WetwareException">There is no such queue, or no quorum answered.</exception>
     public async Task<MessageQueue> FindAsync(string name, CancellationToken cancellationToken = default)

@@ -32,4 +32,7 @@ public enum OperationKind
 
     /// <summary>Sets the pace of a lane in a crawl's queue.</summary>
     Pace = 9,
+
+    /// <summary>Requires that the next message of a queue gets an offset.</summary>
+    ExpectOffset = 10,
 }

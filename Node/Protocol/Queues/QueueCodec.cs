@@ -296,6 +296,9 @@ public static class QueueCodec
             case OperationKind.Pace:
                 LaneCodec.Write(wire.InitPace(), operation.NewPace!);
                 break;
+            case OperationKind.ExpectOffset:
+                wire.ExpectOffset = operation.Token.Offset;
+                break;
             case OperationKind.Revive:
                 wire.Revive = operation.Token.Offset;
                 break;

@@ -11,7 +11,7 @@ public readonly record struct QueueOperation
     /// <summary>The queue.</summary>
     public QueueId Queue { get; private init; }
 
-    /// <summary>The lease. Revive and Drop use its offset only.</summary>
+    /// <summary>The lease. Revive, Drop and ExpectOffset use its offset only.</summary>
     public LeaseToken Token { get; private init; }
 
     /// <summary>The delay of an enqueue or nack, or the visibility of an extension.</summary>
@@ -154,6 +154,15 @@ public readonly record struct QueueOperation
             Kind = OperationKind.Expect,
             Key = key,
             Revision = revision,
+        };
+
+    /// <summary>Requires that the next message of a queue gets an offset, before the transaction. From cluster level 2 on.</summary>
+    public static QueueOperation ExpectOffset(QueueId queue, ulong offset) =>
+        new()
+        {
+            Kind = OperationKind.ExpectOffset,
+            Queue = queue,
+            Token = new LeaseToken(offset, 0),
         };
 
     /// <summary>Sets the value of a key. If a transaction changes a key several times, the last change remains.</summary>

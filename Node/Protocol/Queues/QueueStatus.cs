@@ -71,4 +71,7 @@ public enum QueueStatus
 
     /// <summary>The command needs a cluster level that this release does not support.</summary>
     LevelUnsupported = 22,
+
+    /// <summary>The next message of the queue gets another offset than expected.</summary>
+    OffsetDiffers = 23,
 }

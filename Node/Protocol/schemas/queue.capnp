@@ -328,6 +328,9 @@ struct Operation {
     # The key is removed.
 
     pace @26 :Pace;
+
+    expectOffset @31 :UInt64;
+    # A condition on the state before the transaction: the offset that the next message of the queue gets. From cluster level 2 on.
   }
 }
 
@@ -355,6 +358,7 @@ enum Status {
   queueElsewhere @20;
   queueMoving @21;
   levelUnsupported @22;
+  offsetDiffers @23;
 }
 
 struct Reply {

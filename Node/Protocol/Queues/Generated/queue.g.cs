@@ -2144,6 +2144,9 @@ internal static class Operation
 
         /// <summary>The member pace.</summary>
         Pace = 9,
+
+        /// <summary>A condition on the state before the transaction: the offset that the next message of the queue gets. From cluster level 2 on.</summary>
+        ExpectOffset = 10,
     }
 
     /// <summary>Reads Operation. Valid while its message is open.</summary>
@@ -2198,6 +2201,9 @@ internal static class Operation
 
         /// <summary>The field pace.</summary>
         public global::Wetware.Protocol.Queues.Generated.Pace.Reader Pace => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Pace.Reader>();
+
+        /// <summary>A condition on the state before the transaction: the offset that the next message of the queue gets. From cluster level 2 on.</summary>
+        public ulong ExpectOffset => _raw.GetUInt64(2);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2392,6 +2398,17 @@ internal static class Operation
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownPace() => _raw.GetPointer(0).Disown();
+
+        /// <summary>A condition on the state before the transaction: the offset that the next message of the queue gets. From cluster level 2 on.</summary>
+        public ulong ExpectOffset
+        {
+            get => _raw.GetUInt64(2);
+            set
+            {
+                _raw.SetUInt16(4, 10);
+                _raw.SetUInt64(2, value);
+            }
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Operation.Reader AsReader() => new(_raw.AsReader());
@@ -3103,6 +3120,9 @@ internal enum Status : ushort
 
     /// <summary>The value levelUnsupported.</summary>
     LevelUnsupported = 22,
+
+    /// <summary>The value offsetDiffers.</summary>
+    OffsetDiffers = 23,
 }
 
 /// <summary>The struct Reply.</summary>

@@ -280,7 +280,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     private static string ActionOf(Wire.Operation.Which operation) =>
         operation switch
         {
-            Wire.Operation.Which.Enqueue => GrantText.Publish,
+            Wire.Operation.Which.Enqueue or Wire.Operation.Which.ExpectOffset => GrantText.Publish,
             Wire.Operation.Which.Ack or Wire.Operation.Which.Nack or Wire.Operation.Which.Extend => GrantText.Consume,
             _ => GrantText.Manage,
         };

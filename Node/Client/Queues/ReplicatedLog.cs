@@ -1,0 +1,158 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// An append-only sequence of entries with consecutive offsets from 0 on. It is a queue that nobody consumes, so it has the limits, rights
+/// and tools of queues. Unlike a queue's readers, its readers never skip a removed entry. Safe for concurrent use.
+/// </summary>
+public sealed class ReplicatedLog
+{
+    internal ReplicatedLog(MessageQueue queue) => Queue = queue;
+
+    /// <summary>The queue with the entries, for transactions and for readers whose position the cluster remembers.</summary>
+    public MessageQueue Queue { get; }
+
+    /// <summary>Appends an entry exactly once. After this method has returned, it survives the loss of a minority of the nodes.</summary>
+    /// <param name="entry">At most 8 MiB. Must not change until this method returns.</param>
+    /// <param name="expectedOffset">Append only if the entry gets this offset; null for no condition.</param>
+    /// <param name="cancellationToken">Stops waiting. The entry may have been appended.</param>
+    /// <returns>Its offset.</returns>
+    /// <exception cref="WetwareException">
+    /// The log ends at another offset (a conflict), a limit is exceeded, no quorum answered, or a condition needs cluster level 2.
+    /// </exception>
+    public Task<ulong> AppendAsync(
+        ReadOnlyMemory<byte> entry,
+        ulong? expectedOffset = null,
+        CancellationToken cancellationToken = default
+    ) => AppendBatchAsync([entry], expectedOffset, cancellationToken);
+
+    /// <summary>Appends all entries at consecutive offsets, or none.</summary>
+    /// <param name="entries">At least one, within the limits of a transaction. They must not change until this method returns.</param>
+    /// <param name="expectedOffset">Append only if the first entry gets this offset; null for no condition.</param>
+    /// <param name="cancellationToken">Stops waiting. The entries may have been appended.</param>
+    /// <returns>The offset of the first one.</returns>
+    /// <inheritdoc cref="AppendAsync" path="/exception"/>
+    public async Task<ulong> AppendBatchAsync(
+        IReadOnlyList<ReadOnlyMemory<byte>> entries,
+        ulong? expectedOffset = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(entries);
+        ArgumentOutOfRangeException.ThrowIfZero(entries.Count, nameof(entries));
+        var first = expectedOffset is null ? 0 : 1;
+        PeerText.Require("a transaction's number of operations", first + entries.Count, ExceededLimit.Of(QueueLimits.OperationsMax));
+        var binding = await Queue.BindAsync(cancellationToken).ConfigureAwait(false);
+        List<QueueOperation> operations = expectedOffset is { } offset ? [QueueOperation.ExpectOffset(binding.Id, offset)] : [];
+        operations.AddRange(entries.Select(entry => QueueFailures.Publish(binding, entry, default)));
+        var reply = await binding.Commands.ExecuteAsync(QueueCommand.Transact(operations), cancellationToken).ConfigureAwait(false);
+        return reply.Status switch
+        {
+            QueueStatus.Ok => reply.Outcomes[first].Offset,
+            QueueStatus.OffsetDiffers => throw new WetwareException(
+                FailureReason.Conflict,
+                $"the next offset of log '{Queue.Name}' is not {expectedOffset}"
+            ),
+            QueueStatus.Malformed when reply.Failed < first => throw new WetwareException(
+                FailureReason.Unsupported,
+                "appending at an expected offset needs cluster level 2; run 'ww upgrade finalize'"
+            ),
+            _ => throw QueueFailures.Explain(reply.Status, Queue.Name, Queue.Options),
+        };
+    }
+
+    /// <summary>The offset of the oldest entry; that of the next one if the log is empty.</summary>
+    /// <exception cref="WetwareException">The log was deleted, or no quorum answered.</exception>
+    public async Task<ulong> GetStartAsync(CancellationToken cancellationToken = default)
+    {
+        var binding = await Queue.BindAsync(cancellationToken).ConfigureAwait(false);
+        var answer = await binding.Commands.QueryAsync(QueueQuery.Scan(binding.Id, 0, count: 0), cancellationToken).ConfigureAwait(false);
+        QueueFailures.ThrowUnlessOk(answer.Status, Queue.Name);
+        return answer.Next;
+    }
+
+    /// <summary>The offset that the next entry gets.</summary>
+    /// <inheritdoc cref="GetStartAsync" path="/exception"/>
+    public Task<ulong> GetEndAsync(CancellationToken cancellationToken = default) =>
+        Queue.OffsetOfAsync(QueuePosition.End, cancellationToken);
+
+    /// <summary>Reads the entries up to the end that the log has when the reading starts.</summary>
+    /// <param name="from">The first offset, at most the end; null for the oldest entry.</param>
+    /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="WetwareException">
+    /// The next entry was trimmed (not found), the offset is beyond the end, the cluster was restored (a conflict), or no quorum answered.
+    /// </exception>
+    public IAsyncEnumerable<ScannedMessage> ReadAsync(ulong? from = null, CancellationToken cancellationToken = default) =>
+        EntriesAsync(from, follows: false, cancellationToken);
+
+    /// <summary>Reads the entries, and waits for new ones, until the token is cancelled.</summary>
+    /// <inheritdoc cref="ReadAsync" path="/param|/exception"/>
+    public IAsyncEnumerable<ScannedMessage> FollowAsync(ulong? from = null, CancellationToken cancellationToken = default) =>
+        EntriesAsync(from, follows: true, cancellationToken);
+
+    /// <summary>Removes the entries before an offset. The others keep their offsets.</summary>
+    /// <param name="before">The first offset that stays, at most the end.</param>
+    /// <param name="cancellationToken">Stops waiting. Some of the oldest entries may have been removed.</param>
+    /// <returns>The number of removed entries.</returns>
+    /// <exception cref="WetwareException">The offset is beyond the end, the log was deleted, or no quorum answered.</exception>
+    public async Task<long> TrimAsync(ulong before, CancellationToken cancellationToken = default)
+    {
+        var binding = await Queue.BindAsync(cancellationToken).ConfigureAwait(false);
+        RequireWithin(before, await GetEndAsync(cancellationToken).ConfigureAwait(false));
+        var (status, purged) = await binding.Commands.PurgeAsync(binding.Id, before, null, cancellationToken).ConfigureAwait(false);
+        QueueFailures.ThrowUnlessOk(status, Queue.Name);
+        return purged;
+    }
+
+    private async IAsyncEnumerable<ScannedMessage> EntriesAsync(
+        ulong? from,
+        bool follows,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var start = await GetStartAsync(cancellationToken).ConfigureAwait(false);
+        var (next, end) = (from ?? start, await GetEndAsync(cancellationToken).ConfigureAwait(false));
+        RequireWithin(next, end);
+        RequirePresent(next, start);
+        var (entries, isFirst) = (
+            follows
+                ? Queue.FollowAsync(QueuePosition.At(next), cancellationToken)
+                : Queue.ScanAsync(next, deadOnly: false, cancellationToken),
+            true
+        );
+        await foreach (var entry in entries.ConfigureAwait(false))
+        {
+            // The oldest entry can have changed since it was looked up.
+            (next, isFirst) = (isFirst && from is null ? entry.Offset : next, false);
+            if (!follows && next >= end)
+            {
+                yield break;
+            }
+
+            RequirePresent(next++, entry.Offset);
+            yield return entry;
+        }
+
+        RequirePresent(isFirst && from is null ? end : next, end);
+    }
+
+    private void RequireWithin(ulong offset, ulong end)
+    {
+        if (offset > end)
+        {
+            throw new WetwareException(FailureReason.Invalid, $"offset {offset} is beyond the end of log '{Queue.Name}', which is {end}");
+        }
+    }
+
+    private void RequirePresent(ulong wanted, ulong found)
+    {
+        if (wanted < found)
+        {
+            throw new WetwareException(FailureReason.NotFound, $"the entries {wanted} to {found - 1} of log '{Queue.Name}' were removed");
+        }
+    }
+}
