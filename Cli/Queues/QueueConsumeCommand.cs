@@ -49,7 +49,7 @@ internal static class QueueConsumeCommand
             {
                 await PrintAsync(lease, text).ConfigureAwait(false);
                 // An interruption must not leave a printed message in the queue.
-                acks.Enqueue(lease.AckAsync(CancellationToken.None).AsTask());
+                acks.Enqueue(AckAsync(lease));
                 while (acks.TryPeek(out var oldest) && (oldest.IsCompleted || acks.Count > Batch))
                 {
                     await acks.Dequeue().ConfigureAwait(false);
@@ -64,6 +64,17 @@ internal static class QueueConsumeCommand
         finally
         {
             await Task.WhenAll(acks).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task AckAsync(Lease lease)
+    {
+        if (!await lease.TryAckAsync(CancellationToken.None).ConfigureAwait(false))
+        {
+            var name = Printable.Of(lease.Queue.Name);
+            await Console
+                .Error.WriteLineAsync($"ww: the lease of message {lease.Offset} of queue '{name}' is lost; it may be delivered again")
+                .ConfigureAwait(false);
         }
     }
 

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
@@ -25,6 +26,16 @@ public sealed record ConsumeOptions
     /// </summary>
     public Action<WetwareException>? OnDamaged { get; init; }
 
+    /// <summary>
+    /// Called for each message that the consumer skips: with a <see cref="MessageException"/> if its payload is not a valid value, and for
+    /// a damaged one unless there is <see cref="OnDamaged"/>. By default, each is a line on standard error. If the callback throws, the
+    /// sequence ends with its exception.
+    /// </summary>
+    public Action<WetwareException>? OnError { get; init; }
+
+    /// <summary>What else the consumer holds when it leases.</summary>
+    internal LeaseSharing Sharing { get; init; } = LeaseSharing.Batch;
+
     /// <summary>Says before each lease how many more messages the consumer takes, so that it gives none back; null for all.</summary>
     internal Func<ulong>? Wanted { get; init; }
 
@@ -39,9 +50,9 @@ public sealed record ConsumeOptions
             throw new WetwareOptionsException("Visibility must be between 100 ms and one day");
         }
 
-        if (Prefetch is < 1 or > Protocol.Queues.QueueLimits.LeaseCountMax)
+        if (Prefetch is < 1 or > QueueLimits.LeaseCountMax)
         {
-            throw new WetwareOptionsException($"Prefetch must be between 1 and {Protocol.Queues.QueueLimits.LeaseCountMax}");
+            throw new WetwareOptionsException($"Prefetch must be between 1 and {QueueLimits.LeaseCountMax}");
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
@@ -9,10 +8,10 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class HeldLeases
 {
-    private readonly ConcurrentDictionary<LeaseKeeper, bool> _keepers = new();
+    private readonly ConcurrentDictionary<LeaseRenewer, bool> _renewers = new();
     private readonly ConcurrentDictionary<TicketKeeper, bool> _tickets = new();
 
-    public void Add(LeaseKeeper keeper) => _keepers[keeper] = true;
+    public void Add(LeaseRenewer renewer) => _renewers[renewer] = true;
 
     public void Add(TicketKeeper keeper)
     {
@@ -20,16 +19,13 @@ internal sealed class HeldLeases
         _ = keeper.Ended.Register(() => _tickets.TryRemove(keeper, out _));
     }
 
-    public void Remove(LeaseKeeper keeper) => _keepers.TryRemove(keeper, out _);
+    public void Remove(LeaseRenewer renewer) => _renewers.TryRemove(renewer, out _);
 
     /// <summary>Renews each lease now. Those that have expired count as lost when this returns.</summary>
-    public Task RenewAsync() => Task.WhenAll(_keepers.Keys.Select(RenewAsync).Concat(_tickets.Keys.Select(static one => one.RenewAsync())));
-
-    private async Task RenewAsync(LeaseKeeper keeper)
-    {
-        if (!await keeper.RenewAsync().ConfigureAwait(false))
-        {
-            Remove(keeper);
-        }
-    }
+    public Task RenewAsync() =>
+        Task.WhenAll(
+            _renewers
+                .Keys.Select(static one => one.RenewAsync(ageMin: TimeSpan.Zero))
+                .Concat(_tickets.Keys.Select(static one => one.RenewAsync()))
+        );
 }

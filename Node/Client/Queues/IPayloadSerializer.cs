@@ -11,7 +11,7 @@ public interface IPayloadSerializer<T>
     /// <summary>Reads a value.</summary>
     /// <param name="payload">Valid during the call.</param>
     /// <exception cref="FormatException">
-    /// The payload is not a valid value. The consumer's loop throws this, and the attempt counts.
+    /// The payload is not a valid value. The consumer reports this, nacks the message, and goes on.
     /// </exception>
     T Deserialize(ReadOnlySpan<byte> payload);
 }

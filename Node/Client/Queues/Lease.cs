@@ -4,56 +4,69 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// A leased message. The lease is renewed automatically until it is acked, nacked or disposed. Disposing it without an ack returns the
-/// message, and the attempt counts. Not safe for concurrent use.
+/// A leased message. Hold it with <c>await using</c>: disposing it without an ack returns the message, and the attempt counts. The lease is
+/// renewed automatically until it ends, as long as the program refers to it; a forgotten one expires after a garbage collection. Not safe
+/// for concurrent use.
 /// </summary>
-public sealed class Lease : IAsyncDisposable
+public sealed class Lease : IAsyncDisposable, ILeaseHolder
 {
     private static readonly TimeSpan s_giveBackMax = TimeSpan.FromSeconds(5);
-    private readonly HeldLeases? _held;
-    private readonly LeaseToken _token;
-    private readonly uint _visibilityMilliseconds;
-    private readonly ReadOnlyMemory<byte> _headers;
-    private LeaseKeeper _keeper;
+    private LeaseRenewer _renewer = null!;
+    private LeaseToken _token;
+    private ReadOnlyMemory<byte> _encodedHeaders;
+    private IReadOnlyDictionary<string, string>? _headers;
+    private CancellationTokenSource? _lost;
+    private volatile bool _isLost;
 
-    internal Lease(QueueBinding binding, HeldLeases? held, in LeasedMessage message, uint visibilityMilliseconds)
-    {
-        (Binding, _held, _token, _visibilityMilliseconds) = (binding, held, message.Token, visibilityMilliseconds);
-        (Payload, Attempts, Priority) = (message.Payload, message.Attempts, message.Priority);
-        _headers = message.Headers;
-        _keeper = Keep();
-    }
+    internal Lease(QueueBinding binding, LeaseRenewer renewer, in LeasedMessage message) => Begin(binding, renewer, message);
 
     /// <summary>The queue of the message.</summary>
     public MessageQueue Queue => Binding.Queue;
 
     /// <summary>The message.</summary>
-    public ReadOnlyMemory<byte> Payload { get; }
+    public ReadOnlyMemory<byte> Payload { get; private set; }
 
     /// <summary>What its publisher said about it.</summary>
     /// <exception cref="WetwareException">They are malformed. Only nodes of earlier versions have accepted such a message.</exception>
-    public IReadOnlyDictionary<string, string> Headers => field ??= QueueFailures.Headers(_headers);
+    public IReadOnlyDictionary<string, string> Headers => _headers ??= QueueFailures.Headers(_encodedHeaders);
 
     /// <summary>The priority of the message.</summary>
-    public int Priority { get; }
+    public int Priority { get; private set; }
 
     /// <summary>The message's offset in the queue. The first is 0.</summary>
     public ulong Offset => _token.Offset;
 
     /// <summary>The number of the attempt. The first is 1.</summary>
-    public uint Attempts { get; }
+    public uint Attempts { get; private set; }
+
+    /// <summary>How often the message was leased, with this lease and with those that were no attempts.</summary>
+    public uint Deliveries => _token.Lease;
 
     /// <summary>Cancelled when the lease is lost. Another consumer may then have the message, so stop working on it.</summary>
-    public CancellationToken Lost => _keeper.Lost;
+    public CancellationToken Lost
+    {
+        get
+        {
+            var source = LostSource;
+            _ = _isLost ? source.CancelAsync() : null;
+            return source.Token;
+        }
+    }
 
     /// <summary>The queue in the incarnation that has granted the lease.</summary>
-    internal QueueBinding Binding { get; }
+    internal QueueBinding Binding { get; private set; } = null!;
 
     /// <summary>Whether the lease is lost, even if no renewal has noticed it yet.</summary>
-    internal bool IsLost => Lost.IsCancellationRequested || Binding.Commands.Session.HasEnded;
+    internal bool IsLost => _isLost || Binding.Commands.Session.HasEnded;
+
+    /// <inheritdoc cref="LeasedMessage.IsAlone"/>
+    internal bool IsAlone { get; private set; }
 
     /// <summary>Whether a command that ends the lease has been sent.</summary>
     internal bool IsSettled { get; private set; }
+
+    /// <summary>Made on demand, because most holders never ask.</summary>
+    private CancellationTokenSource LostSource => LazyInitializer.EnsureInitialized(ref _lost, static () => new());
 
     /// <summary>Ends the lease and removes the message from the queue, because the work is done.</summary>
     /// <exception cref="WetwareException">
@@ -63,67 +76,100 @@ public sealed class Lease : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The lease was already acked, nacked or disposed.</exception>
     public ValueTask AckAsync(CancellationToken cancellationToken = default) => SettleAsync(Ack(), cancellationToken);
 
+    /// <summary>Acks the message, unless the lease is lost. So a lost lease does not end the loop of a consumer.</summary>
+    /// <returns>False if the lease is lost. The message may then be delivered again.</returns>
+    /// <exception cref="WetwareException">No quorum answered.</exception>
+    /// <exception cref="InvalidOperationException">The lease was already acked, nacked or disposed.</exception>
+    public async ValueTask<bool> TryAckAsync(CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            await AckAsync(cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (WetwareException lost) when (lost.Reason == FailureReason.Conflict)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Returns the message to the queue. It is delivered again after the delay, and the attempt counts.</summary>
     /// <inheritdoc cref="AckAsync"/>
     public ValueTask NackAsync(TimeSpan delay = default, CancellationToken cancellationToken = default) =>
         SettleAsync(Nack(delay), cancellationToken);
 
+    /// <summary>Nacks the message with a reason. If this was its last attempt, its <see cref="DeadLetter"/> keeps the reason.</summary>
+    /// <param name="error">Why the attempt has failed. Only the first 512 bytes are kept.</param>
+    /// <param name="delay">The time until it is delivered again.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <inheritdoc cref="AckAsync" path="/exception"/>
+    public ValueTask FailAsync(string error, TimeSpan delay = default, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(error);
+        return SettleAsync(Nack(delay) with { Error = ConsumerErrors.Shorten(error) }, cancellationToken);
+    }
+
+    /// <summary>Asks where and why the message has died, for the consumer of a dead-letter queue.</summary>
+    /// <returns>Null if it has not come from another queue, or is gone.</returns>
+    /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
+    public async Task<DeadLetter?> GetDeadLetterAsync(CancellationToken cancellationToken = default)
+    {
+        var offset = Offset;
+        var answer = await Binding.Commands.QueryAsync(QueueQuery.Scan(Binding.Id, offset, 1), cancellationToken).ConfigureAwait(false);
+        QueueFailures.ThrowUnlessOk(answer.Status, Queue.Name);
+        return answer.Entries is [var found] && found.Offset == offset ? found.DeadLetter : null;
+    }
+
     /// <summary>
     /// Returns the message unless it was acked or nacked. If no quorum answers for five seconds, the lease expires by itself.
     /// </summary>
-    public ValueTask DisposeAsync() => GiveBackAsync(isTry: true);
+    public ValueTask DisposeAsync() => IsSettled ? default : GiveBackAsync(isTry: true);
 
     /// <summary>Returns the message without counting the attempt. For consumers that stop.</summary>
     /// <inheritdoc cref="DisposeAsync"/>
-    public ValueTask ReleaseAsync() => GiveBackAsync(isTry: false);
+    public ValueTask ReleaseAsync() => IsSettled ? default : GiveBackAsync(isTry: false);
+
+    void ILeaseHolder.OnLost()
+    {
+        _isLost = true;
+        Interrupt();
+    }
+
+    /// <summary>Becomes a new lease. Nothing may use the former one any more.</summary>
+    internal void Begin(QueueBinding binding, LeaseRenewer renewer, in LeasedMessage message)
+    {
+        (Binding, _renewer, _token) = (binding, renewer, message.Token);
+        (Payload, _encodedHeaders, _headers) = (message.Payload, message.Headers, null);
+        (Attempts, Priority, IsAlone) = (message.Attempts, message.Priority, message.IsAlone);
+        (IsSettled, _isLost, _lost) = (false, false, _lost?.TryReset() == true ? _lost : null);
+        renewer.Add(_token, this);
+    }
 
     internal QueueOperation Ack() => QueueOperation.Ack(Binding.Id, _token);
 
     internal QueueOperation Nack(TimeSpan delay) =>
         QueueOperation.Nack(Binding.Id, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"));
 
-    /// <summary>Gives the message back.</summary>
-    /// <param name="isTry">Whether the attempt counts.</param>
-    private async ValueTask GiveBackAsync(bool isTry)
-    {
-        if (IsSettled)
-        {
-            return;
-        }
+    /// <summary>Cancels <see cref="Lost"/>. Its callbacks run on another thread.</summary>
+    internal void Interrupt() => _ = LostSource.CancelAsync();
 
-        await BeginSettlingAsync().ConfigureAwait(false);
-        if (Lost.IsCancellationRequested)
-        {
-            return;
-        }
-
-        var back = QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: !isTry);
-        using var limit = new CancellationTokenSource(s_giveBackMax);
-        try
-        {
-            await Binding.Commands.ExecuteAsync(QueueCommand.Transact(back), limit.Token).ConfigureAwait(false);
-        }
-        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
-        {
-            // The lease is no longer renewed, so it expires.
-        }
-    }
+    /// <summary>Stops renewing the lease, so that it expires unless it has ended.</summary>
+    internal void Abandon() => _renewer.Remove(_token);
 
     /// <summary>Stops renewing the lease, before a command that ends it is sent.</summary>
     /// <exception cref="InvalidOperationException">Such a command was already sent.</exception>
-    internal async ValueTask BeginSettlingAsync()
+    internal void BeginSettling()
     {
         RequireHeld();
         IsSettled = true;
-        _held?.Remove(_keeper);
-        await _keeper.DisposeAsync().ConfigureAwait(false);
+        Abandon();
     }
 
     /// <summary>Resumes renewing the lease, because the command that should end it had no effect.</summary>
     internal void UndoSettling()
     {
         Invariant.Check(IsSettled);
-        _keeper = Keep();
+        _renewer.Add(_token, this);
         IsSettled = false;
     }
 
@@ -136,17 +182,32 @@ public sealed class Lease : IAsyncDisposable
         }
     }
 
-    private LeaseKeeper Keep()
+    /// <summary>Gives the message back.</summary>
+    /// <param name="isTry">Whether the attempt counts.</param>
+    private async ValueTask GiveBackAsync(bool isTry)
     {
-        var keeper = new LeaseKeeper(Binding.Commands, Binding.Id, _token, _visibilityMilliseconds, TimeProvider.System);
-        _held?.Add(keeper);
-        return keeper;
+        BeginSettling();
+        if (_isLost)
+        {
+            return;
+        }
+
+        var back = QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: !isTry);
+        using var limit = new CancellationTokenSource(s_giveBackMax);
+        try
+        {
+            await Binding.Commands.ExecuteAsync(QueueCommand.Transact(back), limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The lease is no longer renewed, so it expires.
+        }
     }
 
     private async ValueTask SettleAsync(QueueOperation operation, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        await BeginSettlingAsync().ConfigureAwait(false);
+        BeginSettling();
         try
         {
             var reply = await Binding.Commands.ExecuteAsync(QueueCommand.Transact(operation), cancellationToken).ConfigureAwait(false);

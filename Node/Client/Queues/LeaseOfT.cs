@@ -14,6 +14,13 @@ public sealed class Lease<T> : IAsyncDisposable
     /// <inheritdoc cref="Lease.AckAsync"/>
     public ValueTask AckAsync(CancellationToken cancellationToken = default) => Message.AckAsync(cancellationToken);
 
+    /// <inheritdoc cref="Lease.TryAckAsync"/>
+    public ValueTask<bool> TryAckAsync(CancellationToken cancellationToken = default) => Message.TryAckAsync(cancellationToken);
+
+    /// <inheritdoc cref="Lease.FailAsync"/>
+    public ValueTask FailAsync(string error, TimeSpan delay = default, CancellationToken cancellationToken = default) =>
+        Message.FailAsync(error, delay, cancellationToken);
+
     /// <inheritdoc cref="Lease.NackAsync"/>
     public ValueTask NackAsync(TimeSpan delay = default, CancellationToken cancellationToken = default) =>
         Message.NackAsync(delay, cancellationToken);

@@ -39,8 +39,10 @@ public sealed class MessageQueue
     /// <summary>Its placement group, as far as this client knows. Only a split changes it.</summary>
     public GroupId Group => Id.Group;
 
-    /// <summary>The options of the queue.</summary>
+    /// <summary>The options of the queue when this handle was opened.</summary>
     public QueueOptions Options { get; }
+
+    internal QueueCommands Commands => _commands;
 
     /// <summary>The queue in the incarnation of its last use.</summary>
     internal QueueBinding Binding => _binding;
@@ -169,12 +171,33 @@ public sealed class MessageQueue
     /// The queue was deleted, the cluster was restored (a conflict), or no quorum answered for a minute.
     /// </exception>
     public IAsyncEnumerable<ScannedMessage> FollowAsync(QueuePosition start = default, CancellationToken cancellationToken = default) =>
-        FollowInAsync(binding: null, start, cancellationToken);
+        FollowInAsync(binding: null, start, onSkipped: null, cancellationToken);
+
+    /// <summary>Follows the queue, and tells which messages were removed before the reader reached them.</summary>
+    /// <param name="start">The first message. From the oldest one, which is also offset 0, those before it do not count as skipped.</param>
+    /// <param name="onSkipped">Called before the next message. If it throws, the sequence ends with its exception.</param>
+    /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
+    /// <inheritdoc cref="FollowAsync(QueuePosition, CancellationToken)" path="/exception"/>
+    public async IAsyncEnumerable<ScannedMessage> FollowAsync(
+        QueuePosition start,
+        Action<SkippedMessages> onSkipped,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(onSkipped);
+        var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
+        var first = QueuePosition.At(await FirstOffsetAsync(binding, start, cancellationToken).ConfigureAwait(false));
+        await foreach (var message in FollowInAsync(binding, first, onSkipped, cancellationToken).ConfigureAwait(false))
+        {
+            yield return message;
+        }
+    }
 
     /// <summary>Follows the queue in one incarnation; without a binding, in the current one.</summary>
     internal async IAsyncEnumerable<ScannedMessage> FollowInAsync(
         QueueBinding? binding,
         QueuePosition start,
+        Action<SkippedMessages>? onSkipped,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -183,18 +206,43 @@ public sealed class MessageQueue
         while (true)
         {
             var answer = await ScanPageAsync(binding, from, deadOnly: false, cancellationToken).ConfigureAwait(false);
+            var isAtEnd = answer.Next == from;
             foreach (var message in answer.Entries)
             {
+                SkipTo(message.Offset);
+                from++;
                 yield return message;
             }
 
-            if (answer.Next == from)
+            SkipTo(answer.Next);
+            if (isAtEnd)
             {
                 await AwaitOffsetAsync(binding, from, cancellationToken).ConfigureAwait(false);
             }
-
-            from = answer.Next;
         }
+
+        void SkipTo(ulong offset)
+        {
+            if (offset > from)
+            {
+                onSkipped?.Invoke(new(from, offset - from));
+            }
+
+            from = offset;
+        }
+    }
+
+    /// <summary>The offset of a position, which for the start is that of the oldest message.</summary>
+    internal async Task<ulong> FirstOffsetAsync(QueueBinding binding, QueuePosition start, CancellationToken cancellationToken)
+    {
+        if (start != QueuePosition.Start)
+        {
+            return await OffsetInAsync(binding, start, cancellationToken).ConfigureAwait(false);
+        }
+
+        var answer = await binding.Commands.QueryAsync(QueueQuery.Scan(binding.Id, 0, count: 0), cancellationToken).ConfigureAwait(false);
+        QueueFailures.ThrowUnlessOk(answer.Status, Name);
+        return answer.Next;
     }
 
     /// <summary>The offset of a position. The next message is at this offset or after it.</summary>
@@ -203,7 +251,7 @@ public sealed class MessageQueue
         await OffsetInAsync(await BindAsync(cancellationToken).ConfigureAwait(false), start, cancellationToken).ConfigureAwait(false);
 
     /// <summary>The offset of a position in one incarnation.</summary>
-    internal async Task<ulong> OffsetInAsync(QueueBinding binding, QueuePosition start, CancellationToken cancellationToken)
+    private async Task<ulong> OffsetInAsync(QueueBinding binding, QueuePosition start, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (start.IsEnd)
@@ -225,9 +273,23 @@ public sealed class MessageQueue
     }
 
     /// <summary>
-    /// Leases messages one after another, until the token is cancelled. Each lease is renewed automatically until it is acked, nacked or
-    /// disposed. Leaving the loop returns the messages that were leased but not handed out. Waiting for a message
-    /// writes nothing to the log.
+    /// Calls a handler for each message, until the token is cancelled. When the handler returns, its message is acked. When it throws, the
+    /// message is nacked with a backoff. The consumer goes on after that, after a lost lease, and through outages.
+    /// </summary>
+    /// <param name="handler">Runs on the thread pool. Its token is cancelled when the lease is lost, or the drain times out.</param>
+    /// <param name="options">How; the defaults if null.</param>
+    /// <param name="cancellationToken">Drains the consumer: no more handlers start, and the task completes after the running ones.</param>
+    /// <exception cref="WetwareException">The queue was deleted, or the session may not consume it.</exception>
+    public Task ProcessAsync(
+        Func<QueueMessage, CancellationToken, ValueTask> handler,
+        HandlerOptions? options = null,
+        CancellationToken cancellationToken = default
+    ) => QueueProcessor.RunAsync(this, handler, options ?? HandlerOptions.Default, cancellationToken);
+
+    /// <summary>
+    /// Leases messages one after another, until the token is cancelled. Hold each lease with <c>await using</c>, or prefer <see
+    /// cref="ProcessAsync"/>. Leaving the loop returns the messages that were leased but not handed out. Waiting for a message writes
+    /// nothing to the log.
     /// </summary>
     /// <param name="options">How; the defaults if null.</param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
@@ -240,12 +302,13 @@ public sealed class MessageQueue
         options ??= ConsumeOptions.Default;
         options.Validate();
         var waiting = new Queue<Lease>();
+        using var source = new LeaseSource(this, options);
         try
         {
             while (true)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                await LeaseAsync(waiting, options, cancellationToken).ConfigureAwait(false);
+                await source.FillAsync(waiting, cancellationToken).ConfigureAwait(false);
                 if (waiting.Count == 0)
                 {
                     await RestAsync(cancellationToken).ConfigureAwait(false);
@@ -262,10 +325,7 @@ public sealed class MessageQueue
         }
         finally
         {
-            foreach (var lease in waiting)
-            {
-                await lease.ReleaseAsync().ConfigureAwait(false);
-            }
+            await Task.WhenAll(waiting.Select(static lease => lease.ReleaseAsync().AsTask())).ConfigureAwait(false);
         }
     }
 
@@ -372,36 +432,6 @@ public sealed class MessageQueue
         {
             // The next command waits for a quorum, or reports that there is none. After a timeout, that would take as long again.
             await new Retry(s_pause).DelayAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Leases the messages that are ready now, if there are some.</summary>
-    internal async ValueTask LeaseAsync(Queue<Lease> waiting, ConsumeOptions options, CancellationToken cancellationToken)
-    {
-        var visibility = QueueFailures.Milliseconds(options.Visibility, "a lease's visibility");
-        var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
-        QueueReply reply;
-        try
-        {
-            var command = QueueCommand.Lease(binding.Id, options.NextCount, visibility);
-            reply = await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-        }
-        catch (WetwareException failure) when (IncarnationException.HasCaused(failure))
-        {
-            // Whatever it has leased is void.
-            await LeaseAsync(waiting, options, cancellationToken).ConfigureAwait(false);
-            return;
-        }
-
-        QueueFailures.ThrowUnlessOk(reply.Status, Name, Options);
-        foreach (var message in reply.Messages)
-        {
-            waiting.Enqueue(new Lease(binding, _commands.Held, message, visibility));
-        }
-
-        foreach (var failure in reply.Damaged)
-        {
-            options.OnDamaged?.Invoke(failure);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using Wetware.Core;
 
 namespace Wetware.Client;
 
@@ -21,9 +22,27 @@ public sealed class MessageQueue<T>
         CancellationToken cancellationToken = default
     ) => Messages.PublishAsync(Serialize(value), options, cancellationToken);
 
-    /// <summary>Leases values, one after another.</summary>
+    /// <summary>Calls a handler for each value. A payload that is not a valid value fails as if the handler had thrown.</summary>
+    /// <inheritdoc cref="MessageQueue.ProcessAsync"/>
+    public Task ProcessAsync(
+        Func<QueueMessage<T>, CancellationToken, ValueTask> handler,
+        HandlerOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Messages.ProcessAsync(
+            (message, stop) => handler(new(message, _serializer.Deserialize(message.Payload.Span)), stop),
+            options,
+            cancellationToken
+        );
+    }
+
+    /// <summary>
+    /// Leases values, one after another. A message whose payload is not a valid value is nacked with a backoff, and reported to <see
+    /// cref="ConsumeOptions.OnError"/>.
+    /// </summary>
     /// <inheritdoc cref="MessageQueue.ConsumeAsync"/>
-    /// <exception cref="FormatException">A payload is not a valid value. Its message was returned, and the attempt counts.</exception>
     public async IAsyncEnumerable<Lease<T>> ConsumeAsync(
         ConsumeOptions? options = null,
         [EnumeratorCancellation] CancellationToken cancellationToken = default
@@ -31,7 +50,18 @@ public sealed class MessageQueue<T>
     {
         await foreach (var lease in Messages.ConsumeAsync(options, cancellationToken).ConfigureAwait(false))
         {
-            yield return await ReadAsync(lease).ConfigureAwait(false);
+            T value;
+            try
+            {
+                value = _serializer.Deserialize(lease.Payload.Span);
+            }
+            catch (Exception failure)
+            {
+                await SkipAsync(lease, failure, options, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+
+            yield return new Lease<T>(lease, value);
         }
     }
 
@@ -42,16 +72,21 @@ public sealed class MessageQueue<T>
         return payload.WrittenMemory;
     }
 
-    private async ValueTask<Lease<T>> ReadAsync(Lease lease)
+    private static async Task SkipAsync(Lease lease, Exception failure, ConsumeOptions? options, CancellationToken cancellationToken)
     {
-        try
+        var error = ConsumerErrors.Describe(failure);
+        await using (lease.ConfigureAwait(false))
         {
-            return new Lease<T>(lease, _serializer.Deserialize(lease.Payload.Span));
+            try
+            {
+                await lease.FailAsync(error, HandlerOptions.Default.DelayAfter(lease.Attempts), cancellationToken).ConfigureAwait(false);
+            }
+            catch (WetwareException unsettled) when (unsettled.Reason == FailureReason.Conflict || QueueProcessor.IsOutage(unsettled))
+            {
+                // The lease is lost, or expires.
+            }
         }
-        catch
-        {
-            await lease.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
+
+        ConsumerErrors.Report(options?.OnError, new MessageException(lease, FailureReason.Invalid, error, failure));
     }
 }

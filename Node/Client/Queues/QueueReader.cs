@@ -24,9 +24,17 @@ public sealed class QueueReader
     public ulong Position { get; private set; }
 
     /// <summary>Reads messages from the position on, and waits for new ones, until the token is cancelled.</summary>
-    /// <inheritdoc cref="MessageQueue.FollowAsync"/>
+    /// <inheritdoc cref="MessageQueue.FollowAsync(QueuePosition, CancellationToken)"/>
     public IAsyncEnumerable<ScannedMessage> ReadAsync(CancellationToken cancellationToken = default) =>
-        Queue.FollowInAsync(_binding, QueuePosition.At(Position), cancellationToken);
+        Queue.FollowInAsync(_binding, QueuePosition.At(Position), onSkipped: null, cancellationToken);
+
+    /// <summary>Reads messages, and tells which ones were removed before the group reached them.</summary>
+    /// <inheritdoc cref="MessageQueue.FollowAsync(QueuePosition, Action{SkippedMessages}, CancellationToken)"/>
+    public IAsyncEnumerable<ScannedMessage> ReadAsync(Action<SkippedMessages> onSkipped, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(onSkipped);
+        return Queue.FollowInAsync(_binding, QueuePosition.At(Position), onSkipped, cancellationToken);
+    }
 
     /// <summary>Remembers that the group has processed all messages up to one.</summary>
     /// <param name="offset">The offset of this message.</param>
@@ -59,7 +67,7 @@ public sealed class QueueReader
             var entry = await new KeyClient(commands, binding.Id.Group).GetAsync(reader._key, cancellationToken).ConfigureAwait(false);
             reader._revision = entry?.Revision ?? 0;
             reader.Position = ReaderKeys.Decode(binding.Id, entry is null ? [] : entry.Value.Span)
-                ?? await queue.OffsetInAsync(binding, start, cancellationToken).ConfigureAwait(false);
+                ?? await queue.FirstOffsetAsync(binding, start, cancellationToken).ConfigureAwait(false);
             try
             {
                 // This changes the revision, so that the last reader cannot commit any more.

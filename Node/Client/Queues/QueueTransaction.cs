@@ -128,10 +128,17 @@ public sealed class QueueTransaction
     /// <exception cref="InvalidOperationException">
     /// The transaction was already committed, or one of its leases has already ended.
     /// </exception>
-    public async ValueTask<IReadOnlyList<PublishResult>> CommitAsync(CancellationToken cancellationToken = default)
+    public async ValueTask<IReadOnlyList<PublishResult>> CommitAsync(CancellationToken cancellationToken = default) =>
+        (await CommitWithRevisionAsync(cancellationToken).ConfigureAwait(false)).Published;
+
+    /// <summary>Executes all operations, or none.</summary>
+    /// <returns>The revision of the changed keys, and the result of each published message.</returns>
+    /// <inheritdoc cref="CommitAsync" path="/exception"/>
+    public async ValueTask<CommitResult> CommitWithRevisionAsync(CancellationToken cancellationToken = default)
     {
         var reply = await CommitAllAsync(cancellationToken).ConfigureAwait(false);
         var (results, outcomes, home) = (new List<PublishResult>(), reply.Outcomes, reply.Across?.Group);
+        var revision = 0UL;
         for (var i = 0; i < outcomes.Count; i++)
         {
             if (_operations[i].Kind == OperationKind.Enqueue)
@@ -140,9 +147,13 @@ public sealed class QueueTransaction
                     reply.Across?.Operations[i].Queue.Group == home ? PublishResult.Of(outcomes[i]) : new(PublishOutcome.Forwarded, 0)
                 );
             }
+            else if (_operations[i].Kind is OperationKind.Put or OperationKind.Delete)
+            {
+                revision = Math.Max(revision, outcomes[i].Offset);
+            }
         }
 
-        return results;
+        return new(revision, results);
     }
 
     /// <summary>Executes all operations, or none.</summary>
@@ -181,11 +192,7 @@ public sealed class QueueTransaction
         }
 
         _leases.ForEach(static lease => lease.RequireHeld());
-        foreach (var lease in _leases)
-        {
-            await lease.BeginSettlingAsync().ConfigureAwait(false);
-        }
-
+        _leases.ForEach(static lease => lease.BeginSettling());
         var reply = await ExecuteAsync(cancellationToken).ConfigureAwait(false);
         if (reply.Status != QueueStatus.Ok)
         {

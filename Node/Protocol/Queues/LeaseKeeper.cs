@@ -43,26 +43,6 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         await _keeping.ConfigureAwait(false);
     }
 
-    /// <summary>Extends the lease out of turn, because the clock of the cluster has jumped.</summary>
-    /// <returns>Whether it was extended.</returns>
-    public async Task<bool> RenewAsync()
-    {
-        try
-        {
-            var status = await ExtendAsync(_visibility).ConfigureAwait(false);
-            if (status is not (null or QueueStatus.Ok) && !_stop.IsCancellationRequested)
-            {
-                _ = _lost.CancelAsync();
-            }
-
-            return status == QueueStatus.Ok;
-        }
-        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
-        {
-            return false;
-        }
-    }
-
     private async Task KeepAsync()
     {
         var held = _time.GetTimestamp();

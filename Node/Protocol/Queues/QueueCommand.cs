@@ -148,8 +148,8 @@ public sealed record QueueCommand
         };
 
     /// <summary>
-    /// Moves dead letters back to their source queue. Each has an outcome: done with its new offset, a reached limit if there is no room, or
-    /// absent if it is gone, is leased or has another source. Below cluster level 2, the status is <see cref="QueueStatus.Malformed"/>.
+    /// Moves dead letters back to their source queue. Each has an outcome: done with its new offset, a reached limit if there is no room,
+    /// or absent if it is gone, is leased or has another source. Below cluster level 2, the status is <see cref="QueueStatus.Malformed"/>.
     /// </summary>
     /// <param name="queue">The dead-letter queue.</param>
     /// <param name="source">The source queue, in the same placement group.</param>

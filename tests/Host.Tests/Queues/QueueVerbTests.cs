@@ -154,16 +154,6 @@ public sealed partial class QueueVerbTests(QueueNode shared) : IClassFixture<Que
             await lease.AckAsync(Limit);
             break;
         }
-
-        await queue.Messages.PublishAsync(Bytes("no order"), default, Limit);
-        await Assert.ThrowsAsync<FormatException>(async () =>
-        {
-            await foreach (var lease in queue.ConsumeAsync(cancellationToken: Limit))
-            {
-                Assert.Fail($"{lease.Value}");
-            }
-        });
-        Assert.Equal(1UL, (await queue.Messages.StatsAsync(Limit)).Ready);
     }
 
     [Fact]

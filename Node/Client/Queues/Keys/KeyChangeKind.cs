@@ -13,4 +13,10 @@ public enum KeyChangeKind
     /// Changes may be missing before this one, because the watcher was away for too long. Forget all keys: those that exist follow.
     /// </summary>
     Reset,
+
+    /// <summary>
+    /// All keys after a reset have been listed, and changes follow. It has no key, and the revision of the listing. Only <see
+    /// cref="KeyClient.ListAndWatchAsync"/> yields it.
+    /// </summary>
+    Listed,
 }

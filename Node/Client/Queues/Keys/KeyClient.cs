@@ -105,7 +105,15 @@ public sealed class KeyClient
     /// <param name="from">The first revision. By default, it starts with a reset and all existing keys.</param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="WetwareException">No node answered for a minute.</exception>
-    public async IAsyncEnumerable<KeyChange> WatchAsync(
+    public IAsyncEnumerable<KeyChange> WatchAsync(string prefix = "", ulong from = 0, CancellationToken cancellationToken = default) =>
+        ListAndWatchAsync(prefix, from, cancellationToken).Where(static change => change.Kind != KeyChangeKind.Listed);
+
+    /// <summary>
+    /// Like <see cref="WatchAsync"/>, and yields a <see cref="KeyChangeKind.Listed"/> after the existing keys of each reset, also if there
+    /// are none. A cache is complete from then on. A watch from a revision has no listing, unless it is reset.
+    /// </summary>
+    /// <inheritdoc cref="WatchAsync"/>
+    public async IAsyncEnumerable<KeyChange> ListAndWatchAsync(
         string prefix = "",
         ulong from = 0,
         [EnumeratorCancellation] CancellationToken cancellationToken = default
@@ -167,6 +175,7 @@ public sealed class KeyClient
                     }
                 }
 
+                yield return new KeyChange(KeyChangeKind.Listed, "", default, from - 1);
                 continue;
             }
 

@@ -10,6 +10,7 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
 
     private readonly CancellationTokenSource _rest = CancellationTokenSource.CreateLinkedTokenSource(stop);
     private readonly Queue<Lease> _leased = new();
+    private readonly LeaseSource _source = new(partition, options);
 
     /// <summary>Completes when the partition should get a turn.</summary>
     public Task Due { get; private set; } = Task.CompletedTask;
@@ -64,13 +65,14 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
     private async Task LeaseAsync(TimeSpan after)
     {
         await Task.Delay(after, _rest.Token).ConfigureAwait(false);
-        await partition.LeaseAsync(_leased, options, stop).ConfigureAwait(false);
+        await _source.FillAsync(_leased, stop).ConfigureAwait(false);
     }
 
     private async Task ReleaseAsync()
     {
         await Due.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _rest.Dispose();
+        _source.Dispose();
         foreach (var lease in _leased)
         {
             await lease.ReleaseAsync().ConfigureAwait(false);

@@ -47,6 +47,17 @@ public sealed class PartitionedQueue
         CancellationToken cancellationToken = default
     ) => Choose(options).PublishAsync(payload, options, cancellationToken);
 
+    /// <summary>Calls a handler for each message of this consumer's share of the partitions. See <see cref="ConsumeAsync"/>.</summary>
+    /// <inheritdoc cref="MessageQueue.ProcessAsync"/>
+    public Task ProcessAsync(
+        Func<QueueMessage, CancellationToken, ValueTask> handler,
+        HandlerOptions? options = null,
+        CancellationToken cancellationToken = default
+    ) =>
+        Partitions is [var only]
+            ? only.ProcessAsync(handler, options, cancellationToken)
+            : QueueProcessor.RunAsync(this, handler, options ?? HandlerOptions.Default, cancellationToken);
+
     /// <summary>
     /// Leases the messages of this consumer's share of the partitions, until the token is cancelled. The shares change when a consumer
     /// starts or stops, or was silent for <see cref="ConsumeOptions.Visibility"/>. Leases stay valid when their partition moves.

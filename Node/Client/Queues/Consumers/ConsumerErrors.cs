@@ -1,0 +1,41 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>Describes and reports the errors after which a consumer goes on.</summary>
+internal static class ConsumerErrors
+{
+    /// <summary>Tells the callback. Without one, standard error is the last resort, so that no message fails in silence.</summary>
+    public static void Report(Action<WetwareException>? callback, WetwareException failure)
+    {
+        if (callback is not null)
+        {
+            callback(failure);
+            return;
+        }
+
+        // The text can quote a payload.
+        Console.Error.WriteLine($"Wetware: {string.Concat(failure.Message.Select(static c => char.IsControl(c) ? ' ' : c))}");
+    }
+
+    /// <summary>An exception as the error of a dead letter.</summary>
+    public static string Describe(Exception failure) => Shorten($"{failure.GetType().Name}: {failure.Message}");
+
+    /// <summary>Cuts off what no dead letter keeps, and replaces half surrogate pairs, which have no encoding.</summary>
+    public static string Shorten(string error)
+    {
+        Span<byte> bytes = stackalloc byte[QueueLimits.ErrorBytesMax];
+        System.Text.Unicode.Utf8.FromUtf16(error, bytes, out _, out var written);
+        return System.Text.Encoding.UTF8.GetString(bytes[..written]);
+    }
+
+    public static MessageException Lost(Lease lease, Exception? inner = null) =>
+        new(lease, FailureReason.Conflict, "the lease is lost, so another consumer may receive the message", inner);
+
+    /// <summary>Describes why an ack or nack has failed.</summary>
+    public static MessageException Unsettled(Lease lease, Exception failure) =>
+        (failure as WetwareException)?.Reason is var reason && reason == FailureReason.Conflict
+            ? Lost(lease, failure)
+            : new(lease, reason ?? FailureReason.Closed, $"it may be delivered again: {failure.Message}", failure);
+}

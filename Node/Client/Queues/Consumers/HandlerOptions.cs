@@ -1,0 +1,65 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>How a handler processes the messages of a queue. Immutable. Use a <c>with</c> expression to change an option.</summary>
+public sealed record HandlerOptions
+{
+    /// <summary>The defaults.</summary>
+    public static HandlerOptions Default { get; } = new();
+
+    /// <summary>The number of messages that are handled at the same time, 1 to 1,024.</summary>
+    public int Concurrency { get; init; } = 1;
+
+    /// <summary>The number of further messages that are leased and wait in this process, 0 to 1,024.</summary>
+    public int Prefetch { get; init; } = 8;
+
+    /// <inheritdoc cref="ConsumeOptions.Visibility"/>
+    public TimeSpan Visibility { get; init; } = ConsumeOptions.Default.Visibility;
+
+    /// <summary>
+    /// The delay of a message after its first failed attempt. Each further one doubles it. It is up to a quarter shorter at random, so that
+    /// messages that failed together do not return together.
+    /// </summary>
+    public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The limit of that delay, up to a year. If <see cref="RetryDelay"/> is longer, that is the delay of each attempt.</summary>
+    public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>How long running handlers can go on when the consumer stops, up to one day. Then their tokens are cancelled.</summary>
+    public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>
+    /// Called on any thread for each error after which the consumer goes on: a <see cref="MessageException"/>, a damaged message, or an
+    /// outage. By default, each is a line on standard error. If the callback throws, the consumer drains and ends with that exception.
+    /// </summary>
+    public Action<WetwareException>? OnError { get; init; }
+
+    /// <summary>The delay after a failed attempt. The first is 1.</summary>
+    internal TimeSpan DelayAfter(uint attempt)
+    {
+        var doubled = Math.ScaleB(RetryDelay.Ticks, (int)Math.Clamp(attempt, 1, 64) - 1);
+        return new((long)(Math.Min(doubled, Math.Max(RetryDelay.Ticks, RetryDelayMax.Ticks)) * (1 - (Random.Shared.NextDouble() / 4))));
+    }
+
+    /// <exception cref="WetwareOptionsException">The message names the first invalid option.</exception>
+    internal void Validate()
+    {
+        const int Most = QueueLimits.LeaseCountMax;
+        var (day, year) = (TimeSpan.FromDays(1), TimeSpan.FromDays(365));
+        var problem =
+            Concurrency is < 1 or > Most ? $"Concurrency must be between 1 and {Most}"
+            : Prefetch is < 0 or > Most ? $"Prefetch must be between 0 and {Most}"
+            : RetryDelay < TimeSpan.Zero || RetryDelay > year ? "RetryDelay must be between zero and one year"
+            : RetryDelayMax < TimeSpan.Zero || RetryDelayMax > year ? "RetryDelayMax must be between zero and one year"
+            : DrainTimeout < TimeSpan.Zero || DrainTimeout > day ? "DrainTimeout must be between zero and one day"
+            : null;
+        if (problem is not null)
+        {
+            throw new WetwareOptionsException(problem);
+        }
+
+        new ConsumeOptions { Visibility = Visibility }.Validate();
+    }
+}

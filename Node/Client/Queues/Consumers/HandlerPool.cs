@@ -1,0 +1,237 @@
+using System.Runtime.ExceptionServices;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Runs the handlers of one consumer, a limited number at a time, in the order of their leases. One loop adds the messages and waits for
+/// room; the slots call back from any thread.
+/// </summary>
+internal sealed class HandlerPool : IDisposable
+{
+    /// <summary>How long interrupted handlers and the last acks can take. Then their leases expire by themselves.</summary>
+    private static readonly TimeSpan s_interruptMax = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private readonly List<HandlerSlot> _all = [];
+    private readonly Stack<HandlerSlot> _free = new();
+
+    /// <summary>Invariant: it is empty unless all handlers run.</summary>
+    private readonly Queue<HandlerSlot> _waiting = new();
+    private readonly AsyncAutoResetEvent _changed = new();
+    private readonly CancellationTokenSource _stop;
+    private ExceptionDispatchInfo? _fault;
+    private int _running;
+    private bool _isClosed;
+
+    public HandlerPool(Func<QueueMessage, CancellationToken, ValueTask> handler, HandlerOptions options, CancellationToken stop)
+    {
+        (Handler, Options, _stop) = (handler, options, CancellationTokenSource.CreateLinkedTokenSource(stop));
+        Stopping = _stop.Token;
+        Stopping.UnsafeRegister(static changed => ((AsyncAutoResetEvent)changed!).Set(), _changed);
+    }
+
+    public Func<QueueMessage, CancellationToken, ValueTask> Handler { get; }
+
+    public HandlerOptions Options { get; }
+
+    /// <summary>Cancelled when no more handlers start.</summary>
+    public CancellationToken Stopping { get; }
+
+    public bool IsStopping => Stopping.IsCancellationRequested;
+
+    /// <summary>The number of messages that run or wait at most.</summary>
+    public int Capacity => Options.Concurrency + Options.Prefetch;
+
+    /// <summary>The number of messages whose leases have not ended.</summary>
+    public int Held
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _all.Count - _free.Count;
+            }
+        }
+    }
+
+    /// <summary>The number of messages to lease now. It waits for half of the prefetched ones, so that leases come in batches.</summary>
+    public int Room
+    {
+        get
+        {
+            lock (_gate)
+            {
+                // As many can wait for their acks, unless the consumer takes one message after another.
+                var unacked = (Capacity == 1 ? 1 : 2 * Capacity) - (_all.Count - _free.Count);
+                var room = Math.Min(Capacity - _running - _waiting.Count, unacked);
+                return _waiting.Count > Options.Prefetch / 2 ? 0 : Math.Clamp(room, 0, QueueLimits.LeaseCountMax);
+            }
+        }
+    }
+
+    /// <summary>Whether a message that is leased alone could start at once, and beside no other such message.</summary>
+    public bool CanStartAlone
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _running < Options.Concurrency && !_all.Exists(static slot => slot.Lease is { IsAlone: true, IsLost: false });
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+            _stop.Dispose();
+            while (_free.TryPop(out var slot))
+            {
+                slot.Start();
+            }
+        }
+    }
+
+    /// <summary>Handles a message whose bytes are valid during this call.</summary>
+    public void Add(LeaseSource source, in LeasedMessage message)
+    {
+        lock (_gate)
+        {
+            var slot = TakeSlot();
+            Start(slot, slot.Copy(source, message));
+        }
+    }
+
+    /// <summary>Handles the message of a lease.</summary>
+    public void Add(Lease lease)
+    {
+        lock (_gate)
+        {
+            Start(TakeSlot(), lease);
+        }
+    }
+
+    /// <summary>Completes when there may be more room, or the consumer stops.</summary>
+    public ValueTask ChangedAsync() => _changed.WaitAsync();
+
+    /// <summary>Waits until all leases have ended.</summary>
+    /// <returns>False if the time is over first, or the token is cancelled.</returns>
+    public async Task<bool> WaitIdleAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.Token.UnsafeRegister(static changed => ((AsyncAutoResetEvent)changed!).Set(), _changed);
+        limit.CancelAfter(timeout);
+        while (Held > 0 && !limit.IsCancellationRequested)
+        {
+            await _changed.WaitAsync().ConfigureAwait(false);
+        }
+
+        return Held == 0;
+    }
+
+    /// <summary>Releases the messages that wait, and lets the running handlers finish.</summary>
+    /// <exception cref="Exception">What <see cref="HandlerOptions.OnError"/> has thrown.</exception>
+    public async Task DrainAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        lock (_gate)
+        {
+            for (; _waiting.TryDequeue(out var slot); _running++)
+            {
+                slot.Start();
+            }
+        }
+
+        if (!await WaitIdleAsync(Options.DrainTimeout, CancellationToken.None).ConfigureAwait(false))
+        {
+            Leases().ForEach(static lease => lease.Interrupt());
+            await WaitIdleAsync(s_interruptMax, CancellationToken.None).ConfigureAwait(false);
+            foreach (var lease in Leases())
+            {
+                lease.Abandon();
+                Report(new MessageException(lease, FailureReason.TimedOut, "the consumer has stopped without it, and its lease expires"));
+            }
+        }
+
+        _fault?.Throw();
+    }
+
+    /// <summary>Reports an error after which the consumer goes on.</summary>
+    public void Report(WetwareException failure)
+    {
+        try
+        {
+            ConsumerErrors.Report(Options.OnError, failure);
+        }
+        catch (Exception thrown)
+        {
+            lock (_gate)
+            {
+                _fault ??= ExceptionDispatchInfo.Capture(thrown);
+                _ = _isClosed ? null : _stop.CancelAsync();
+            }
+        }
+    }
+
+    /// <summary>Called when a handler has returned. The next one does not wait for its ack.</summary>
+    public void OnHandled()
+    {
+        lock (_gate)
+        {
+            _running -= _waiting.TryDequeue(out var next) ? 0 : 1;
+            next?.Start();
+        }
+
+        _changed.Set();
+    }
+
+    /// <summary>Called when the lease of a slot has ended.</summary>
+    /// <returns>Whether the slot is used again.</returns>
+    public bool Free(HandlerSlot slot)
+    {
+        lock (_gate)
+        {
+            slot.Lease = null;
+            _free.Push(slot);
+            _changed.Set();
+            return !_isClosed;
+        }
+    }
+
+    private HandlerSlot TakeSlot()
+    {
+        if (!_free.TryPop(out var slot))
+        {
+            _all.Add(slot = new(this));
+        }
+
+        return slot;
+    }
+
+    private void Start(HandlerSlot slot, Lease lease)
+    {
+        Invariant.Check(slot.Lease is null && !_isClosed);
+        slot.Lease = lease;
+        if (_running < Options.Concurrency)
+        {
+            _running++;
+            slot.Start();
+        }
+        else
+        {
+            _waiting.Enqueue(slot);
+        }
+    }
+
+    private List<Lease> Leases()
+    {
+        lock (_gate)
+        {
+            return [.. _all.Select(static slot => slot.Lease).OfType<Lease>()];
+        }
+    }
+}

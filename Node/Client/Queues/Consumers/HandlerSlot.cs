@@ -1,0 +1,125 @@
+using System.Numerics;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Takes one message at a time through its handler to its ack or nack. It reuses its loop, lease and buffer, so a message costs no memory.
+/// </summary>
+internal sealed class HandlerSlot
+{
+    private readonly HandlerPool _pool;
+    private readonly AsyncAutoResetEvent _started = new();
+    private Lease? _reusable;
+    private byte[] _buffer = [];
+    private volatile int _version;
+
+    public HandlerSlot(HandlerPool pool)
+    {
+        _pool = pool;
+        _ = RunAsync();
+    }
+
+    /// <summary>The lease of its message; null while it is free.</summary>
+    public Lease? Lease { get; set; }
+
+    /// <summary>Changes when a handler returns.</summary>
+    public int Version => _version;
+
+    /// <summary>Makes the lease for a message, with a copy of its bytes.</summary>
+    public Lease Copy(LeaseSource source, in LeasedMessage message)
+    {
+        var (payload, length) = (message.Payload.Length, message.Payload.Length + message.Headers.Length);
+        var buffer =
+            length <= _buffer.Length ? _buffer
+            : length <= QueueLimits.InlineBytesMax ? _buffer = new byte[BitOperations.RoundUpToPowerOf2((uint)length)]
+            : GC.AllocateUninitializedArray<byte>(length);
+        message.Payload.CopyTo(buffer);
+        message.Headers.CopyTo(buffer.AsMemory(payload));
+        var copy = message with { Payload = buffer.AsMemory(0, payload), Headers = buffer.AsMemory(payload..length) };
+        var lease = _reusable;
+        lease?.Begin(source.Binding, source.Renewer, copy);
+        lease ??= new(source.Binding, source.Renewer, copy);
+
+        // An idle slot must not keep a large payload.
+        _reusable = buffer == _buffer ? lease : null;
+        return lease;
+    }
+
+    /// <summary>Returns the lease to code that can keep it, and so does not use it again.</summary>
+    public Lease Detach()
+    {
+        (_reusable, _buffer) = (null, []);
+        return Lease!;
+    }
+
+    /// <summary>Handles its message. Without one, the slot ends.</summary>
+    public void Start() => _started.Set();
+
+    private async Task RunAsync()
+    {
+        do
+        {
+            await _started.WaitAsync().ConfigureAwait(false);
+            if (Lease is not { } lease)
+            {
+                return;
+            }
+
+            var isHandled = !_pool.IsStopping && !lease.IsLost;
+            Exception? failure = null;
+            if (isHandled)
+            {
+                var telemetry = new HandlerTelemetry(lease);
+                try
+                {
+                    await _pool.Handler(new(this, _version), lease.Lost).ConfigureAwait(false);
+                }
+                catch (Exception thrown)
+                {
+                    failure = thrown;
+                }
+
+                telemetry.End(failure);
+                _version++;
+            }
+
+            _pool.OnHandled();
+            try
+            {
+                var ending =
+                    !isHandled ? lease.ReleaseAsync()
+                    : failure is not null ? FailAsync(lease, failure)
+                    : lease.IsSettled ? default
+                    : lease.AckAsync(CancellationToken.None);
+                await ending.ConfigureAwait(false);
+            }
+            catch (Exception unsettled)
+            {
+                _pool.Report(ConsumerErrors.Unsettled(lease, unsettled));
+            }
+
+            lease.Abandon();
+        } while (_pool.Free(this));
+    }
+
+    private ValueTask FailAsync(Lease lease, Exception failure)
+    {
+        if (lease.IsLost)
+        {
+            _pool.Report(ConsumerErrors.Lost(lease, failure));
+            return default;
+        }
+
+        if (lease.Lost.IsCancellationRequested)
+        {
+            // The consumer has interrupted the handler, which is not the fault of the message.
+            return lease.ReleaseAsync();
+        }
+
+        var error = ConsumerErrors.Describe(failure);
+        _pool.Report(new MessageException(lease, FailureReason.Failed, error, failure));
+        return lease.IsSettled ? default : lease.FailAsync(error, _pool.Options.DelayAfter(lease.Attempts), CancellationToken.None);
+    }
+}

@@ -1,0 +1,54 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using Wetware.Core;
+
+namespace Wetware.Client;
+
+/// <summary>The span and the duration of one call of a handler, in OpenTelemetry's messaging conventions.</summary>
+internal readonly struct HandlerTelemetry
+{
+    private readonly Activity? _span;
+    private readonly long _started;
+
+    public HandlerTelemetry(Lease lease)
+    {
+        _started = Duration.Enabled ? Stopwatch.GetTimestamp() : 0;
+        _span = WetwareTelemetry.Activities.HasListeners()
+            ? WetwareTelemetry.Activities.StartActivity($"process {lease.Queue.Name}", ActivityKind.Consumer)
+            : null;
+        if (_span is { IsAllDataRequested: true })
+        {
+            _span.SetTag("messaging.system", "wetware.queue");
+            _span.SetTag("messaging.operation.name", "process");
+            _span.SetTag("messaging.operation.type", "process");
+            _span.SetTag("messaging.destination.name", lease.Queue.Name);
+            _span.SetTag("messaging.message.id", lease.Offset.ToString(CultureInfo.InvariantCulture));
+        }
+    }
+
+    private static Histogram<double> Duration { get; } =
+        WetwareTelemetry.Meter.CreateHistogram(
+            "messaging.process.duration",
+            "s",
+            "Duration of the handlers of queue messages.",
+            tags: null,
+            WetwareTelemetry.Seconds
+        );
+
+    public void End(Exception? failure)
+    {
+        var tags = new TagList { { "messaging.system", "wetware.queue" }, { "messaging.operation.name", "process" } };
+        if (failure is not null)
+        {
+            tags.Add("error.type", SpanErrors.Word(failure));
+            _span.Fail(SpanErrors.Word(failure), failure.Message);
+        }
+
+        _span?.Dispose();
+        if (_started != 0)
+        {
+            Duration.Record(Stopwatch.GetElapsedTime(_started).TotalSeconds, tags);
+        }
+    }
+}

@@ -1,0 +1,179 @@
+using System.Runtime.InteropServices;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Extends the leases of one consumer from one timer, each when a third of its time has passed at the latest. It refers to their holders
+/// weakly, so a lease that the program can no longer reach expires after the next garbage collection. A lease that could not be extended in
+/// its whole time counts as lost. Safe for concurrent use.
+/// </summary>
+/// <param name="commands">Extends the leases.</param>
+/// <param name="queue">Their queue.</param>
+/// <param name="visibility">The duration of a lease from each extension on.</param>
+/// <param name="time">The clock.</param>
+/// <param name="held">Knows this renewer while it has leases; null outside tests.</param>
+internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeSpan visibility, TimeProvider time, HeldLeases? held = null)
+{
+    private readonly Lock _gate = new();
+
+    /// <summary>Invariant: the timer exists while this has entries. It frees the handles of those that nobody removes.</summary>
+    private readonly Dictionary<LeaseToken, Entry> _leases = [];
+    private ITimer? _timer;
+    private bool _isCompleted;
+
+    /// <summary>Starts to extend a lease that has just been granted.</summary>
+    public void Add(LeaseToken token, ILeaseHolder holder)
+    {
+        lock (_gate)
+        {
+            _leases.Add(token, new(new(holder), time.GetTimestamp()));
+            if (_timer is null)
+            {
+                Start();
+            }
+        }
+    }
+
+    /// <summary>Stops extending a lease, if it still does. Its holder hears of no loss after this.</summary>
+    public void Remove(LeaseToken token)
+    {
+        lock (_gate)
+        {
+            Forget(token);
+            StopIfDone(_isCompleted);
+        }
+    }
+
+    /// <summary>Says that the consumer leases no more, so that the timer ends with the last lease.</summary>
+    public void Complete()
+    {
+        lock (_gate)
+        {
+            _isCompleted = true;
+            StopIfDone(isDone: true);
+        }
+    }
+
+    /// <summary>Extends each lease that was granted or extended at least so long ago.</summary>
+    public Task RenewAsync(TimeSpan ageMin)
+    {
+        List<(LeaseToken Token, long Since)>? due = null;
+        lock (_gate)
+        {
+            foreach (var (token, entry) in _leases)
+            {
+                if (!entry.Holder.TryGetTarget(out _))
+                {
+                    Forget(token);
+                }
+                else if (time.GetElapsedTime(entry.Since) >= ageMin)
+                {
+                    (due ??= []).Add((token, entry.Since));
+                }
+            }
+        }
+
+        return due is null ? Task.CompletedTask : Task.WhenAll(due.Select(lease => RenewAsync(lease.Token, lease.Since)));
+    }
+
+    private void Start()
+    {
+        // The context of the caller could refer to a lease, and its trace would get the extensions.
+        using var flow = ExecutionContext.SuppressFlow();
+        _timer = time.CreateTimer(static self => _ = ((LeaseRenewer)self!).OnTimerAsync(), this, visibility / 3, Timeout.InfiniteTimeSpan);
+        held?.Add(this);
+    }
+
+    private void StopIfDone(bool isDone)
+    {
+        if (isDone && _leases.Count == 0)
+        {
+            _timer?.Dispose();
+            _timer = null;
+            held?.Remove(this);
+        }
+    }
+
+    private void Forget(LeaseToken token)
+    {
+        if (_leases.Remove(token, out var entry))
+        {
+            entry.Holder.Dispose();
+        }
+    }
+
+    private async Task OnTimerAsync()
+    {
+        // Younger leases than the one that is due go with it, so that rounds are few.
+        await RenewAsync(visibility / 6).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_gate)
+        {
+            StopIfDone(isDone: true);
+            if (_timer is not null)
+            {
+                var age = time.GetElapsedTime(_leases.Values.Min(static entry => entry.Since));
+                var untilRetry = Math.Clamp((visibility - age).Ticks, TimeSpan.TicksPerMillisecond, visibility.Ticks / 10);
+                _timer.Change(age < visibility / 3 ? (visibility / 3) - age : new(untilRetry), Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
+    private async Task RenewAsync(LeaseToken token, long since)
+    {
+        var asked = time.GetTimestamp();
+        var status = await ExtendAsync(token, visibility - time.GetElapsedTime(since)).ConfigureAwait(false);
+        lock (_gate)
+        {
+            if (!_leases.TryGetValue(token, out var entry))
+            {
+                return;
+            }
+
+            if (status == QueueStatus.Ok)
+            {
+                _leases[token] = entry with { Since = Math.Max(entry.Since, asked) };
+            }
+            else if (status is not null || time.GetElapsedTime(entry.Since) >= visibility)
+            {
+                if (entry.Holder.TryGetTarget(out var holder))
+                {
+                    holder.OnLost();
+                }
+
+                Forget(token);
+            }
+        }
+    }
+
+    /// <returns>The queue's reply; null if there was none in the remaining time of the lease.</returns>
+    private async Task<QueueStatus?> ExtendAsync(LeaseToken token, TimeSpan left)
+    {
+        if (left <= TimeSpan.Zero)
+        {
+            return null;
+        }
+
+        using var late = new CancellationTokenSource(left, time);
+        try
+        {
+            var extend = QueueOperation.Extend(queue, token, (uint)Math.Ceiling(visibility.TotalMilliseconds));
+            return (await commands.ExecuteAsync(QueueCommand.Transact(extend), late.Token).ConfigureAwait(false)).Status;
+        }
+        catch (WetwareException failure) when (failure.Reason is FailureReason.Conflict or FailureReason.NotFound)
+        {
+            // The lease is from another incarnation of the cluster, or its queue is gone.
+            return QueueStatus.LeaseLost;
+        }
+        catch (Exception failure) when (failure is WetwareException or ObjectDisposedException or OperationCanceledException)
+        {
+            // A lease can outlive its client.
+            return null;
+        }
+    }
+
+    /// <param name="Holder">Who has the lease.</param>
+    /// <param name="Since">The timestamp of its grant or last extension.</param>
+    private readonly record struct Entry(WeakGCHandle<ILeaseHolder> Holder, long Since);
+}

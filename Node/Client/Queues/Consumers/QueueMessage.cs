@@ -1,0 +1,47 @@
+namespace Wetware.Client;
+
+/// <summary>
+/// A message that a handler processes. Valid until the handler returns; after that, each member throws <see
+/// cref="InvalidOperationException"/>.
+/// </summary>
+public readonly struct QueueMessage
+{
+    private readonly HandlerSlot? _slot;
+    private readonly int _version;
+
+    internal QueueMessage(HandlerSlot slot, int version) => (_slot, _version) = (slot, version);
+
+    /// <summary>The payload. The next message reuses its memory, so copy what must outlive the handler.</summary>
+    public ReadOnlyMemory<byte> Payload => Current.Payload;
+
+    /// <inheritdoc cref="Lease.Headers"/>
+    public IReadOnlyDictionary<string, string> Headers => Current.Headers;
+
+    /// <inheritdoc cref="Lease.Queue"/>
+    public MessageQueue Queue => Current.Queue;
+
+    /// <inheritdoc cref="Lease.Offset"/>
+    public ulong Offset => Current.Offset;
+
+    /// <inheritdoc cref="Lease.Attempts"/>
+    public uint Attempts => Current.Attempts;
+
+    /// <inheritdoc cref="Lease.Deliveries"/>
+    public uint Deliveries => Current.Deliveries;
+
+    /// <inheritdoc cref="Lease.Priority"/>
+    public int Priority => Current.Priority;
+
+    /// <summary>
+    /// The lease, to ack it in a transaction or to nack it with a delay of your own. If the handler does not end it, the consumer does when
+    /// the handler returns. Its memory is not reused.
+    /// </summary>
+    public Lease Lease => Slot.Detach();
+
+    private HandlerSlot Slot =>
+        _slot is not null && _slot.Version == _version
+            ? _slot
+            : throw new InvalidOperationException("the message is valid only until its handler returns");
+
+    private Lease Current => Slot.Lease!;
+}

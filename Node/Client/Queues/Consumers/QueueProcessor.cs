@@ -1,0 +1,178 @@
+using System.Diagnostics;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>Leases messages for a <see cref="HandlerPool"/> as it has room, through outages, until the consumer stops.</summary>
+internal static class QueueProcessor
+{
+    /// <summary>How long a lease command can go on after the stop. A cancelled one would leave its messages leased.</summary>
+    private static readonly TimeSpan s_lastLeaseMax = TimeSpan.FromSeconds(2);
+
+    /// <summary>How often a busy consumer looks whether another one has taken the message that is leased alone.</summary>
+    private static readonly TimeSpan s_blockedPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_outagePause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_outagePauseMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>Processes the messages of a queue.</summary>
+    public static Task RunAsync(
+        MessageQueue queue,
+        Func<QueueMessage, CancellationToken, ValueTask> handler,
+        HandlerOptions options,
+        CancellationToken stop
+    )
+    {
+        Validate(handler, options);
+        return RunAsync(new(handler, options, stop), pool => FeedAsync(queue, pool));
+    }
+
+    /// <summary>Processes the messages of this consumer's share of some partitions.</summary>
+    public static Task RunAsync(
+        PartitionedQueue queue,
+        Func<QueueMessage, CancellationToken, ValueTask> handler,
+        HandlerOptions options,
+        CancellationToken stop
+    )
+    {
+        Validate(handler, options);
+        var count = Math.Min(options.Concurrency + options.Prefetch, QueueLimits.LeaseCountMax);
+
+        // The prefetched messages wait with their partitions.
+        return RunAsync(new(handler, options with { Prefetch = 0 }, stop), pool => FeedAsync(queue, pool, count));
+    }
+
+    /// <summary>Whether a consumer should wait for the end of a failure, however long that takes.</summary>
+    public static bool IsOutage(WetwareException failure) =>
+        failure.IsTransient || failure.Reason is FailureReason.OutcomeUnknown or FailureReason.Storage;
+
+    /// <summary>The pauses between the attempts during an outage.</summary>
+    public static Retry OutageRetry() => new(s_outagePause) { DelayMax = s_outagePauseMax };
+
+    private static void Validate(Func<QueueMessage, CancellationToken, ValueTask> handler, HandlerOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        options.Validate();
+    }
+
+    private static async Task RunAsync(HandlerPool pool, Func<HandlerPool, Task> feed)
+    {
+        // Messages do not belong to the trace of the caller.
+        Activity.Current = null;
+        using (pool)
+        {
+            try
+            {
+                for (var retry = OutageRetry(); !pool.IsStopping; )
+                {
+                    try
+                    {
+                        await feed(pool).ConfigureAwait(false);
+                    }
+                    catch (WetwareException failure) when (IsOutage(failure))
+                    {
+                        pool.Report(failure);
+                        await retry.DelayAsync(pool.Stopping).ConfigureAwait(false);
+                    }
+                }
+            }
+            catch (OperationCanceledException) when (pool.IsStopping)
+            {
+                // This is the usual end.
+            }
+            finally
+            {
+                await pool.DrainAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static async Task FeedAsync(MessageQueue queue, HandlerPool pool)
+    {
+        var visibility = pool.Options.Visibility;
+        using var source = new LeaseSource(queue, new() { Visibility = visibility });
+        using var late = new CancellationTokenSource();
+        using var stopping = pool.Stopping.Register(() => late.CancelAfter(s_lastLeaseMax));
+
+        // For how long no lease has ended, while the next message needs an idle consumer.
+        var blocked = TimeSpan.Zero;
+        while (!pool.IsStopping)
+        {
+            if (pool.Room is not (> 0 and var room))
+            {
+                await pool.ChangedAsync().ConfigureAwait(false);
+                continue;
+            }
+
+            // A handler that hangs must not stop the queue.
+            var sharing =
+                pool.Capacity == 1 ? LeaseSharing.Batch
+                : pool.Held == 0 || (blocked >= visibility && pool.CanStartAlone) ? LeaseSharing.Idle
+                : LeaseSharing.Busy;
+            var reply = await source.LeaseAsync(room, sharing, late.Token).ConfigureAwait(false);
+            Dispatch(source, reply, pool);
+            if (reply.NeedsIdleConsumer)
+            {
+                var (held, pause) = (pool.Held, visibility < s_blockedPause ? visibility : s_blockedPause);
+                await pool.WaitIdleAsync(pause, pool.Stopping).ConfigureAwait(false);
+                blocked = pool.Held < held ? TimeSpan.Zero : blocked + pause;
+                continue;
+            }
+
+            blocked = TimeSpan.Zero;
+            if (reply.Messages.Count == 0)
+            {
+                await queue.RestAsync(pool.Stopping).ConfigureAwait(false);
+            }
+            else if (reply.Messages[0].IsAlone)
+            {
+                await pool.WaitIdleAsync(visibility, pool.Stopping).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static void Dispatch(LeaseSource source, QueueReply reply, HandlerPool pool)
+    {
+        for (var i = 0; i < reply.Messages.Count; i++)
+        {
+            pool.Add(source, reply.Messages[i]);
+        }
+
+        for (var i = 0; i < reply.Damaged.Count; i++)
+        {
+            pool.Report(reply.Damaged[i]);
+        }
+    }
+
+    private static async Task FeedAsync(PartitionedQueue queue, HandlerPool pool, int count)
+    {
+        var options = new ConsumeOptions
+        {
+            Visibility = pool.Options.Visibility,
+            Prefetch = count,
+            OnError = pool.Report,
+            Sharing = count == 1 ? LeaseSharing.Batch : LeaseSharing.Idle,
+        };
+        await foreach (var lease in queue.ConsumeAsync(options, pool.Stopping).ConfigureAwait(false))
+        {
+            if (lease.IsAlone)
+            {
+                await pool.WaitIdleAsync(options.Visibility, pool.Stopping).ConfigureAwait(false);
+            }
+
+            pool.Add(lease);
+            if (lease.IsAlone)
+            {
+                await pool.WaitIdleAsync(options.Visibility, pool.Stopping).ConfigureAwait(false);
+            }
+
+            while (pool.Room == 0 && !pool.IsStopping)
+            {
+                await pool.ChangedAsync().ConfigureAwait(false);
+            }
+
+            pool.Stopping.ThrowIfCancellationRequested();
+        }
+    }
+}
