@@ -42,6 +42,13 @@ public sealed class RawNode
     /// <summary>The highest index that the host has reported as applied.</summary>
     public LogIndex Applied => Core.Apply.Applied;
 
+    /// <summary>While true, no committed entries are handed out. A host sets it when its state machine cannot keep up.</summary>
+    public bool HoldsApply
+    {
+        get => Core.Apply.IsHeld;
+        set => Core.Apply.IsHeld = value;
+    }
+
     /// <summary>The last index of this member's log, durable or not.</summary>
     public LogIndex LastIndex => Core.Log.LastIndex;
 

@@ -16,9 +16,12 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
     /// <summary>The highest applied index.</summary>
     public LogIndex Applied { get; private set; } = applied;
 
+    /// <inheritdoc cref="RawNode.HoldsApply"/>
+    public bool IsHeld { get; set; }
+
     /// <summary>Whether there are entries to hand out, with or without those that are not durable.</summary>
     public bool HasNext(RaftLog log, bool allowUnstable) =>
-        !_isPaused && log.Unstable.Snapshot is null && Applying < Limit(log, allowUnstable);
+        !_isPaused && !IsHeld && log.Unstable.Snapshot is null && Applying < Limit(log, allowUnstable);
 
     /// <summary>Hands out the next entries as part of a buffer.</summary>
     public ReadOnlyMemory<Entry> Take(RaftLog log, bool allowUnstable, EntryBuffer buffer)

@@ -33,6 +33,9 @@ internal interface IStateMachine
     /// <summary>The latest time of a command that was applied, also before the snapshot that the state comes from.</summary>
     ulong Clock => 0;
 
+    /// <summary>Whether much of what it was given still waits for another thread. Then further entries wait in the log.</summary>
+    bool IsBacklogged => false;
+
     /// <summary>Applies a committed command.</summary>
     /// <param name="index">Its entry.</param>
     /// <param name="time">When its leader took it, in Unix milliseconds.</param>

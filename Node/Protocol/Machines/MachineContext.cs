@@ -1,0 +1,30 @@
+using Wetware.Core;
+
+namespace Wetware.Protocol.Machines;
+
+/// <summary>What a state machine can know and do while it applies an entry. It is the same on every replica.</summary>
+public abstract class MachineContext
+{
+    /// <summary>The index of the log entry. Commands that a client sends together share one.</summary>
+    public abstract LogIndex Index { get; }
+
+    /// <summary>When the leader took the entry, to the millisecond. It never goes back.</summary>
+    public abstract DateTimeOffset Time { get; }
+
+    /// <summary>The version of the group. A newer build must behave like this version until the group switches.</summary>
+    public abstract int Version { get; }
+
+    /// <summary>Asks for one call of <see cref="IReplicatedMachine.OnTimer"/> at or after a time. Replaces a timer with this name.</summary>
+    /// <exception cref="ArgumentException">The name is empty, not valid text, or over <see cref="MachineLimits.NameBytesMax"/>.</exception>
+    public abstract void SetTimer(string name, DateTimeOffset time);
+
+    /// <summary>Removes a timer, and returns whether it was set.</summary>
+    public abstract bool CancelTimer(string name);
+
+    /// <summary>Publishes a message exactly once, in order. A queue that does not exist is created with the default options.</summary>
+    /// <exception cref="ArgumentException">No queue can have the name, or the payload is over <see cref="MachineLimits.CommandBytesMax"/>.</exception>
+    public abstract void Publish(string queue, ReadOnlySpan<byte> payload);
+
+    /// <summary>Fails the call of the client instead of replying. It undoes nothing, so reject a command before it has an effect.</summary>
+    public abstract void Reject(string reason);
+}

@@ -1,0 +1,33 @@
+namespace Wetware.Protocol.Machines;
+
+/// <summary>The limits of the state machines of applications. They are constants, because all replicas must agree on them.</summary>
+public static class MachineLimits
+{
+    /// <summary>Bytes of the name of a machine or a timer, in UTF-8.</summary>
+    public const int NameBytesMax = 255;
+
+    /// <summary>Bytes of a command, a query or a published message. A larger one is refused before it is sent.</summary>
+    public const int CommandBytesMax = 1 << 20;
+
+    /// <summary>Bytes of a reply, which replicas keep for retries. With a larger one, the command takes effect, and its call fails.</summary>
+    public const int ReplyBytesMax = 256 << 10;
+
+    /// <summary>Bytes of the answer to a query. With a larger one, the query fails.</summary>
+    public const int AnswerBytesMax = 4 << 20;
+
+    /// <summary>Bytes of published messages that wait for their queues. From there on, commands are refused.</summary>
+    public const long UnpublishedBytesMax = 64L << 20;
+
+    /// <summary>Timers that one entry fires. The others wait for the next entries, so that commands pass between them.</summary>
+    internal const int TimersPerEntryMax = 1_024;
+
+    /// <summary>Bytes of an encoded request: the largest command with its frame.</summary>
+    internal const int RequestBytesMax = CommandBytesMax + 64;
+
+    internal const string NameRule = "the name of a machine has 1 to 255 letters, digits and '-_./', and does not start with 'ww/'";
+
+    internal static bool IsName(string name) =>
+        name.Length is > 0 and <= NameBytesMax
+        && !name.StartsWith("ww/", StringComparison.Ordinal)
+        && name.All(static one => char.IsAsciiLetterOrDigit(one) || one is '-' or '_' or '.' or '/');
+}

@@ -1,0 +1,39 @@
+using Wetware.Core;
+
+namespace Wetware.Protocol.Machines;
+
+/// <summary>A state machine that a node can host.</summary>
+/// <param name="Name">Its name in the cluster and in policies: letters, digits and <c>-_./</c>.</param>
+/// <param name="Create">Makes a new instance with the initial state, for each start of a replica and each snapshot that it loads.</param>
+public sealed record MachineRegistration(string Name, Func<IReplicatedMachine> Create)
+{
+    /// <summary>The highest version that this build has, from 1. The group switches to it once all its members have it.</summary>
+    public int Version { get; init; } = 1;
+
+    /// <summary>The number of replicas that its group gets if enough nodes register it: 3 or 5. The first registration decides.</summary>
+    public int Replicas { get; init; } = 3;
+
+    /// <summary>Checks the machines of a node.</summary>
+    /// <exception cref="WetwareOptionsException">One is invalid, or two have the same name.</exception>
+    public static void Validate(IEnumerable<MachineRegistration> machines)
+    {
+        ArgumentNullException.ThrowIfNull(machines);
+        var names = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var machine in machines)
+        {
+            var fault = machine switch
+            {
+                null or { Name: null } or { Create: null } => "a machine needs a name, and a function that creates it",
+                _ when !MachineLimits.IsName(machine.Name) => MachineLimits.NameRule,
+                { Version: < 1 } => $"machine '{machine.Name}' has version {machine.Version}, but versions start at 1",
+                { Replicas: not (3 or 5) } => $"machine '{machine.Name}' can have 3 or 5 replicas, not {machine.Replicas}",
+                _ when !names.Add(machine.Name) => $"machine '{machine.Name}' is registered twice",
+                _ => null,
+            };
+            if (fault is not null)
+            {
+                throw new WetwareOptionsException(fault);
+            }
+        }
+    }
+}

@@ -1,0 +1,29 @@
+namespace Wetware.Protocol.Machines;
+
+/// <summary>The first byte of the reply to a <see cref="MachineRequest"/>, and of the result of each command in it.</summary>
+public enum MachineStatus
+{
+    /// <summary>It was carried out.</summary>
+    Ok = 0,
+
+    /// <summary>The request is not valid, and had no effect.</summary>
+    Malformed = 1,
+
+    /// <summary>The session has ended. This attempt had no effect.</summary>
+    SessionUnknown = 2,
+
+    /// <summary>The session has used a later number in this place of its window.</summary>
+    SessionStale = 3,
+
+    /// <summary>The machine has no version yet. The request had no effect.</summary>
+    NotStarted = 4,
+
+    /// <summary>Too many published messages wait for their queues. The request had no effect.</summary>
+    OutboxFull = 5,
+
+    /// <summary>The machine has rejected the command, or failed to answer the query. The reason follows in UTF-8.</summary>
+    Rejected = 6,
+
+    /// <summary>The reply or answer exceeds its limit, and is left out. A command has taken effect.</summary>
+    TooLarge = 7,
+}

@@ -1,0 +1,150 @@
+using System.Text;
+using Wetware.Core;
+using Wetware.Protocol.Machines;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue.Applications;
+
+/// <summary>The context of a state machine, with the replicated state that the machine changes through it: timers and messages.</summary>
+internal sealed class MachineEffects : MachineContext
+{
+    /// <summary>Bytes that a waiting message costs besides its payload and its name.</summary>
+    private const int MessageBytes = 64;
+
+    private static readonly UTF8Encoding s_strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    private static readonly Comparer<(ulong Due, string Name)> s_order = Comparer<(ulong Due, string Name)>.Create(
+        static (one, other) => one.Due != other.Due ? one.Due.CompareTo(other.Due) : string.CompareOrdinal(one.Name, other.Name)
+    );
+
+    // Invariant: both have the same timers.
+    private readonly Dictionary<string, ulong> _timers = new(StringComparer.Ordinal);
+    private readonly SortedSet<(ulong Due, string Name)> _schedule = new(s_order);
+    private readonly Queue<PublishedMessage> _messages = new();
+    private LogIndex _index;
+    private int _version;
+
+    public override LogIndex Index => _index;
+
+    public override DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds((long)Clock);
+
+    public override int Version => _version;
+
+    /// <summary>The latest time of any entry, in Unix milliseconds.</summary>
+    public ulong Clock { get; private set; }
+
+    /// <summary>The time of the first timer; 0 if there is none.</summary>
+    public ulong NextDue => _schedule.Min.Due;
+
+    public int TimerCount => _timers.Count;
+
+    /// <summary>The number of the next message.</summary>
+    public ulong NextMessage { get; private set; }
+
+    public IReadOnlyCollection<PublishedMessage> Messages => _messages;
+
+    public long BytesWaiting { get; private set; }
+
+    /// <summary>Why the current command is rejected; null if it is not.</summary>
+    public string? Rejection { get; set; }
+
+    public void Begin(LogIndex index, ulong time) =>
+        (_index, Clock) = (index, Math.Max(Clock, time <= QueueLimits.TimeMillisecondsMax ? time : 0));
+
+    public void Switch(int version) => _version = version;
+
+    public override void SetTimer(string name, DateTimeOffset time)
+    {
+        RequireName(name, MachineLimits.NameBytesMax);
+        // Rounded up, so that no timer fires early.
+        var ticks = Math.Max(1, (time - DateTimeOffset.UnixEpoch).Ticks);
+        Set(name, (ulong)(ticks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond);
+    }
+
+    public override bool CancelTimer(string name) => _timers.Remove(name, out var due) && _schedule.Remove((due, name));
+
+    /// <summary>Removes the first timer if its time has come, and returns its name; otherwise null.</summary>
+    public string? TakeDue() => _schedule.Min is (var due, { } name) && due <= Clock && CancelTimer(name) ? name : null;
+
+    public override void Publish(string queue, ReadOnlySpan<byte> payload)
+    {
+        RequireName(queue, QueueLimits.QueueNameBytesMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(payload.Length, MachineLimits.CommandBytesMax, nameof(payload));
+        if (queue.StartsWith("ww/", StringComparison.Ordinal) || queue.AsSpan().ContainsAnyInRange('\0', '\x1f'))
+        {
+            throw new ArgumentException("the name of a queue has no control characters, and does not start with 'ww/'", nameof(queue));
+        }
+
+        Add(queue, payload.ToArray());
+    }
+
+    public override void Reject(string reason) => Rejection = reason ?? throw new ArgumentNullException(nameof(reason));
+
+    /// <summary>Forgets the messages before a number.</summary>
+    public void Trim(ulong number)
+    {
+        while (_messages.TryPeek(out var first) && first.Number < number)
+        {
+            BytesWaiting -= Cost(_messages.Dequeue());
+        }
+    }
+
+    public void Save(BinaryWriter output)
+    {
+        output.Write(_index.Value);
+        output.Write(Clock);
+        output.Write(_version);
+        output.Write(_schedule.Count);
+        foreach (var (due, name) in _schedule)
+        {
+            output.Write(name);
+            output.Write(due);
+        }
+
+        output.Write(NextMessage - (ulong)_messages.Count);
+        output.Write(_messages.Count);
+        foreach (var message in _messages)
+        {
+            output.Write(message.Queue);
+            output.Write(message.Payload.Length);
+            output.Write(message.Payload.Span);
+        }
+    }
+
+    public void Load(BinaryReader input)
+    {
+        (_index, Clock, _version) = (new LogIndex(input.ReadUInt64()), input.ReadUInt64(), input.ReadInt32());
+        for (var left = input.ReadInt32(); left > 0; left--)
+        {
+            Set(input.ReadString(), input.ReadUInt64());
+        }
+
+        NextMessage = input.ReadUInt64();
+        for (var left = input.ReadInt32(); left > 0; left--)
+        {
+            Add(input.ReadString(), input.ReadBytes(Math.Min(input.ReadInt32(), MachineLimits.CommandBytesMax)));
+        }
+    }
+
+    private static long Cost(in PublishedMessage message) => MessageBytes + message.Queue.Length + message.Payload.Length;
+
+    /// <summary>Text that is not valid would be another one after a snapshot.</summary>
+    private static void RequireName(string name, int bytesMax)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(s_strict.GetByteCount(name), bytesMax, nameof(name));
+    }
+
+    private void Set(string name, ulong due)
+    {
+        _ = CancelTimer(name);
+        _timers.Add(name, due);
+        _schedule.Add((due, name));
+    }
+
+    private void Add(string queue, byte[] payload)
+    {
+        var message = new PublishedMessage(NextMessage++, queue, payload);
+        _messages.Enqueue(message);
+        BytesWaiting += Cost(message);
+    }
+}

@@ -1,0 +1,44 @@
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Sessions;
+
+namespace Wetware.Queue.Applications;
+
+/// <summary>The command sessions in the snapshot of a state machine.</summary>
+internal static class MachineSessions
+{
+    public static void Save(SessionTable sessions, BinaryWriter output)
+    {
+        output.Write(sessions.NextId);
+        output.Write(sessions.Count);
+        for (var session = sessions.Oldest; session is not null; session = session.Newer)
+        {
+            output.Write(session.Id);
+            output.Write(session.LastUsed);
+            output.Write(session.Account);
+            for (var place = 0; place < QueueLimits.SessionWindow; place++)
+            {
+                var reply = sessions.Reply(session, place);
+                output.Write(session.Sequences[place]);
+                output.Write(reply.Length);
+                output.Write(reply);
+            }
+        }
+    }
+
+    public static void Load(SessionTable sessions, BinaryReader input)
+    {
+        sessions.RestoreNextId(input.ReadUInt64());
+        for (var left = input.ReadInt32(); left > 0; left--)
+        {
+            var session = sessions.Restore(input.ReadUInt64(), input.ReadUInt64(), input.ReadUInt32());
+            for (var place = 0; place < QueueLimits.SessionWindow; place++)
+            {
+                var (number, reply) = (input.ReadUInt64(), input.ReadBytes(Math.Min(input.ReadInt32(), QueueLimits.ReplyBytesMax)));
+                if (number != 0)
+                {
+                    sessions.Keep(session, number, reply);
+                }
+            }
+        }
+    }
+}
