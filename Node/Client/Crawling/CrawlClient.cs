@@ -238,12 +238,24 @@ public sealed class CrawlClient
                 }
 
                 using var answer = call.Send(cancellationToken);
-                var id = (await answer.ConfigureAwait(false)).Id;
+                var (id, level) = Started(await answer.ConfigureAwait(false));
                 _known.Learn(id, node.Incarnation);
+                if (level < Protocol.ClusterLevel.Second && request.NewOption is { } option)
+                {
+                    // A node of an older release has ignored the options that it does not know.
+                    await DeleteAsync(id, cancellationToken).ConfigureAwait(false);
+                    throw new WetwareException(
+                        FailureReason.Unsupported,
+                        $"a crawl with {option} needs cluster level 2; upgrade the nodes, and run 'ww upgrade finalize'"
+                    );
+                }
+
                 return id;
             },
             cancellationToken
         );
+
+    private static (ulong Id, int Level) Started(CrawlService.StartResults.Reader results) => (results.Id, results.Level);
 
     private Task<bool> AddAsync(ulong id, CrawlSeed[] seeds, CancellationToken cancellationToken) =>
         AskAsync(

@@ -87,4 +87,25 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
 
     /// <summary>The limits for the programs of the account, as in policies.</summary>
     internal IReadOnlyList<string> ProgramLimits { get; init; } = [];
+
+    /// <summary>What is extracted from each page. Needs cluster level 2.</summary>
+    public ExtractSettings Extract { get; init; } = ExtractSettings.None;
+
+    /// <summary>
+    /// Whether links and assets outside the scope get a request too, without being read. Each page then lists its
+    /// <see cref="PageItem.Targets"/>. Needs cluster level 2.
+    /// </summary>
+    public bool CheckLinks { get; init; }
+
+    /// <summary>The cluster level when the crawl began; 0 for the first.</summary>
+    internal int Level { get; init; }
+
+    /// <summary>What the request asks for that only cluster level 2 has; null for nothing.</summary>
+    internal string? NewOption =>
+        Extract is not { Fields.Count: 0, Each: "", Parts: PageParts.None, Handler: "", Utf8Body: false } ? "extraction"
+        : CheckLinks ? "a link check"
+        : Fetch.HasSecrets ? "headers, cookies or credentials"
+        : Fetch.UnverifiedHosts.Count > 0 ? "unverified certificates"
+        : Fetch.IgnoreRobotsTags ? "ignored robots tags"
+        : null;
 }

@@ -59,6 +59,9 @@ internal static class CrawlSpecCodec
 
         wire.Partitions = request.Partitions;
         wire.Account = request.Account;
+        wire.CheckLinks = request.CheckLinks;
+        wire.Level = (ushort)request.Level;
+        ExtractSpecCodec.Write(wire.InitExtract(), request.Extract);
     }
 
     public static CrawlRequest Read(Wire.CrawlSpec.Reader wire) =>
@@ -88,5 +91,8 @@ internal static class CrawlSpecCodec
             Ports = [.. wire.Ports],
             Partitions = wire.Partitions,
             Account = wire.Account,
+            CheckLinks = wire.CheckLinks,
+            Level = wire.Level,
+            Extract = ExtractSpecCodec.Read(wire.Extract),
         };
 }

@@ -57,4 +57,7 @@ public sealed record CrawlStatus(
 
     /// <summary>The number of the account that started the crawl.</summary>
     internal uint Account { get; init; }
+
+    /// <summary>The names of the fields that the crawl extracts.</summary>
+    public IReadOnlyList<string> Fields { get; init; } = [];
 }

@@ -41,6 +41,11 @@ internal static class CrawlStatusCodec
         wire.HostCount = status.HostCount;
         wire.Partitions = status.Partitions;
         wire.Account = status.Account;
+        if (status.Fields.Count > 0)
+        {
+            TextList.Write(wire.InitFields(status.Fields.Count), status.Fields);
+        }
+
         var hosts = wire.InitHosts(status.Hosts.Count);
         for (var i = 0; i < status.Hosts.Count; i++)
         {
@@ -82,6 +87,7 @@ internal static class CrawlStatusCodec
             HostCount = wire.HostCount,
             Partitions = wire.Partitions,
             Account = wire.Account,
+            Fields = TextList.Read(wire.Fields),
         };
     }
 

@@ -63,6 +63,20 @@ public sealed record FetchSettings
     /// <summary>Root certificates in PEM, which are trusted instead of the machine's; empty for the machine's.</summary>
     public string TrustedRoots { get; init; } = "";
 
+    /// <summary>Headers and credentials, each for one site. The cluster keeps them until the crawl ends. Needs cluster level 2.</summary>
+    public IReadOnlyList<SiteHeader> Headers { get; init; } = [];
+
+    /// <summary>The cookies with which the crawl begins. The cluster keeps them until it ends. Needs cluster level 2.</summary>
+    public IReadOnlyList<SiteCookie> GivenCookies { get; init; } = [];
+
+    /// <summary>Hosts whose certificates are not checked. Use it for your own sites only. Needs cluster level 2.</summary>
+    public IReadOnlyList<string> UnverifiedHosts { get; init; } = [];
+
+    /// <summary>Whether to ignore nofollow, noindex and noarchive. Use it for your own sites only. Needs cluster level 2.</summary>
+    public bool IgnoreRobotsTags { get; init; }
+
+    internal bool HasSecrets => Headers.Count + GivenCookies.Count > 0;
+
     /// <summary>The letters, hyphens and underscores at the start of a name (RFC 9309, section 2.2.1).</summary>
     internal static string TokenOf(string agent) => string.Concat(agent.TakeWhile(one => char.IsAsciiLetter(one) || one is '-' or '_'));
 }

@@ -57,7 +57,7 @@ public sealed record PageItem
     /// <summary>The item that the crawl's program extracted; empty if there is no program or no item.</summary>
     public string Extracted { get; init; } = "";
 
-    /// <summary>Why the crawl's program failed on the page; empty if it did not.</summary>
+    /// <summary>Why extraction or the crawl's program failed on the page; empty if it did not.</summary>
     public string ExtractError { get; init; } = "";
 
     /// <summary>Whether the page asks crawlers not to follow its links.</summary>
@@ -89,6 +89,15 @@ public sealed record PageItem
 
     /// <summary>For an unchanged page, when its body was last fetched, in Unix milliseconds; otherwise 0.</summary>
     public ulong UnchangedSince { get; init; }
+
+    /// <summary>The JSON objects that the selectors or the page handler of the crawl made of the page.</summary>
+    public IReadOnlyList<string> Items { get; init; } = [];
+
+    /// <summary>In a link check, the URLs to which the page links.</summary>
+    public IReadOnlyList<string> Targets { get; init; } = [];
+
+    /// <summary>The links that were not followed, by reason.</summary>
+    public SkippedLinks Skipped { get; init; }
 
     /// <summary>The start URL with which a later crawl asks whether this page has changed.</summary>
     public CrawlSeed ToSeed()

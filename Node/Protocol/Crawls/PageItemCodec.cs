@@ -6,6 +6,8 @@ namespace Wetware.Protocol.Crawls;
 /// <summary>Encodes and decodes the messages of the results queue: <c>crawl.capnp</c>.</summary>
 public static class PageItemCodec
 {
+    private const int SkipReasons = 6;
+
     /// <summary>Encodes a page item.</summary>
     public static byte[] Encode(PageItem item)
     {
@@ -41,6 +43,18 @@ public static class PageItemCodec
         wire.SetETag(item.ETag);
         wire.SetLastModified(item.LastModified);
         wire.UnchangedSince = item.UnchangedSince;
+        if (item.Items.Count + item.Targets.Count > 0)
+        {
+            TextList.Write(wire.InitItems(item.Items.Count), item.Items);
+            TextList.Write(wire.InitTargets(item.Targets.Count), item.Targets);
+        }
+
+        if (item.Skipped != default)
+        {
+            var counts = wire.InitSkipped(SkipReasons);
+            (counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]) = item.Skipped;
+        }
+
         return message.ToArray();
     }
 
@@ -55,7 +69,7 @@ public static class PageItemCodec
             item = Read(message.GetRoot<Generated.PageItem.Reader>());
             return true;
         }
-        catch (DecodeException)
+        catch (Exception failure) when (failure is DecodeException or Core.WetwareException)
         {
             return false;
         }
@@ -93,5 +107,8 @@ public static class PageItemCodec
             ETag = wire.ETag.ToString(),
             LastModified = wire.LastModified.ToString(),
             UnchangedSince = wire.UnchangedSince,
+            Items = wire.Items.Count > 0 ? TextList.Read(wire.Items) : Array.Empty<string>(),
+            Targets = wire.Targets.Count > 0 ? TextList.Read(wire.Targets) : Array.Empty<string>(),
+            Skipped = wire.Skipped is { Count: >= SkipReasons } n ? new SkippedLinks(n[0], n[1], n[2], n[3], n[4], n[5]) : default,
         };
 }

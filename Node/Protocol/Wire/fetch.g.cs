@@ -86,6 +86,27 @@ public static class FetchSpec
         /// <summary>The field archive.</summary>
         public bool Archive => _raw.GetBool(4);
 
+        /// <summary>Whether headers is set.</summary>
+        public bool HasHeaders => _raw.HasPointer(6);
+
+        /// <summary>The field headers.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.FetchSpec.Header.Reader> Headers => _raw.GetPointer(6).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.FetchSpec.Header.Reader>>();
+
+        /// <summary>Whether givenCookies is set.</summary>
+        public bool HasGivenCookies => _raw.HasPointer(7);
+
+        /// <summary>The field givenCookies.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.FetchSpec.Cookie.Reader> GivenCookies => _raw.GetPointer(7).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.FetchSpec.Cookie.Reader>>();
+
+        /// <summary>Whether unverifiedHosts is set.</summary>
+        public bool HasUnverifiedHosts => _raw.HasPointer(8);
+
+        /// <summary>The field unverifiedHosts.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> UnverifiedHosts => _raw.GetPointer(8).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+        /// <summary>These four need cluster level 2.</summary>
+        public bool IgnoreRobotsTags => _raw.GetBool(5);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -280,13 +301,588 @@ public static class FetchSpec
             set => _raw.SetBool(4, value);
         }
 
+        /// <summary>Whether headers is set.</summary>
+        public bool HasHeaders => _raw.HasPointer(6);
+
+        /// <summary>The field headers.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.FetchSpec.Header.Builder> Headers => _raw.GetPointer(6).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.FetchSpec.Header.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetHeaders(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.FetchSpec.Header.Reader> value) => _raw.GetPointer(6).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.FetchSpec.Header.Builder> InitHeaders(int count) => _raw.GetPointer(6).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.FetchSpec.Header.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptHeaders(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(6).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownHeaders() => _raw.GetPointer(6).Disown();
+
+        /// <summary>Whether givenCookies is set.</summary>
+        public bool HasGivenCookies => _raw.HasPointer(7);
+
+        /// <summary>The field givenCookies.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.FetchSpec.Cookie.Builder> GivenCookies => _raw.GetPointer(7).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.FetchSpec.Cookie.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetGivenCookies(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.FetchSpec.Cookie.Reader> value) => _raw.GetPointer(7).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.FetchSpec.Cookie.Builder> InitGivenCookies(int count) => _raw.GetPointer(7).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.FetchSpec.Cookie.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptGivenCookies(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(7).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownGivenCookies() => _raw.GetPointer(7).Disown();
+
+        /// <summary>Whether unverifiedHosts is set.</summary>
+        public bool HasUnverifiedHosts => _raw.HasPointer(8);
+
+        /// <summary>The field unverifiedHosts.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> UnverifiedHosts => _raw.GetPointer(8).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetUnverifiedHosts(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(8).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitUnverifiedHosts(int count) => _raw.GetPointer(8).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptUnverifiedHosts(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(8).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownUnverifiedHosts() => _raw.GetPointer(8).Disown();
+
+        /// <summary>These four need cluster level 2.</summary>
+        public bool IgnoreRobotsTags
+        {
+            get => _raw.GetBool(5);
+            set => _raw.SetBool(5, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.FetchSpec.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 6);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 9);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 6)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 9)));
+    }
+
+    /// <summary>The struct Header.</summary>
+    public static class Header
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xc36c107dd2e6f014UL;
+
+        /// <summary>Reads Header. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether site is set.</summary>
+            public bool HasSite => _raw.HasPointer(0);
+
+            /// <summary>The field site.</summary>
+            public global::Wetware.Capnp.TextReader Site => _raw.GetPointer(0).GetText();
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(1);
+
+            /// <summary>The field name.</summary>
+            public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(1).GetText();
+
+            /// <summary>Whether value is set.</summary>
+            public bool HasValue => _raw.HasPointer(2);
+
+            /// <summary>The field value.</summary>
+            public global::Wetware.Capnp.TextReader Value => _raw.GetPointer(2).GetText();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Header. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether site is set.</summary>
+            public bool HasSite => _raw.HasPointer(0);
+
+            /// <summary>The field site.</summary>
+            public global::Wetware.Capnp.TextBuilder Site => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetSite(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetSite(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptSite(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownSite() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(1);
+
+            /// <summary>The field name.</summary>
+            public global::Wetware.Capnp.TextBuilder Name => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptName(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownName() => _raw.GetPointer(1).Disown();
+
+            /// <summary>Whether value is set.</summary>
+            public bool HasValue => _raw.HasPointer(2);
+
+            /// <summary>The field value.</summary>
+            public global::Wetware.Capnp.TextBuilder Value => _raw.GetPointer(2).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetValue(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(2).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetValue(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptValue(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownValue() => _raw.GetPointer(2).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.FetchSpec.Header.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 3);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 3)));
+        }
+    }
+
+    /// <summary>The struct Cookie.</summary>
+    public static class Cookie
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xb0687f416344fd6bUL;
+
+        /// <summary>Reads Cookie. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether domain is set.</summary>
+            public bool HasDomain => _raw.HasPointer(0);
+
+            /// <summary>The field domain.</summary>
+            public global::Wetware.Capnp.TextReader Domain => _raw.GetPointer(0).GetText();
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(1);
+
+            /// <summary>The field name.</summary>
+            public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(1).GetText();
+
+            /// <summary>Whether value is set.</summary>
+            public bool HasValue => _raw.HasPointer(2);
+
+            /// <summary>The field value.</summary>
+            public global::Wetware.Capnp.TextReader Value => _raw.GetPointer(2).GetText();
+
+            /// <summary>Whether path is set.</summary>
+            public bool HasPath => _raw.HasPointer(3);
+
+            /// <summary>The field path.</summary>
+            public global::Wetware.Capnp.TextReader Path => _raw.GetPointer(3).GetText();
+
+            /// <summary>The field includesSubdomains.</summary>
+            public bool IncludesSubdomains => _raw.GetBool(0);
+
+            /// <summary>The field isSecure.</summary>
+            public bool IsSecure => _raw.GetBool(1);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Cookie. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether domain is set.</summary>
+            public bool HasDomain => _raw.HasPointer(0);
+
+            /// <summary>The field domain.</summary>
+            public global::Wetware.Capnp.TextBuilder Domain => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetDomain(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetDomain(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptDomain(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownDomain() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(1);
+
+            /// <summary>The field name.</summary>
+            public global::Wetware.Capnp.TextBuilder Name => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptName(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownName() => _raw.GetPointer(1).Disown();
+
+            /// <summary>Whether value is set.</summary>
+            public bool HasValue => _raw.HasPointer(2);
+
+            /// <summary>The field value.</summary>
+            public global::Wetware.Capnp.TextBuilder Value => _raw.GetPointer(2).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetValue(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(2).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetValue(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptValue(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownValue() => _raw.GetPointer(2).Disown();
+
+            /// <summary>Whether path is set.</summary>
+            public bool HasPath => _raw.HasPointer(3);
+
+            /// <summary>The field path.</summary>
+            public global::Wetware.Capnp.TextBuilder Path => _raw.GetPointer(3).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetPath(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(3).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetPath(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(3).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptPath(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(3).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownPath() => _raw.GetPointer(3).Disown();
+
+            /// <summary>The field includesSubdomains.</summary>
+            public bool IncludesSubdomains
+            {
+                get => _raw.GetBool(0);
+                set => _raw.SetBool(0, value);
+            }
+
+            /// <summary>The field isSecure.</summary>
+            public bool IsSecure
+            {
+                get => _raw.GetBool(1);
+                set => _raw.SetBool(1, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.FetchSpec.Cookie.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 4)));
+        }
+    }
+}
+
+/// <summary>What a crawl extracts from each page. docs/scraping.md describes the settings.</summary>
+public static class ExtractSpec
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xd23490f8fb2105eeUL;
+
+    /// <summary>Reads ExtractSpec. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>Whether fields is set.</summary>
+        public bool HasFields => _raw.HasPointer(0);
+
+        /// <summary>The field fields.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ExtractSpec.Field.Reader> Fields => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ExtractSpec.Field.Reader>>();
+
+        /// <summary>Whether each is set.</summary>
+        public bool HasEach => _raw.HasPointer(1);
+
+        /// <summary>The field each.</summary>
+        public global::Wetware.Capnp.TextReader Each => _raw.GetPointer(1).GetText();
+
+        /// <summary>Bits from the lowest: text, Markdown, JSON-LD, OpenGraph, meta tags.</summary>
+        public byte Parts => _raw.GetUInt8(0);
+
+        /// <summary>Whether handler is set.</summary>
+        public bool HasHandler => _raw.HasPointer(2);
+
+        /// <summary>The field handler.</summary>
+        public global::Wetware.Capnp.TextReader Handler => _raw.GetPointer(2).GetText();
+
+        /// <summary>The field utf8Body.</summary>
+        public bool Utf8Body => _raw.GetBool(8);
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes ExtractSpec. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>Whether fields is set.</summary>
+        public bool HasFields => _raw.HasPointer(0);
+
+        /// <summary>The field fields.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.ExtractSpec.Field.Builder> Fields => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.ExtractSpec.Field.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetFields(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ExtractSpec.Field.Reader> value) => _raw.GetPointer(0).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.ExtractSpec.Field.Builder> InitFields(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Wire.ExtractSpec.Field.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptFields(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownFields() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether each is set.</summary>
+        public bool HasEach => _raw.HasPointer(1);
+
+        /// <summary>The field each.</summary>
+        public global::Wetware.Capnp.TextBuilder Each => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetEach(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetEach(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptEach(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownEach() => _raw.GetPointer(1).Disown();
+
+        /// <summary>Bits from the lowest: text, Markdown, JSON-LD, OpenGraph, meta tags.</summary>
+        public byte Parts
+        {
+            get => _raw.GetUInt8(0);
+            set => _raw.SetUInt8(0, value);
+        }
+
+        /// <summary>Whether handler is set.</summary>
+        public bool HasHandler => _raw.HasPointer(2);
+
+        /// <summary>The field handler.</summary>
+        public global::Wetware.Capnp.TextBuilder Handler => _raw.GetPointer(2).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetHandler(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(2).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetHandler(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptHandler(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownHandler() => _raw.GetPointer(2).Disown();
+
+        /// <summary>The field utf8Body.</summary>
+        public bool Utf8Body
+        {
+            get => _raw.GetBool(8);
+            set => _raw.SetBool(8, value);
+        }
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Wire.ExtractSpec.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 3)));
+    }
+
+    /// <summary>The struct Field.</summary>
+    public static class Field
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x90b2fbd2288cda14UL;
+
+        /// <summary>Reads Field. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(0);
+
+            /// <summary>The field name.</summary>
+            public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+            /// <summary>Whether selector is set.</summary>
+            public bool HasSelector => _raw.HasPointer(1);
+
+            /// <summary>The field selector.</summary>
+            public global::Wetware.Capnp.TextReader Selector => _raw.GetPointer(1).GetText();
+
+            /// <summary>The field isList.</summary>
+            public bool IsList => _raw.GetBool(0);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Field. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(0);
+
+            /// <summary>The field name.</summary>
+            public global::Wetware.Capnp.TextBuilder Name => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptName(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownName() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether selector is set.</summary>
+            public bool HasSelector => _raw.HasPointer(1);
+
+            /// <summary>The field selector.</summary>
+            public global::Wetware.Capnp.TextBuilder Selector => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetSelector(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetSelector(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptSelector(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownSelector() => _raw.GetPointer(1).Disown();
+
+            /// <summary>The field isList.</summary>
+            public bool IsList
+            {
+                get => _raw.GetBool(0);
+                set => _raw.SetBool(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Wire.ExtractSpec.Field.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+        }
     }
 }

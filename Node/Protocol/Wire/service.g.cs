@@ -1463,6 +1463,7 @@ public static class CrawlService
         /// <summary>
         /// Starts a crawl on every node of the cluster. `rom` is a program that creates an item from each page; empty for none.
         /// Each of `filters` gets the item of the program before it. A crawl that is loading fetches nothing until it is resumed.
+        /// `level` is that of the crawl; 0 from a node that knows only the options of level 1.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.CrawlService.StartParams.Builder, global::Wetware.Protocol.Wire.CrawlService.StartResults.Reader, global::Wetware.Rpc.NoPipeline> StartRequest() => new(Capability.NewRequest(TypeId, 0));
 
@@ -1568,6 +1569,7 @@ public static class CrawlService
         /// <summary>
         /// Starts a crawl on every node of the cluster. `rom` is a program that creates an item from each page; empty for none.
         /// Each of `filters` gets the item of the program before it. A crawl that is loading fetches nothing until it is resumed.
+        /// `level` is that of the crawl; 0 from a node that knows only the options of level 1.
         /// </summary>
         global::System.Threading.Tasks.ValueTask StartAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.CrawlService.StartParams.Reader, global::Wetware.Protocol.Wire.CrawlService.StartResults.Builder> call) => call.UnimplementedAsync();
 
@@ -2038,6 +2040,9 @@ public static class CrawlService
             /// <summary>The field id.</summary>
             public ulong Id => _raw.GetUInt64(0);
 
+            /// <summary>The field level.</summary>
+            public ushort Level => _raw.GetUInt16(4);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -2061,14 +2066,21 @@ public static class CrawlService
                 set => _raw.SetUInt64(0, value);
             }
 
+            /// <summary>The field level.</summary>
+            public ushort Level
+            {
+                get => _raw.GetUInt16(4);
+                set => _raw.SetUInt16(4, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.StartResults.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 0)));
         }
     }
 
@@ -3130,6 +3142,18 @@ public static class CrawlSpec
         /// <summary>The limits for the programs of the account, as in policies. Set by the service.</summary>
         public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> ProgramLimits => _raw.GetPointer(12).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
+        /// <summary>Whether extract is set.</summary>
+        public bool HasExtract => _raw.HasPointer(13);
+
+        /// <summary>The field extract.</summary>
+        public global::Wetware.Protocol.Wire.ExtractSpec.Reader Extract => _raw.GetPointer(13).Get<global::Wetware.Protocol.Wire.ExtractSpec.Reader>();
+
+        /// <summary>These two need cluster level 2.</summary>
+        public bool CheckLinks => _raw.GetBool(133);
+
+        /// <summary>The cluster level when the crawl began; 0 for the first. Set by the service.</summary>
+        public ushort Level => _raw.GetUInt16(9);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3478,14 +3502,46 @@ public static class CrawlSpec
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownProgramLimits() => _raw.GetPointer(12).Disown();
 
+        /// <summary>Whether extract is set.</summary>
+        public bool HasExtract => _raw.HasPointer(13);
+
+        /// <summary>The field extract.</summary>
+        public global::Wetware.Protocol.Wire.ExtractSpec.Builder Extract => _raw.GetPointer(13).Get<global::Wetware.Protocol.Wire.ExtractSpec.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetExtract(global::Wetware.Protocol.Wire.ExtractSpec.Reader value) => _raw.GetPointer(13).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Wire.ExtractSpec.Builder InitExtract() => _raw.GetPointer(13).Init<global::Wetware.Protocol.Wire.ExtractSpec.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptExtract(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(13).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownExtract() => _raw.GetPointer(13).Disown();
+
+        /// <summary>These two need cluster level 2.</summary>
+        public bool CheckLinks
+        {
+            get => _raw.GetBool(133);
+            set => _raw.SetBool(133, value);
+        }
+
+        /// <summary>The cluster level when the crawl began; 0 for the first. Set by the service.</summary>
+        public ushort Level
+        {
+            get => _raw.GetUInt16(9);
+            set => _raw.SetUInt16(9, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CrawlSpec.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 13);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 14);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 13)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 14)));
     }
 }
 
@@ -3574,6 +3630,12 @@ public static class CrawlStatus
 
         /// <summary>Who started the crawl. Only in the replicated state.</summary>
         public uint Account => _raw.GetUInt32(28);
+
+        /// <summary>Whether fields is set.</summary>
+        public bool HasFields => _raw.HasPointer(3);
+
+        /// <summary>The names of the fields that the crawl extracts.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Fields => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3764,14 +3826,32 @@ public static class CrawlStatus
             set => _raw.SetUInt32(28, value);
         }
 
+        /// <summary>Whether fields is set.</summary>
+        public bool HasFields => _raw.HasPointer(3);
+
+        /// <summary>The names of the fields that the crawl extracts.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Fields => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetFields(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(3).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitFields(int count) => _raw.GetPointer(3).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptFields(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(3).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownFields() => _raw.GetPointer(3).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CrawlStatus.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(15, 3);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(15, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(15, 3)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(15, 4)));
     }
 
     /// <summary>The enum State.</summary>

@@ -25,6 +25,9 @@ struct UrlTask {
 
   isProbe @7 :Bool;
   # The last target has a result of its own. It is requested only to see where it leads.
+
+  sitemapLevel @8 :UInt8;
+  # For a sitemap, 1 plus the number of indexes above it; otherwise 0.
 }
 
 struct PageItem {
@@ -102,6 +105,15 @@ struct PageItem {
 
   unchangedSince @28 :UInt64;
   # For an unchanged page, when its body was last fetched, in Unix milliseconds.
+
+  items @29 :List(Text);
+  # The JSON objects that selectors or a page handler made of the page.
+
+  targets @30 :List(Text);
+  # In a link check, the URLs to which the page links.
+
+  skipped @31 :List(UInt32);
+  # The links that were not followed: out of scope, filtered, too deep, nofollow, invalid, sitemaps. Null if there are none.
 
   enum Outcome {
     page @0;

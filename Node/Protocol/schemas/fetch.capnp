@@ -28,4 +28,44 @@ struct FetchSpec {
   # Certificates in PEM.
 
   archive @15 :Bool;
+
+  headers @16 :List(Header);
+  givenCookies @17 :List(Cookie);
+  unverifiedHosts @18 :List(Text);
+  ignoreRobotsTags @19 :Bool;
+  # These four need cluster level 2.
+
+  struct Header {
+    site @0 :Text;
+    name @1 :Text;
+    value @2 :Text;
+  }
+
+  struct Cookie {
+    domain @0 :Text;
+    name @1 :Text;
+    value @2 :Text;
+    path @3 :Text;
+    includesSubdomains @4 :Bool;
+    isSecure @5 :Bool;
+  }
+}
+
+struct ExtractSpec {
+  # What a crawl extracts from each page. docs/scraping.md describes the settings.
+
+  fields @0 :List(Field);
+  each @1 :Text;
+
+  parts @2 :UInt8;
+  # Bits from the lowest: text, Markdown, JSON-LD, OpenGraph, meta tags.
+
+  handler @3 :Text;
+  utf8Body @4 :Bool;
+
+  struct Field {
+    name @0 :Text;
+    selector @1 :Text;
+    isList @2 :Bool;
+  }
 }

@@ -39,9 +39,10 @@ interface QueueService {
 }
 
 interface CrawlService {
-  start @0 (spec :CrawlSpec, rom :Data, filters :List(Data), isLoading :Bool) -> (id :UInt64);
+  start @0 (spec :CrawlSpec, rom :Data, filters :List(Data), isLoading :Bool) -> (id :UInt64, level :UInt16);
   # Starts a crawl on every node of the cluster. `rom` is a program that creates an item from each page; empty for none.
   # Each of `filters` gets the item of the program before it. A crawl that is loading fetches nothing until it is resumed.
+  # `level` is that of the crawl; 0 from a node that knows only the options of level 1.
 
   status @1 (id :UInt64, hostsMax :UInt32) -> (status :CrawlStatus);
 
@@ -125,6 +126,13 @@ struct CrawlSpec {
 
   programLimits @24 :List(Text);
   # The limits for the programs of the account, as in policies. Set by the service.
+
+  extract @27 :import "fetch.capnp".ExtractSpec;
+  checkLinks @28 :Bool;
+  # These two need cluster level 2.
+
+  level @29 :UInt16;
+  # The cluster level when the crawl began; 0 for the first. Set by the service.
 }
 
 struct CrawlStatus {
@@ -158,6 +166,9 @@ struct CrawlStatus {
   partitions @19 :UInt32 = 1;
   account @18 :UInt32;
   # Who started the crawl. Only in the replicated state.
+
+  fields @20 :List(Text);
+  # The names of the fields that the crawl extracts.
 
   struct Host {
     name @0 :Text;

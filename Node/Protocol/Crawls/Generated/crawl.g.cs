@@ -62,6 +62,9 @@ internal static class UrlTask
         /// <summary>The last target has a result of its own. It is requested only to see where it leads.</summary>
         public bool IsProbe => _raw.GetBool(32);
 
+        /// <summary>For a sitemap, 1 plus the number of indexes above it; otherwise 0.</summary>
+        public byte SitemapLevel => _raw.GetUInt8(5);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -198,6 +201,13 @@ internal static class UrlTask
         {
             get => _raw.GetBool(32);
             set => _raw.SetBool(32, value);
+        }
+
+        /// <summary>For a sitemap, 1 plus the number of indexes above it; otherwise 0.</summary>
+        public byte SitemapLevel
+        {
+            get => _raw.GetUInt8(5);
+            set => _raw.SetUInt8(5, value);
         }
 
         /// <summary>A reader of the current content.</summary>
@@ -356,6 +366,24 @@ internal static class PageItem
 
         /// <summary>For an unchanged page, when its body was last fetched, in Unix milliseconds.</summary>
         public ulong UnchangedSince => _raw.GetUInt64(6);
+
+        /// <summary>Whether items is set.</summary>
+        public bool HasItems => _raw.HasPointer(14);
+
+        /// <summary>The JSON objects that selectors or a page handler made of the page.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Items => _raw.GetPointer(14).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+        /// <summary>Whether targets is set.</summary>
+        public bool HasTargets => _raw.HasPointer(15);
+
+        /// <summary>In a link check, the URLs to which the page links.</summary>
+        public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Targets => _raw.GetPointer(15).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+        /// <summary>Whether skipped is set.</summary>
+        public bool HasSkipped => _raw.HasPointer(16);
+
+        /// <summary>The links that were not followed: out of scope, filtered, too deep, nofollow, invalid, sitemaps. Null if there are none.</summary>
+        public global::Wetware.Capnp.ScalarListReader<uint> Skipped => _raw.GetPointer(16).Get<global::Wetware.Capnp.ScalarListReader<uint>>();
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -730,14 +758,68 @@ internal static class PageItem
             set => _raw.SetUInt64(6, value);
         }
 
+        /// <summary>Whether items is set.</summary>
+        public bool HasItems => _raw.HasPointer(14);
+
+        /// <summary>The JSON objects that selectors or a page handler made of the page.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Items => _raw.GetPointer(14).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetItems(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(14).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitItems(int count) => _raw.GetPointer(14).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptItems(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(14).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownItems() => _raw.GetPointer(14).Disown();
+
+        /// <summary>Whether targets is set.</summary>
+        public bool HasTargets => _raw.HasPointer(15);
+
+        /// <summary>In a link check, the URLs to which the page links.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Targets => _raw.GetPointer(15).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetTargets(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(15).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitTargets(int count) => _raw.GetPointer(15).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptTargets(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(15).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownTargets() => _raw.GetPointer(15).Disown();
+
+        /// <summary>Whether skipped is set.</summary>
+        public bool HasSkipped => _raw.HasPointer(16);
+
+        /// <summary>The links that were not followed: out of scope, filtered, too deep, nofollow, invalid, sitemaps. Null if there are none.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<uint> Skipped => _raw.GetPointer(16).Get<global::Wetware.Capnp.ScalarListBuilder<uint>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetSkipped(global::Wetware.Capnp.ScalarListReader<uint> value) => _raw.GetPointer(16).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.ScalarListBuilder<uint> InitSkipped(int count) => _raw.GetPointer(16).Init<global::Wetware.Capnp.ScalarListBuilder<uint>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptSkipped(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(16).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownSkipped() => _raw.GetPointer(16).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.PageItem.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 14);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 17);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 14)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 17)));
     }
 
     /// <summary>The enum Outcome.</summary>

@@ -1,0 +1,13 @@
+namespace Wetware.Protocol.Crawls;
+
+/// <summary>A field of the items of a crawl.</summary>
+/// <param name="Name">Its name in JSON objects and CSV headers.</param>
+/// <param name="Selector">
+/// A CSS selector. Alone, it gives the text of an element with white space collapsed. It can end with <c>::text</c>, <c>::attr(name)</c>,
+/// <c>::url(name)</c> or <c>::html</c>.
+/// </param>
+public sealed record ExtractField(string Name, string Selector)
+{
+    /// <summary>Whether the field is a list of all matches. Otherwise it is the first match, or null.</summary>
+    public bool IsList { get; init; }
+}

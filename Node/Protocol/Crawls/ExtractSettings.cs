@@ -1,0 +1,30 @@
+namespace Wetware.Protocol.Crawls;
+
+/// <summary>What a crawl extracts from each page into <see cref="PageItem.Items"/>. See docs/scraping.md.</summary>
+public sealed record ExtractSettings
+{
+    /// <summary>Nothing is extracted.</summary>
+    public static ExtractSettings None { get; } = new();
+
+    /// <summary>The fields of each item.</summary>
+    public IReadOnlyList<ExtractField> Fields { get; init; } = [];
+
+    /// <summary>A CSS selector for the elements that each give an item, and contain its fields; empty for one item a page.</summary>
+    public string Each { get; init; } = "";
+
+    /// <summary>Parts of the page that each item gets as further fields.</summary>
+    public PageParts Parts { get; init; }
+
+    /// <summary>The name of a page handler that the nodes have in their options. It takes the place of the other settings.</summary>
+    public string Handler { get; init; } = "";
+
+    /// <summary>Whether the crawl's program gets the body of a text in UTF-8, instead of its original encoding.</summary>
+    public bool Utf8Body { get; init; }
+
+    /// <summary>The names of the fields and of the parts, in the order in which an item has them.</summary>
+    public IReadOnlyList<string> Names =>
+        [
+            .. Fields.Select(static one => one.Name),
+            .. Enum.GetValues<PageParts>().Where(part => (Parts & part) != 0).Select(static part => part.ToString().ToLowerInvariant()),
+        ];
+}
