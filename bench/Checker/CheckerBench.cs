@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Core;
-using Wetware.Fuzz.Linearizability;
+using Wetware.Linearizability;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.Checker;
@@ -27,23 +27,32 @@ internal static class CheckerBench
         );
         var file = new Argument<FileInfo>("file")
         {
-            Description = "A history in porcupine's format, such as its c50-ok.txt.",
+            Description = "A history of a map, such as porcupine's c50-ok.txt.",
         }.AcceptExistingOnly();
-        var history = new Command("history", "Judges a history of keys and values.") { file };
+        var history = new Command("history", "Times the check of a file. Exits with 1 unless it is linearizable.") { file };
         history.SetAction(parsed => Judge(parsed.GetValue(file)!));
         command.Subcommands.Add(history);
         return command;
     }
 
-    private static void Judge(FileInfo file)
+    private static int Judge(FileInfo file)
     {
-        using var text = file.OpenText();
-        var (history, checker) = (KeyValueLog.Read(text), new Checker<string, KeyValueCall>(new KeyValueModel()));
-        foreach (var run in new[] { "with the JIT", "again" })
+        try
         {
-            var clock = Stopwatch.StartNew();
-            var verdict = checker.Check(history.Operations, TimeSpan.FromMinutes(1)).Verdict;
-            Row($"{file.Name}, {run}: {verdict}", $"{clock.Elapsed.TotalMilliseconds:0.0} ms");
+            var (history, verdict) = (Read(file.FullName), Verdict.Undecided);
+            foreach (var run in new[] { "with the JIT", "again" })
+            {
+                var clock = Stopwatch.StartNew();
+                verdict = history.Check("map").Verdict;
+                Row($"{file.Name}, {run}: {verdict}", $"{clock.Elapsed.TotalMilliseconds:0.0} ms");
+            }
+
+            return verdict == Verdict.Linearizable ? 0 : 1;
+        }
+        catch (HistoryFormatException failure)
+        {
+            Console.Error.WriteLine($"{file.Name}: {failure.Message}");
+            return 2;
         }
     }
 
@@ -52,7 +61,14 @@ internal static class CheckerBench
         var scale = isSmoke ? 100 : 1;
         Console.WriteLine("| what | measured |");
         Console.WriteLine("| --- | --- |");
-        var isRight = Registers() & Keys(50) & Queue(1_000_000 / scale) & CertificateOf(10_000_000 / scale);
+        var isRight =
+            Registers()
+            & Keys(50)
+            & Map(100_000 / scale)
+            & Map(1_000_000 / scale)
+            & Queue(100_000 / scale)
+            & Queue(1_000_000 / scale)
+            & CertificateOf(10_000_000 / scale);
         return isRight ? 0 : 1;
     }
 
@@ -64,7 +80,6 @@ internal static class CheckerBench
             return true;
         }
 
-        var checker = new Checker<long, RegisterCall>(new RegisterModel());
         var histories = Directory.GetFiles(folder, "etcd_*.log").Order(StringComparer.Ordinal).Select(Load).ToArray();
         var (wrong, slowest, total) = (0, TimeSpan.Zero, TimeSpan.Zero);
         // The first round includes the JIT.
@@ -74,7 +89,7 @@ internal static class CheckerBench
             foreach (var (number, history) in histories)
             {
                 var clock = Stopwatch.StartNew();
-                var verdict = checker.Check(history.Operations, TimeSpan.FromMinutes(1)).Verdict;
+                var verdict = history.Check("cas-register").Verdict;
                 total += clock.Elapsed;
                 slowest = clock.Elapsed > slowest ? clock.Elapsed : slowest;
                 wrong += verdict == (s_linearizable.Contains(number) ? Verdict.Linearizable : Verdict.NotLinearizable) ? 0 : 1;
@@ -94,114 +109,115 @@ internal static class CheckerBench
         var random = new Prng(3);
         var values = new string[10];
         Array.Fill(values, "");
-        var history = new Operation<KeyValueCall>[40 * clients];
+        var history = new Operation<MapCall<string, string>, object?>[40 * clients];
         for (var i = 0; i < history.Length; i++)
         {
             var key = (int)random.Below((ulong)values.Length);
-            var call = KeyValueCall.Get($"{key}", values[key]);
+            var call = MapCall<string, string>.Get($"{key}");
             if (random.Chance(0.5))
             {
-                call = KeyValueCall.Append($"{key}", $"x {i} y");
-                values[key] += call.Argument;
+                call = MapCall<string, string>.Append($"{key}", $"x {i} y");
+                values[key] += call.Value;
             }
 
             // Each client has one operation at a time.
             var (time, spread) = (8L * i, 4 * clients);
-            history[i] = new(i % clients, time - (long)random.Below((ulong)spread), time + 1 + (long)random.Below((ulong)spread), call);
+            history[i] = new(
+                i % clients,
+                call,
+                values[key],
+                time - (long)random.Below((ulong)spread),
+                time + 1 + (long)random.Below((ulong)spread)
+            );
         }
 
-        var checker = new Checker<string, KeyValueCall>(new KeyValueModel());
-        checker.Check(history, TimeSpan.FromMinutes(1));
+        var model = Model.Map<string, string>(missing: "");
+        model.Check(history);
         var clock = Stopwatch.StartNew();
-        var verdict = checker.Check(history, TimeSpan.FromMinutes(1)).Verdict;
+        var verdict = model.Check(history).Verdict;
         Row($"{history.Length} appends and reads of {values.Length} keys, {clients} clients", $"{clock.Elapsed.TotalMilliseconds:0.0} ms");
         return verdict == Verdict.Linearizable;
+    }
+
+    /// <summary>Reads and writes of a thousand keys.</summary>
+    private static bool Map(int operations)
+    {
+        var (random, values) = (new Prng(4), new object?[1000]);
+        var history = new Operation<MapCall<int, int>, object?>[operations];
+        for (var i = 0; i < operations; i++)
+        {
+            var (key, isWrite) = ((int)random.Below((ulong)values.Length), random.Chance(0.5));
+            values[key] = isWrite ? i : values[key];
+            history[i] = At(ref random, i, isWrite ? MapCall<int, int>.Put(key, i) : MapCall<int, int>.Get(key), values[key]);
+        }
+
+        return Measure($"map history of {operations} operations, {Clients} clients", () => Model.Map<int, int>().Check(history));
     }
 
     /// <summary>Checks overlapping operations of a correct queue, and the same with two exchanged results.</summary>
     private static bool Queue(int operations)
     {
-        var history = DrawQueue(operations);
-        var clock = Stopwatch.StartNew();
-        var verdict = new QueueMonitor().Check(history);
-        var took = clock.Elapsed;
-        Exchange(history);
-        var exchanged = new QueueMonitor().Check(history);
-        Row($"queue history of {operations} operations, {Clients} clients", $"{took.TotalSeconds:0.00} s");
-        return verdict == Verdict.Linearizable && exchanged == Verdict.NotLinearizable;
+        var (random, contents) = (new Prng(1), new Queue<object>());
+        var history = new Operation<QueueCall<long>, object?>[operations];
+        for (var i = 0; i < operations; i++)
+        {
+            if (random.Chance(0.5))
+            {
+                contents.Enqueue((long)i);
+                history[i] = At(ref random, i, QueueCall<long>.Enqueue(i), null);
+            }
+            else
+            {
+                history[i] = At(ref random, i, QueueCall<long>.Dequeue(), contents.TryDequeue(out var value) ? value : null);
+            }
+        }
+
+        var holds = Measure($"queue history of {operations} operations, {Clients} clients", () => Model.Queue<long>().Check(history));
+        var (a, b) = (Array.FindIndex(history, one => one.Output is not null), Array.FindLastIndex(history, one => one.Output is not null));
+        (history[a], history[b]) = (history[a] with { Output = history[b].Output }, history[b] with { Output = history[a].Output });
+        return holds && Model.Queue<long>().Check(history).Verdict == Verdict.NotLinearizable;
+    }
+
+    private static bool Measure(string what, Func<CheckResult> check)
+    {
+        var (clock, allocated) = (Stopwatch.StartNew(), GC.GetAllocatedBytesForCurrentThread());
+        var verdict = check().Verdict;
+        Row(what, $"{clock.Elapsed.TotalSeconds:0.00} s, {(GC.GetAllocatedBytesForCurrentThread() - allocated) >> 20} MiB allocated");
+        return verdict == Verdict.Linearizable;
     }
 
     private static bool CertificateOf(int operations)
     {
-        var replies = DrawRegister(operations);
-        var clock = Stopwatch.StartNew();
-        var holds = Certificate.Check(replies, new SequentialRegister()).Holds;
-        var took = clock.Elapsed;
-        var at = Array.FindLastIndex(replies, reply => reply.Operation.Call.Verb == RegisterVerb.Read);
-        replies[at] = replies[at] with { Operation = replies[at].Operation with { Call = RegisterCall.Read(-1) } };
-        var wrongHolds = Certificate.Check(replies, new SequentialRegister()).Holds;
-        Row($"certificate of {operations} operations", $"{took.TotalSeconds:0.00} s");
-        return holds && !wrongHolds;
-    }
-
-    private static Operation<QueueCall>[] DrawQueue(int operations)
-    {
-        var random = new Prng(1);
-        var contents = new Queue<long>();
-        var history = new Operation<QueueCall>[operations];
-        for (var i = 0; i < operations; i++)
-        {
-            var isEnqueue = random.Chance(0.5);
-            if (isEnqueue)
-            {
-                contents.Enqueue(i);
-            }
-
-            var call =
-                isEnqueue ? QueueCall.Enqueue(i)
-                : contents.TryDequeue(out var value) ? QueueCall.Dequeue(value)
-                : QueueCall.DequeueEmpty();
-            history[i] = At(ref random, i, call);
-        }
-
-        return history;
-    }
-
-    private static void Exchange(Operation<QueueCall>[] history)
-    {
-        var dequeues = Enumerable
-            .Range(0, history.Length)
-            .Where(i => history[i].Call is { Verb: QueueVerb.Dequeue, Value: not QueueCall.Empty })
-            .ToArray();
-        var (a, b) = (dequeues[0], dequeues[^1]);
-        (history[a], history[b]) = (history[a] with { Call = history[b].Call }, history[b] with { Call = history[a].Call });
-    }
-
-    private static Certified<RegisterCall>[] DrawRegister(int operations)
-    {
-        var random = new Prng(2);
-        var (value, index) = (RegisterCall.Nil, 1UL);
-        var replies = new Certified<RegisterCall>[operations];
+        var (random, value, index) = (new Prng(2), (object)0, 1UL);
+        var replies = new Certified<RegisterCall<int>, object?>[operations];
         for (var i = 0; i < operations; i++)
         {
             var isWrite = random.Chance(0.5);
             (value, index) = isWrite ? (i, index + 1) : (value, index);
-            replies[i] = new(At(ref random, i, isWrite ? RegisterCall.Write(i) : RegisterCall.Read(value)), index);
+            replies[i] = new(At(ref random, i, isWrite ? RegisterCall<int>.Write(i) : RegisterCall<int>.Read(), value), index);
         }
 
         // In the order of the replies, not of the log.
         Array.Sort(replies, (left, right) => left.Operation.Returned.CompareTo(right.Operation.Returned));
-        return replies;
+        var clock = Stopwatch.StartNew();
+        var holds = Certificate.FindFault(Model.Register<int>(), replies) is null;
+        Row($"certificate of {operations} operations", $"{clock.Elapsed.TotalSeconds:0.00} s");
+        var at = Array.FindLastIndex(replies, reply => reply.Operation.Input.Verb == Verb.Read);
+        replies[at] = replies[at] with { Operation = replies[at].Operation with { Output = -1 } };
+        return holds && Certificate.FindFault(Model.Register<int>(), replies) is not null;
     }
 
     /// <summary>Creates an operation that took effect at i, with some time before and after.</summary>
-    private static Operation<TCall> At<TCall>(ref Prng random, int i, TCall call) =>
-        new(i % Clients, (8L * i) - (long)random.Below(4 * Clients), (8L * i) + 1 + (long)random.Below(4 * Clients), call);
+    private static Operation<TCall, object?> At<TCall>(ref Prng random, int i, TCall call, object? output) =>
+        new(i % Clients, call, output, (8L * i) - (long)random.Below(4 * Clients), (8L * i) + 1 + (long)random.Below(4 * Clients));
 
-    private static (int Number, History<RegisterCall> History) Load(string file)
+    private static (int Number, HistoryFile History) Load(string file) =>
+        (int.Parse(Path.GetFileNameWithoutExtension(file)["etcd_".Length..], CultureInfo.InvariantCulture), Read(file));
+
+    private static HistoryFile Read(string file)
     {
         using var text = File.OpenText(file);
-        return (int.Parse(Path.GetFileNameWithoutExtension(file)["etcd_".Length..], CultureInfo.InvariantCulture), JepsenLog.Read(text));
+        return HistoryFile.Read(text);
     }
 
     private static void Row(string what, FormattableString measured) =>

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using FsCheck;
 using FsCheck.Fluent;
-using Wetware.Fuzz.Linearizability;
+using Wetware.Linearizability;
 using Wetware.Tooling;
 
 namespace Wetware.Fuzz.Programs;
@@ -64,18 +64,13 @@ internal static class LinearizabilityFuzz
     /// </summary>
     private static int Exhaust(int operations)
     {
-        var (checker, monitor, verdicts, clock) = (
-            new Checker<QueueContents, QueueCall>(new QueueModel()),
-            new QueueMonitor(),
-            new long[3],
-            Stopwatch.StartNew()
-        );
+        var (monitored, verdicts, clock) = (Model.Queue<long>(), new long[3], Stopwatch.StartNew());
         var disagreements = 0L;
         QueueHistories.Each(operations, hasNonsense: false, history =>
         {
-            var searched = checker.Check(history, TimeSpan.FromMinutes(1)).Verdict;
+            var searched = QueueHistories.Plain.Check(history).Verdict;
             verdicts[(int)searched]++;
-            if (searched != monitor.Check(history) && disagreements++ == 0)
+            if (searched != monitored.Check(history).Verdict && disagreements++ == 0)
             {
                 Console.WriteLine($"search says {searched}: {string.Join("; ", history)}");
             }

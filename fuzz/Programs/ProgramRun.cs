@@ -1,6 +1,6 @@
 using Wetware.Core;
-using Wetware.Fuzz.Linearizability;
 using Wetware.Fuzz.Raft;
+using Wetware.Linearizability;
 
 namespace Wetware.Fuzz.Programs;
 
@@ -11,33 +11,31 @@ namespace Wetware.Fuzz.Programs;
 internal static class ProgramRun
 {
     private const long StepsMax = 100_000;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// For a map or a register. Returns null, or a description of the fault. Then the history is written to <paramref name="timeline"/>.
     /// </summary>
-    public static string? OfMap(ConcurrentProgram<KeyValueCall> program, TextWriter? timeline = null)
+    public static string? OfMap(ConcurrentProgram<MapCall<string, string>> program, TextWriter? timeline = null)
     {
-        var workload = new MapWorkload(new FixedScript<KeyValueCall>(program.Clients));
+        var workload = new MapWorkload(new FixedScript<MapCall<string, string>>(program.Clients));
         var trouble = Live(program.Seed, program.Clients.Length, workload);
-        return Conclude(trouble, workload.Operations, timeline);
+        return Conclude(trouble, workload.Search(), timeline);
     }
 
     /// <summary>For the keys of the queue machine.</summary>
-    public static string? OfKeys(ConcurrentProgram<KeyValueCall> program, TextWriter? timeline = null)
+    public static string? OfKeys(ConcurrentProgram<MapCall<string, string>> program, TextWriter? timeline = null)
     {
-        var workload = new KeyWorkload(new FixedScript<KeyValueCall>(program.Clients));
+        var workload = new KeyWorkload(new FixedScript<MapCall<string, string>>(program.Clients));
         var trouble = Live(program.Seed, program.Clients.Length, workload);
-        return Conclude(trouble, workload.Operations, timeline);
+        return Conclude(trouble, workload.Search(), timeline);
     }
 
     /// <summary>For a queue.</summary>
-    public static string? OfQueue(ConcurrentProgram<QueueCall> program, TextWriter? timeline = null)
+    public static string? OfQueue(ConcurrentProgram<QueueCall<long>> program, TextWriter? timeline = null)
     {
-        var workload = new QueueWorkload(new FixedScript<QueueCall>(program.Clients));
+        var workload = new QueueWorkload(new FixedScript<QueueCall<long>>(program.Clients));
         var trouble = Live(program.Seed, program.Clients.Length, workload);
-        var result = new Checker<QueueContents, QueueCall>(new QueueModel()).Check(workload.Operations, Patience);
-        return Conclude(trouble, result, workload.Operations, new QueueMonitor().Check(workload.Operations), timeline);
+        return Conclude(trouble, workload.Search(), timeline);
     }
 
     /// <summary>For a workload that checks its own answers.</summary>
@@ -67,34 +65,18 @@ internal static class ProgramRun
         }
     }
 
-    private static string? Conclude(string? trouble, ReadOnlySpan<Operation<KeyValueCall>> operations, TextWriter? timeline)
+    private static string? Conclude(string? trouble, CheckResult searched, TextWriter? timeline)
     {
-        var result = new Checker<string, KeyValueCall>(new KeyValueModel()).Check(operations, Patience);
-        return Conclude(trouble, result, operations, monitor: null, timeline);
-    }
-
-    private static string? Conclude<TCall>(
-        string? trouble,
-        CheckResult searched,
-        ReadOnlySpan<Operation<TCall>> operations,
-        Verdict? monitor,
-        TextWriter? timeline
-    )
-    {
-        var judgement =
-            searched.Verdict != Verdict.Linearizable ? $"the search says {searched.Verdict}"
-            : monitor is { } other and not Verdict.Linearizable ? $"the monitor says {other}, the search {searched.Verdict}"
-            : null;
-        if ((trouble ?? judgement) is not { } wrong)
+        if (trouble is null && searched.Verdict == Verdict.Linearizable)
         {
             return null;
         }
 
         if (timeline is not null)
         {
-            Timeline.Write(timeline, wrong.Split('\n')[0], operations, searched);
+            searched.WriteHtml(timeline);
         }
 
-        return wrong;
+        return trouble ?? searched.Explanation;
     }
 }

@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Wetware.Fuzz.Linearizability;
 using Wetware.Fuzz.Raft;
+using Wetware.Linearizability;
 
 namespace Wetware.Fuzz.Programs;
 
@@ -14,14 +14,14 @@ internal static class Programs
     private const int CallsMax = 8;
 
     /// <summary>A register: the map with one key.</summary>
-    public static Arbitrary<ConcurrentProgram<KeyValueCall>> Register { get; } = Of(MapCall(keys: 1));
+    public static Arbitrary<ConcurrentProgram<MapCall<string, string>>> Register { get; } = Of(MapCall(keys: 1));
 
-    public static Arbitrary<ConcurrentProgram<KeyValueCall>> Map { get; } = Of(MapCall(keys: 3));
+    public static Arbitrary<ConcurrentProgram<MapCall<string, string>>> Map { get; } = Of(MapCall(keys: 3));
 
-    public static Arbitrary<ConcurrentProgram<QueueCall>> Queue { get; } =
-        Of((client, at) => Gen.Elements(QueueCall.Enqueue(Value(client, at)), QueueCall.Dequeue()));
+    public static Arbitrary<ConcurrentProgram<QueueCall<long>>> Queue { get; } =
+        Of((client, at) => Gen.Elements(QueueCall<long>.Enqueue(Value(client, at)), QueueCall<long>.Dequeue()));
 
-    private static Func<int, int, Gen<KeyValueCall>> MapCall(int keys) =>
+    private static Func<int, int, Gen<MapCall<string, string>>> MapCall(int keys) =>
         (client, at) =>
             from key in Gen.Choose(0, keys - 1).Select(k => ((char)('a' + k)).ToString())
             from verb in Gen.Frequency((4, Gen.Constant(0)), (4, Gen.Constant(1)), (2, Gen.Constant(2)))
@@ -30,9 +30,9 @@ internal static class Programs
             let expected = earlier < 0 ? "" : MapMachine.Text(Value(other, earlier))
             select verb switch
             {
-                0 => KeyValueCall.Get(key),
-                1 => KeyValueCall.Put(key, MapMachine.Text(Value(client, at))),
-                _ => KeyValueCall.CompareAndSwap(key, expected, MapMachine.Text(Value(client, at))),
+                0 => MapCall<string, string>.Get(key),
+                1 => MapCall<string, string>.Put(key, MapMachine.Text(Value(client, at))),
+                _ => MapCall<string, string>.CompareAndSwap(key, expected, MapMachine.Text(Value(client, at))),
             };
 
     private static long Value(int client, int at) => (client * 100) + at + 1;

@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Wetware.Core;
-using Wetware.Fuzz.Linearizability;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Services.Queues.Replication;
+using Wetware.Linearizability;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.Raft;
@@ -13,9 +13,9 @@ namespace Wetware.Fuzz.Raft;
 /// Clients of the keys of the real queue machine. Every written value is unique, so a value stands for the revision that a swap expects.
 /// Commands have no session, so a command with an unknown outcome is not repeated.
 /// </summary>
-internal sealed class KeyWorkload(IScript<KeyValueCall> script) : IWorkload
+internal sealed class KeyWorkload(IScript<MapCall<string, string>> script) : IWorkload
 {
-    private readonly Testimony<string, KeyValueCall> _testimony = new(new KeyValueModel(), () => new SequentialMap());
+    private readonly Testimony<object?, MapCall<string, string>, object?> _testimony = new(Model.Map<string, string>(missing: ""));
 
     /// <summary>The latest value of each key that is known to be applied, with its revision.</summary>
     private readonly Dictionary<string, (string Value, ulong Revision)> _applied = [];
@@ -27,7 +27,7 @@ internal sealed class KeyWorkload(IScript<KeyValueCall> script) : IWorkload
 
     public bool IsDone => script.IsDone;
 
-    public ReadOnlySpan<Operation<KeyValueCall>> Operations => _testimony.Operations;
+    public CheckResult Search() => _testimony.Search();
 
     public IStateMachine NewMachine() => new QueueStateMachine(MemoryPayloadFiles.Tiny);
 
@@ -44,19 +44,19 @@ internal sealed class KeyWorkload(IScript<KeyValueCall> script) : IWorkload
         var key = Encoding.UTF8.GetBytes(call.Key);
         switch (call.Verb)
         {
-            case KeyValueVerb.Get:
+            case Verb.Read:
                 QueueCodec.Encode(QueueQuery.Get(key), bytes);
                 break;
-            case KeyValueVerb.Put:
-                Encode(bytes, QueueOperation.Put(key, Stored(call.Argument)));
+            case Verb.Write:
+                Encode(bytes, QueueOperation.Put(key, Stored(call.Value!)));
                 break;
             default:
-                Encode(bytes, QueueOperation.Expect(key, revision), QueueOperation.Put(key, Stored(call.Swap)));
+                Encode(bytes, QueueOperation.Expect(key, revision), QueueOperation.Put(key, Stored(call.Value!)));
                 break;
         }
 
         var id = _testimony.Invoke(client, call);
-        request = new((ulong)id + 1, bytes.WrittenSpan.ToArray(), IsQuery: call.Verb == KeyValueVerb.Get);
+        request = new((ulong)id + 1, bytes.WrittenSpan.ToArray(), IsQuery: call.Verb == Verb.Read);
         return true;
     }
 
@@ -70,7 +70,7 @@ internal sealed class KeyWorkload(IScript<KeyValueCall> script) : IWorkload
 
         if (QueueCodec.DecodeReply(reply.ToArray()) is { Status: QueueStatus.Ok } done)
         {
-            _applied[call.Key] = (call.Verb == KeyValueVerb.Put ? call.Argument : call.Swap, done.Outcomes[^1].Offset);
+            _applied[call.Key] = (call.Value!, done.Outcomes[^1].Offset);
         }
     }
 
@@ -94,23 +94,23 @@ internal sealed class KeyWorkload(IScript<KeyValueCall> script) : IWorkload
 
     public string? Check() => _testimony.Check();
 
-    private static KeyValueCall Told(in KeyValueCall call, ReadOnlySpan<byte> reply)
+    private static object Told(in MapCall<string, string> call, ReadOnlySpan<byte> reply)
     {
-        if (call.Verb == KeyValueVerb.Get)
+        if (call.Verb == Verb.Read)
         {
             var keys = QueueCodec.DecodeAnswer(reply.ToArray()).Keys;
-            return KeyValueCall.Get(call.Key, keys.Count == 0 ? "" : Encoding.UTF8.GetString(keys[0].Value.Span).TrimStart());
+            return keys.Count == 0 ? "" : Encoding.UTF8.GetString(keys[0].Value.Span).TrimStart();
         }
 
         var status = QueueCodec.DecodeReply(reply.ToArray()).Status;
-        if (call.Verb == KeyValueVerb.Put)
+        if (call.Verb == Verb.Write)
         {
             Invariant.Check(status == QueueStatus.Ok);
-            return call;
+            return "ok";
         }
 
         Invariant.Check(status is QueueStatus.Ok or QueueStatus.KeyChanged);
-        return KeyValueCall.CompareAndSwap(call.Key, call.Argument, call.Swap, status == QueueStatus.Ok);
+        return status == QueueStatus.Ok;
     }
 
     /// <summary>A fifth of the values are large, and so go through files.</summary>
@@ -121,20 +121,20 @@ internal sealed class KeyWorkload(IScript<KeyValueCall> script) : IWorkload
         QueueCodec.Encode(QueueCommand.Transact(operations), session: 0, sequence: 0, bytes);
 
     /// <summary>Replaces the values of a call by unique ones.</summary>
-    private (KeyValueCall Call, ulong Revision) Made(in KeyValueCall asked)
+    private (MapCall<string, string> Call, ulong Revision) Made(in MapCall<string, string> asked)
     {
-        if (asked.Verb == KeyValueVerb.Get)
+        if (asked.Verb == Verb.Read)
         {
-            return (KeyValueCall.Get(asked.Key), 0);
+            return (MapCall<string, string>.Get(asked.Key), 0);
         }
 
         var value = (++_written).ToString(CultureInfo.InvariantCulture);
-        if (asked.Verb != KeyValueVerb.CompareAndSwap)
+        if (asked.Verb != Verb.CompareAndSwap)
         {
-            return (KeyValueCall.Put(asked.Key, value), 0);
+            return (MapCall<string, string>.Put(asked.Key, value), 0);
         }
 
         var (expected, revision) = _applied.GetValueOrDefault(asked.Key, ("", 0UL));
-        return (KeyValueCall.CompareAndSwap(asked.Key, expected, value), revision);
+        return (MapCall<string, string>.CompareAndSwap(asked.Key, expected, value), revision);
     }
 }

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Wetware.Core;
-using Wetware.Fuzz.Linearizability;
 using Wetware.Host.Consensus.StateMachines;
+using Wetware.Linearizability;
 
 namespace Wetware.Fuzz.Raft;
 
@@ -19,24 +19,24 @@ internal sealed class MapMachine : IStateMachine
 
     public long Bytes => sizeof(long) + (_values.Count * (1 + sizeof(long)));
 
-    public static byte[] Encode(in KeyValueCall call)
+    public static byte[] Encode(in MapCall<string, string> call)
     {
         var bytes = new byte[CallBytes];
         (bytes[0], bytes[1]) = ((byte)call.Verb, (byte)call.Key[0]);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(2), Number(call.Argument));
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(10), Number(call.Swap));
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(2), Number(call.Expected));
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(10), Number(call.Value));
         return bytes;
     }
 
-    /// <summary>The call with the machine's answer.</summary>
-    public static KeyValueCall Decode(in KeyValueCall call, ReadOnlySpan<byte> reply)
+    /// <summary>The machine's answer to a call.</summary>
+    public static object? Decode(in MapCall<string, string> call, ReadOnlySpan<byte> reply)
     {
         var value = BinaryPrimitives.ReadInt64LittleEndian(reply);
         return call.Verb switch
         {
-            KeyValueVerb.Get => KeyValueCall.Get(call.Key, Text(value)),
-            KeyValueVerb.CompareAndSwap => KeyValueCall.CompareAndSwap(call.Key, call.Argument, call.Swap, value == 1),
-            _ => call,
+            Verb.Read => Text(value),
+            Verb.CompareAndSwap => value == 1,
+            _ => "ok",
         };
     }
 
@@ -44,16 +44,16 @@ internal sealed class MapMachine : IStateMachine
 
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
-        var (key, argument, swap) = (
+        var (key, expected, value) = (
             command[1],
             BinaryPrimitives.ReadInt64LittleEndian(command[2..]),
             BinaryPrimitives.ReadInt64LittleEndian(command[10..])
         );
-        var isPut = (KeyValueVerb)command[0] == KeyValueVerb.Put;
-        var happens = isPut || _values.GetValueOrDefault(key) == argument;
+        var isPut = (Verb)command[0] == Verb.Write;
+        var happens = isPut || _values.GetValueOrDefault(key) == expected;
         if (happens)
         {
-            _values[key] = isPut ? argument : swap;
+            _values[key] = value;
         }
 
         Digest = (Digest * 31) + GroupOracle.Content(command) + index.Value;
@@ -87,7 +87,7 @@ internal sealed class MapMachine : IStateMachine
         return () => (Digest, _values) = (digest, values);
     }
 
-    private static long Number(string text) => text.Length == 0 ? 0 : long.Parse(text, CultureInfo.InvariantCulture);
+    private static long Number(string? text) => string.IsNullOrEmpty(text) ? 0 : long.Parse(text, CultureInfo.InvariantCulture);
 
     private static void Write(IBufferWriter<byte> output, long value)
     {

@@ -1,6 +1,6 @@
 using Wetware.Core;
-using Wetware.Fuzz.Linearizability;
 using Wetware.Host.Consensus.StateMachines;
+using Wetware.Linearizability;
 
 namespace Wetware.Fuzz.Raft;
 
@@ -8,9 +8,9 @@ namespace Wetware.Fuzz.Raft;
 /// Clients of a map of numbers. With one key, it is a register. Commands have no session, so a command with an unknown outcome is not
 /// repeated.
 /// </summary>
-internal sealed class MapWorkload(IScript<KeyValueCall> script) : IWorkload
+internal sealed class MapWorkload(IScript<MapCall<string, string>> script) : IWorkload
 {
-    private readonly Testimony<string, KeyValueCall> _testimony = new(new KeyValueModel(), () => new SequentialMap());
+    private readonly Testimony<object?, MapCall<string, string>, object?> _testimony = new(Model.Map<string, string>(missing: ""));
 
     public bool HasSessions => false;
 
@@ -18,10 +18,10 @@ internal sealed class MapWorkload(IScript<KeyValueCall> script) : IWorkload
 
     public bool IsDone => script.IsDone;
 
-    public ReadOnlySpan<Operation<KeyValueCall>> Operations => _testimony.Operations;
+    public CheckResult Search() => _testimony.Search();
 
     /// <summary>Generates reads, writes of unique values, and swaps that may succeed.</summary>
-    public static EndlessScript<KeyValueCall> Endless(ulong seed, int keys)
+    public static EndlessScript<MapCall<string, string>> Endless(ulong seed, int keys)
     {
         var random = new Prng(seed);
         var written = 0L;
@@ -30,9 +30,9 @@ internal sealed class MapWorkload(IScript<KeyValueCall> script) : IWorkload
             var key = ((char)('a' + (int)random.Below((ulong)keys))).ToString();
             return random.Below(10) switch
             {
-                < 4 => KeyValueCall.Get(key),
-                < 8 => KeyValueCall.Put(key, MapMachine.Text(++written)),
-                _ => KeyValueCall.CompareAndSwap(
+                < 4 => MapCall<string, string>.Get(key),
+                < 8 => MapCall<string, string>.Put(key, MapMachine.Text(++written)),
+                _ => MapCall<string, string>.CompareAndSwap(
                     key,
                     MapMachine.Text(Math.Max(0, written - (long)random.Below(4))),
                     MapMachine.Text(++written)
@@ -52,7 +52,7 @@ internal sealed class MapWorkload(IScript<KeyValueCall> script) : IWorkload
         }
 
         var id = _testimony.Invoke(client, call);
-        request = new((ulong)id + 1, MapMachine.Encode(call), IsQuery: call.Verb == KeyValueVerb.Get);
+        request = new((ulong)id + 1, MapMachine.Encode(call), IsQuery: call.Verb == Verb.Read);
         return true;
     }
 

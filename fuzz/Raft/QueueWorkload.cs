@@ -1,9 +1,10 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Collections.Immutable;
 using Wetware.Core;
-using Wetware.Fuzz.Linearizability;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Services.Queues.Replication;
+using Wetware.Linearizability;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.Raft;
@@ -12,11 +13,11 @@ namespace Wetware.Fuzz.Raft;
 /// Clients of the real queue machine, used as a FIFO queue. A dequeue is a lease that does not expire during the run, and the client's next
 /// command acks it. All commands use sessions, so a command with an unknown outcome can be repeated.
 /// </summary>
-internal sealed class QueueWorkload(IScript<QueueCall> script) : IWorkload
+internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
 {
     private const uint LeaseMilliseconds = 24 * 60 * 60 * 1000;
 
-    private readonly Testimony<QueueContents, QueueCall> _testimony = new(new QueueModel(), () => new SequentialQueue());
+    private readonly Testimony<ImmutableArray<long>, QueueCall<long>, object?> _testimony = new(Model.Queue<long>());
     private readonly Dictionary<int, Session> _sessions = [];
     private readonly List<(int Client, CommandKind Kind, int Operation)> _requests = [];
 
@@ -26,13 +27,13 @@ internal sealed class QueueWorkload(IScript<QueueCall> script) : IWorkload
 
     public bool IsDone => script.IsDone;
 
-    public ReadOnlySpan<Operation<QueueCall>> Operations => _testimony.Operations;
+    public CheckResult Search() => _testimony.Search();
 
-    public static EndlessScript<QueueCall> Endless(ulong seed)
+    public static EndlessScript<QueueCall<long>> Endless(ulong seed)
     {
         var random = new Prng(seed);
         var written = 0L;
-        return new(() => random.Chance(0.5) ? QueueCall.Enqueue(++written) : QueueCall.Dequeue());
+        return new(() => random.Chance(0.5) ? QueueCall<long>.Enqueue(++written) : QueueCall<long>.Dequeue());
     }
 
     public IStateMachine NewMachine() => new QueueStateMachine(MemoryPayloadFiles.Tiny);
@@ -61,7 +62,7 @@ internal sealed class QueueWorkload(IScript<QueueCall> script) : IWorkload
         else if (script.TryNext(client, out var call))
         {
             var command =
-                call.Verb == QueueVerb.Enqueue
+                call.Verb == Verb.Enqueue
                     ? QueueCommand.Transact(QueueOperation.Enqueue(session.Queue, BitConverter.GetBytes(call.Value)))
                     : QueueCommand.Lease(session.Queue, 1, LeaseMilliseconds);
             request = Request(client, session, command, _testimony.Invoke(client, call));
@@ -111,15 +112,15 @@ internal sealed class QueueWorkload(IScript<QueueCall> script) : IWorkload
                 break;
             case CommandKind.Lease when answer.Messages.Count > 0:
                 session.Leased = answer.Messages[0].Token;
-                _testimony.Return(operation, QueueCall.Dequeue(BinaryPrimitives.ReadInt64LittleEndian(answer.Messages[0].Payload.Span)));
+                _testimony.Return(operation, BinaryPrimitives.ReadInt64LittleEndian(answer.Messages[0].Payload.Span));
                 break;
             case CommandKind.Lease:
-                _testimony.Return(operation, QueueCall.DequeueEmpty());
+                _testimony.Return(operation, null);
                 break;
             default:
                 if (operation >= 0)
                 {
-                    _testimony.Return(operation, _testimony[operation]);
+                    _testimony.Return(operation, "ok");
                 }
 
                 break;
@@ -130,15 +131,7 @@ internal sealed class QueueWorkload(IScript<QueueCall> script) : IWorkload
 
     public void End() => script.End();
 
-    public string? Check()
-    {
-        if (_testimony.Check() is { } trouble)
-        {
-            return $"{trouble}; monitor: {new QueueMonitor().Check(Operations)}";
-        }
-
-        return null;
-    }
+    public string? Check() => _testimony.Check();
 
     private ClientRequest Request(int client, Session session, QueueCommand command, int operation)
     {

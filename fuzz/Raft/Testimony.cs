@@ -1,28 +1,25 @@
+using System.Runtime.InteropServices;
 using Wetware.Core;
-using Wetware.Fuzz.Linearizability;
+using Wetware.Linearizability;
 
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>The operations of a group's clients, with their positions in the log. Checks them, first with the certificate.</summary>
-internal sealed class Testimony<TState, TCall>(IModel<TState, TCall> model, Func<ISequential<TCall>> replay)
-    where TState : notnull
-    where TCall : notnull
+internal sealed class Testimony<TState, TInput, TOutput>(Model<TState, TInput, TOutput> model)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
-
-    private readonly History<TCall> _history = new();
+    private readonly List<Operation<TInput, TOutput>> _operations = [];
     private readonly List<ulong> _indexes = [];
-
-    public ReadOnlySpan<Operation<TCall>> Operations => _history.Operations;
+    private long _events;
 
     public long Answered { get; private set; }
 
-    public TCall this[int id] => _history.Operations[id].Call;
+    public TInput this[int id] => _operations[id].Input;
 
-    public int Invoke(int client, TCall call)
+    public int Invoke(int client, TInput call)
     {
         _indexes.Add(0);
-        return _history.Invoke(client, call);
+        _operations.Add(new(client, call, default, _events++, 0, CallOutcome.Unknown));
+        return _operations.Count - 1;
     }
 
     /// <summary>Records the operation's position in the log. Returns false if it has another one.</summary>
@@ -36,37 +33,35 @@ internal sealed class Testimony<TState, TCall>(IModel<TState, TCall> model, Func
         return _indexes[id] == index.Value;
     }
 
-    public void Return(int id, TCall call)
+    public void Return(int id, TOutput output)
     {
+        Invariant.Check(_operations[id].Outcome == CallOutcome.Unknown, "an operation returned twice");
         Answered++;
-        _history.Return(id, call);
+        _operations[id] = _operations[id] with { Output = output, Returned = _events++, Outcome = CallOutcome.Known };
     }
+
+    /// <summary>Checks the answers without the positions in the log.</summary>
+    public CheckResult Search() => model.Check(_operations, new() { Timeout = TimeSpan.FromSeconds(20) });
 
     /// <summary>Null; or a description of the fault.</summary>
     public string? Check()
     {
-        var operations = _history.Operations;
-        var placed = new List<Certified<TCall>>(operations.Length);
-        for (var id = 0; id < operations.Length; id++)
+        var placed = new List<Certified<TInput, TOutput>>(_operations.Count);
+        for (var id = 0; id < _operations.Count; id++)
         {
             if (_indexes[id] != 0)
             {
-                placed.Add(new(operations[id], _indexes[id]));
+                placed.Add(new(_operations[id], _indexes[id]));
             }
-            else if (!operations[id].IsOpen)
+            else if (_operations[id].Outcome == CallOutcome.Known)
             {
-                return $"'{operations[id].Call}' was answered and stands nowhere in the log";
+                return $"'{_operations[id]}' was answered and stands nowhere in the log";
             }
         }
 
-        var certificate = Certificate.Check(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(placed), replay());
-        if (certificate.Holds)
-        {
-            return null;
-        }
-
-        // The certificate or the answers are wrong. The search decides which.
-        var searched = new Checker<TState, TCall>(model).Check(operations, Patience);
-        return $"certificate: {certificate.Reason}; search: {searched.Verdict}";
+        // Either the certificate or the answers are wrong. The search decides which.
+        return Certificate.FindFault<TState, TInput, TOutput>(model, CollectionsMarshal.AsSpan(placed)) is { } fault
+            ? $"certificate: {fault}; search: {Search().Verdict}"
+            : null;
     }
 }

@@ -11,6 +11,7 @@ internal static class Layers
         ["Wetware.Compiler"] = ["Wetware.Core", "Wetware.Capnp"],
         ["Wetware.SourceGenerator"] = ["Wetware.Compiler"],
         ["Wetware.Hosting"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Rpc"],
+        ["Wetware.Linearizability"] = ["Wetware.Core"],
         ["Wetware.Testing"] = ["Wetware.Core", "Wetware.Protocol", "Wetware.Client", "Wetware.Host"],
         ["Wetware.Protocol"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Rpc"],
         ["Wetware.Client"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Rpc", "Wetware.Protocol"],

@@ -2,9 +2,9 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
 using Wetware.Client;
-using Wetware.Fuzz.Linearizability;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Tests.Processes;
+using Wetware.Linearizability;
 using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Stories;
@@ -13,7 +13,7 @@ namespace Wetware.Host.Tests.Stories;
 [Long]
 public class RaftRomTests
 {
-    private readonly History<KeyValueCall> _history = new();
+    private readonly Recorder<MapCall<string, string>, object?> _history = new();
     private int _puts;
 
     [Fact]
@@ -77,10 +77,7 @@ public class RaftRomTests
         await Task.WhenAll([.. clients.Select(WorkAsync), member.Process!.KillAsync()]);
         Assert.Equal($"lost {leader}", await group.ReadAsync());
         Assert.All(await Task.WhenAll(clients.Select(WorkAsync)), static answered => Assert.True(answered > 0));
-        Assert.Equal(
-            Verdict.Linearizable,
-            new Checker<string, KeyValueCall>(new KeyValueModel()).Check(_history.Operations, Dialogue.Patience).Verdict
-        );
+        Model.Map<string, string>(missing: "").Check(_history.ToHistory()).EnsureLinearizable();
     }
 
     private async Task<int> WorkAsync(Dialogue client, int number)
@@ -89,19 +86,11 @@ public class RaftRomTests
         for (var i = 0; i < 12; i++)
         {
             var (key, value) = ($"{i % 3}", (i + number) % 2 == 0 ? $"{Interlocked.Increment(ref _puts)}" : null);
-            int id;
-            lock (_history)
-            {
-                id = _history.Invoke(number, value is null ? KeyValueCall.Get(key) : KeyValueCall.Put(key, value));
-            }
-
+            var call = _history.Begin(number, value is null ? MapCall<string, string>.Get(key) : MapCall<string, string>.Put(key, value));
             if (await client.AskAsync(value is null ? $"get {key}" : $"put {key} {value}") is ['o', 'k', ' ', .. var result])
             {
                 answered++;
-                lock (_history)
-                {
-                    _history.Return(id, value is null ? KeyValueCall.Get(key, result) : KeyValueCall.Put(key, value));
-                }
+                call.Complete(result);
             }
         }
 

@@ -1,0 +1,27 @@
+namespace Wetware.Linearizability;
+
+/// <summary>The budgets of a check. The problem is NP-complete, so some histories exhaust any budget.</summary>
+public sealed record CheckOptions
+{
+    /// <summary>The defaults.</summary>
+    public static CheckOptions Default { get; } = new();
+
+    /// <summary>The longest search. After it, the verdict is <see cref="Verdict.Undecided"/>. One minute by default.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// The bytes that the search may hold in addition to the history, estimated from its tables and the states that the model allocates.
+    /// Beyond them, the verdict is <see cref="Verdict.Undecided"/>. 1 GiB by default.
+    /// </summary>
+    public long MemoryBytesMax { get; init; } = 1L << 30;
+
+    /// <summary>The longest time to minimize a counterexample. After it, the smallest so far is reported. 5 s by default.</summary>
+    public TimeSpan MinimizeTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    internal void Validate()
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Timeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThan(MinimizeTimeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MemoryBytesMax);
+    }
+}

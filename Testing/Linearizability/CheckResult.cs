@@ -1,0 +1,47 @@
+using Wetware.Linearizability.Reports;
+
+namespace Wetware.Linearizability;
+
+/// <summary>The verdict on a history. The counterexample and the reports are computed when one of them is first used.</summary>
+public sealed class CheckResult
+{
+    private readonly Lazy<Report> _report;
+
+    internal CheckResult(Verdict verdict, int operations, Func<Report> report) =>
+        (Verdict, Operations, _report) = (verdict, operations, new(report));
+
+    /// <summary>Whether the history is linearizable.</summary>
+    public Verdict Verdict { get; }
+
+    /// <summary>The number of operations in the history.</summary>
+    public int Operations { get; }
+
+    /// <summary>
+    /// The positions in the history of a minimal sub-history that is not linearizable; empty for other verdicts. It keeps the operations
+    /// that explain both the wrong output and the right one: for a stale read, the old write, the new write and the read.
+    /// </summary>
+    public IReadOnlyList<int> Counterexample => Verdict == Verdict.NotLinearizable ? _report.Value.Counterexample : [];
+
+    /// <summary>The verdict in words. For a failure, it lists the counterexample and the closest valid order, with the states.</summary>
+    public string Explanation => _report.Value.Text;
+
+    /// <summary>Writes a timeline with the model's states, as one HTML page without scripts or other files.</summary>
+    public void WriteHtml(TextWriter page)
+    {
+        ArgumentNullException.ThrowIfNull(page);
+        Timeline.Write(page, _report.Value);
+    }
+
+    /// <summary>An assertion for any test framework.</summary>
+    /// <exception cref="LinearizabilityException">The history is not linearizable, or is undecided.</exception>
+    public void EnsureLinearizable()
+    {
+        if (Verdict != Verdict.Linearizable)
+        {
+            throw new LinearizabilityException(Explanation) { Result = this };
+        }
+    }
+
+    /// <inheritdoc cref="Explanation"/>
+    public override string ToString() => Explanation;
+}

@@ -1,0 +1,42 @@
+using System.Runtime.InteropServices;
+
+namespace Wetware.Linearizability.Engine;
+
+/// <summary>Numbers distinct values from zero. A value may be null.</summary>
+internal sealed class Interner<T>(IEqualityComparer<T>? comparer)
+{
+    private readonly List<T> _values = [];
+    private readonly Dictionary<ValueTuple<T>, int> _ids = new(
+        comparer is null
+            ? null
+            : EqualityComparer<ValueTuple<T>>.Create(
+                (left, right) => comparer.Equals(left.Item1, right.Item1),
+                value => value.Item1 is null ? 0 : comparer.GetHashCode(value.Item1)
+            )
+    );
+
+    public int Count => _values.Count;
+
+    public T this[int id] => _values[id];
+
+    public int Id(T value)
+    {
+        ref var id = ref CollectionsMarshal.GetValueRefOrAddDefault(_ids, new(value), out var exists);
+        if (!exists)
+        {
+            id = _values.Count;
+            _values.Add(value);
+        }
+
+        return id;
+    }
+
+    public void Clear()
+    {
+        // Clearing takes time in proportion to the capacity, which an earlier and larger search may have left.
+        var used = _values.Count;
+        _ids.Clear();
+        _ids.TrimExcess(Math.Max(64, 4 * used));
+        _values.Clear();
+    }
+}

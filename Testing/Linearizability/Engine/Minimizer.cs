@@ -1,0 +1,91 @@
+namespace Wetware.Linearizability.Engine;
+
+/// <summary>
+/// Reduces a partition that is not linearizable. It first finds the earliest return that no order explains: the culprit. Then it removes
+/// operations. Removing any write would leave a failure that never happened, such as a read of a value that nobody wrote. So the rest must
+/// fail in the same way: it must pass with the output that the culprit should have had, and if the culprit's output was right at an earlier
+/// time, then that must stay so.
+/// </summary>
+internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState, TInput, TOutput> checker, Budget budget)
+{
+    /// <summary>The positions of a sub-history that is not linearizable, and the culprit, which is -1 if the time was too short.</summary>
+    public (int[] Kept, int Culprit) Minimize(Operation<TInput, TOutput>[] all)
+    {
+        if (checker.Monitor is { } monitor && monitor.Check(all) is not null)
+        {
+            var part = monitor.Minimize(all, budget);
+            var first = FindCulprit([.. part.Select(at => all[at])]);
+            return (part, first < 0 ? first : part[first]);
+        }
+
+        var culprit = FindCulprit(all);
+        if (culprit < 0)
+        {
+            return ([.. Enumerable.Range(0, all.Length)], culprit);
+        }
+
+        var (cut, wrong) = (Cut(all, culprit), all[culprit]);
+        var others = Enumerable.Range(0, all.Length).Where(at => at != culprit && all[at].Invoked <= wrong.End).ToArray();
+        var right = Corrected(With(others, wrong));
+        var quick = budget with { StepsMax = Limits.QuickSteps(others.Length) + (10 * checker.Steps) };
+        var early = wrong with { Invoked = long.MinValue };
+        var isStale = checker.Search(With(others, early), quick) == Verdict.Linearizable;
+        var kept = DeltaDebugging.Minimize(
+            others,
+            some =>
+                checker.Search(With(some, right), quick) == Verdict.Linearizable
+                && (!isStale || checker.Search(With(some, early), quick) == Verdict.Linearizable)
+                && checker.Search(With(some, wrong), quick) == Verdict.NotLinearizable,
+            budget
+        );
+        return ([.. kept, culprit], culprit);
+
+        Operation<TInput, TOutput>[] With(int[] some, Operation<TInput, TOutput> last) => [.. some.Select(at => cut[at]), last];
+    }
+
+    /// <summary>The history as it was known at the return of an operation. Later invocations stay, but constrain nothing.</summary>
+    public static Operation<TInput, TOutput>[] Cut(Operation<TInput, TOutput>[] all, int last) =>
+        [
+            .. all.Select(
+                (one, at) => (one.End, at).CompareTo((all[last].End, last)) <= 0 ? one : one with { Outcome = CallOutcome.Unknown }
+            ),
+        ];
+
+    // Every prefix of a linearizable history is linearizable, so a binary search finds the first one that is not.
+    private int FindCulprit(Operation<TInput, TOutput>[] all)
+    {
+        var returns = Enumerable.Range(0, all.Length).Where(at => all[at].IsKnown).OrderBy(at => all[at].End).ToArray();
+        var (low, high) = (0, returns.Length - 1);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            var time = all[returns[middle]].End;
+            var verdict = checker.Check(Array.FindAll(Cut(all, returns[middle]), one => one.Invoked <= time), budget);
+            if (verdict == Verdict.Undecided)
+            {
+                return -1;
+            }
+
+            (low, high) = verdict == Verdict.Linearizable ? (middle + 1, high) : (low, middle);
+        }
+
+        return returns[high];
+    }
+
+    /// <summary>The last operation with an output that makes the history linearizable, or else with an unknown outcome.</summary>
+    private Operation<TInput, TOutput> Corrected(Operation<TInput, TOutput>[] history)
+    {
+        var last = history.Length - 1;
+        return
+            checker.Search(history, budget, excused: last) == Verdict.Linearizable
+            && checker.Replay(skipped: int.MaxValue).First(step => step.Position == last).Output is (var output, true)
+            ? history[last] with
+            {
+                Output = output,
+            }
+            : history[last] with
+            {
+                Outcome = CallOutcome.Unknown,
+            };
+    }
+}

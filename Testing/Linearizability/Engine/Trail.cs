@@ -1,0 +1,42 @@
+namespace Wetware.Linearizability.Engine;
+
+/// <summary>The linearized operations of the search's current position, and of the position that satisfied the most returns.</summary>
+internal sealed class Trail
+{
+    private int[] _now = [];
+    private int[] _best = [];
+    private int _bestLength;
+    private int _bestReturns;
+
+    /// <summary>Invariant: both orders are equal before this place. So an operation is copied at most once for each time it is pushed.</summary>
+    private int _common;
+
+    public int Length { get; private set; }
+
+    /// <summary>The order that satisfied the most returns, as positions in the partition.</summary>
+    public ReadOnlySpan<int> Best => _best.AsSpan(0, _bestLength);
+
+    public void Reset(int operations)
+    {
+        if (_now.Length < operations)
+        {
+            _now = new int[operations];
+            _best = new int[operations];
+        }
+
+        (Length, _bestReturns, _bestLength, _common) = (0, 0, 0, 0);
+    }
+
+    public void Push(int position) => _now[Length++] = position;
+
+    public void Note(int returns)
+    {
+        if (returns > _bestReturns)
+        {
+            _now.AsSpan(_common..Length).CopyTo(_best.AsSpan(_common));
+            (_bestReturns, _bestLength, _common) = (returns, Length, Length);
+        }
+    }
+
+    public void Truncate(int length) => (Length, _common) = (length, Math.Min(_common, length));
+}

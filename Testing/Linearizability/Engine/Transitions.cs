@@ -1,0 +1,56 @@
+using System.Runtime.CompilerServices;
+
+namespace Wetware.Linearizability.Engine;
+
+/// <summary>A model with numbers instead of states and calls. Each step is computed once. The search uses only this class.</summary>
+internal abstract class Transitions
+{
+    private readonly StepTable _steps = new();
+    private readonly StepTable _excluded = new();
+
+    /// <summary>The id of the initial state.</summary>
+    public const int InitialState = 0;
+
+    /// <summary>The estimated memory of the states and of the cached steps.</summary>
+    public long Bytes => StateBytes + _steps.Bytes + _excluded.Bytes;
+
+    protected abstract long StateBytes { get; }
+
+    /// <summary>The state after a call, or <see cref="StepTable.Illegal"/>.</summary>
+    public int Next(int state, int call)
+    {
+        var next = _steps.Find(state, call);
+        return next != StepTable.Unknown ? next : Learn(state, call);
+    }
+
+    /// <summary>Whether the answer of a call stays wrong from a state on, until a call that resets the state.</summary>
+    public bool Excludes(int state, int call)
+    {
+        var known = _excluded.Find(state, call);
+        if (known == StepTable.Unknown)
+        {
+            known = IsExcluded(state, call) ? 1 : 0;
+            _excluded.Add(state, call, known);
+        }
+
+        return known == 1;
+    }
+
+    protected void Forget()
+    {
+        _steps.Clear();
+        _excluded.Clear();
+    }
+
+    protected abstract int Compute(int state, int call);
+
+    protected abstract bool IsExcluded(int state, int call);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private int Learn(int state, int call)
+    {
+        var next = Compute(state, call);
+        _steps.Add(state, call, next);
+        return next;
+    }
+}

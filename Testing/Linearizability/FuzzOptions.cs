@@ -1,0 +1,69 @@
+using System.Globalization;
+
+namespace Wetware.Linearizability;
+
+/// <summary>How many programs are generated, how large they are, and how they run.</summary>
+public sealed record FuzzOptions
+{
+    /// <summary>The defaults.</summary>
+    public static FuzzOptions Default { get; } = new();
+
+    /// <summary>The number of programs. 100 by default.</summary>
+    public int Programs { get; init; } = 100;
+
+    /// <summary>The most concurrent clients of a program, from 1 to 64. 3 by default.</summary>
+    public int ClientsMax { get; init; } = 3;
+
+    /// <summary>The most calls of each client. Up to as many run alone before the clients start, and after they end. 4 by default.</summary>
+    public int CallsMax { get; init; } = 4;
+
+    /// <summary>
+    /// How often a program runs, because a race shows only in some runs. By default up to 2,000 times if its calls are synchronous, and up
+    /// to 20 times otherwise, for at most 0.1 s. While a program is shrunk, it gets five times as much.
+    /// </summary>
+    public int? Runs { get; init; }
+
+    /// <summary>Generates the same programs again. By default, the environment variable WW_SEED, or else a random number.</summary>
+    public ulong? Seed { get; init; }
+
+    /// <summary>
+    /// What an exception of a call means: <see cref="CallOutcome.Failed"/>, <see cref="CallOutcome.Unknown"/>, or null for a bug. By
+    /// default, every exception is a bug.
+    /// </summary>
+    public Func<Exception, CallOutcome?>? OutcomeOf { get; init; }
+
+    /// <summary>The longest run of a program. A longer one counts as a deadlock. One minute by default.</summary>
+    public TimeSpan RunTimeout { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The longest time to shrink a failing program. After it, the smallest so far is reported. 20 s by default.</summary>
+    public TimeSpan ShrinkTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>Where the timeline of a failure is written; null for nowhere. By default, <c>linearizability</c> beside the tests.</summary>
+    public string? ReportFolder { get; init; } = Path.Combine(AppContext.BaseDirectory, "linearizability");
+
+    /// <summary>The budgets for the check of each run.</summary>
+    public CheckOptions Check { get; init; } = CheckOptions.Default;
+
+    /// <summary>Checks the options, and returns the seed.</summary>
+    internal ulong Begin()
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Programs);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(ClientsMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(ClientsMax, 64);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(CallsMax);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Runs ?? 1, nameof(Runs));
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(RunTimeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(RunTimeout, TimeSpan.FromDays(1));
+        Check.Validate();
+        return SeedOr(Seed);
+    }
+
+    internal static ulong SeedOr(ulong? given) =>
+        given
+        ?? Environment.GetEnvironmentVariable("WW_SEED") switch
+        {
+            null or "" => (ulong)Random.Shared.NextInt64(),
+            var text when ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seed) => seed,
+            var text => throw new FormatException($"WW_SEED must be a whole number, not '{text}'"),
+        };
+}

@@ -1,0 +1,83 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Wetware.Core;
+
+namespace Wetware.Linearizability.Fuzzing;
+
+/// <summary>The calls of a test. Those before and after the clients run alone, as client 0.</summary>
+internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Clients, TInput[] After)
+{
+    /// <summary>The size for FsCheck's generators in the last program, as in its own runner.</summary>
+    private const int SizeMax = 100;
+
+    public int Count => Before.Length + Clients.Sum(static calls => calls.Length) + After.Length;
+
+    /// <param name="calls">Generates the calls.</param>
+    /// <param name="random">Decides everything.</param>
+    /// <param name="clientsMax">The most clients.</param>
+    /// <param name="callsMax">The most calls of each.</param>
+    /// <param name="progress">From 0 to 1. Values grow with it, because small ones collide more often.</param>
+    public static ConcurrentProgram<TInput> Draw(Gen<TInput> calls, Prng random, int clientsMax, int callsMax, double progress)
+    {
+        var clients = Enumerable.Range(0, random.Between(Math.Min(2, clientsMax), clientsMax));
+        return new(Some(0), [.. clients.Select(_ => Some(1))], Some(1));
+
+        TInput[] Some(int least) => calls.Sample(random.Between(least, callsMax), new Rnd(random.Next()), 2 + (int)(progress * SizeMax));
+    }
+
+    /// <summary>Simpler programs, the most promising first: without a client, without calls, with less concurrency or simpler values.</summary>
+    public IEnumerable<ConcurrentProgram<TInput>> Shrink(Func<TInput, IEnumerable<TInput>> simpler)
+    {
+        TInput[][] parts = [Before, .. Clients, After];
+        for (var run = parts.Max(static calls => calls.Length); run > 0; run /= 2)
+        {
+            for (var part = 0; part < parts.Length; part++)
+            {
+                for (var at = 0; at < parts[part].Length; at += run)
+                {
+                    yield return With(parts, (part, [.. parts[part].Take(at), .. parts[part].Skip(at + run)]));
+                }
+            }
+        }
+
+        for (var part = 1; part <= Clients.Length; part++)
+        {
+            yield return With(parts, (0, [.. Before, parts[part][0]]), (part, parts[part][1..]));
+            yield return With(parts, (parts.Length - 1, [parts[part][^1], .. After]), (part, parts[part][..^1]));
+        }
+
+        foreach (var (part, calls) in parts.Index())
+        {
+            foreach (var (at, call) in calls.Index())
+            {
+                foreach (var other in simpler(call))
+                {
+                    yield return With(parts, (part, [.. calls[..at], other, .. calls[(at + 1)..]]));
+                }
+            }
+        }
+    }
+
+    public override string ToString()
+    {
+        (string Name, TInput[] Calls)[] parts =
+        [
+            ("first", Before),
+            .. Clients.Select(static (calls, client) => ($"client {client}", calls)),
+            ("then", After),
+        ];
+        return string.Join(
+            '\n',
+            from part in parts
+            where part.Calls.Length > 0
+            select $"  {part.Name}: {string.Join("; ", part.Calls.Select(static call => ValueText.Of(call)))}"
+        );
+    }
+
+    private static ConcurrentProgram<TInput> With(TInput[][] parts, params (int Part, TInput[] Calls)[] changes)
+    {
+        TInput[][] changed = [.. parts];
+        Array.ForEach(changes, change => changed[change.Part] = change.Calls);
+        return new(changed[0], Array.FindAll(changed[1..^1], static calls => calls.Length > 0), changed[^1]);
+    }
+}

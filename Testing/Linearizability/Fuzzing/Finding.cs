@@ -1,0 +1,36 @@
+using System.Text;
+
+namespace Wetware.Linearizability.Fuzzing;
+
+/// <summary>What went wrong in a run.</summary>
+/// <param name="Text">Describes it, unless the result does.</param>
+/// <param name="Result">The check that failed.</param>
+/// <param name="Exception">What the code under test threw.</param>
+internal sealed record Finding(string? Text, CheckResult? Result = null, Exception? Exception = null)
+{
+    /// <summary>Whether simpler programs are worth trying. A run that hangs or is undecided takes too long for that.</summary>
+    public bool CanShrink => Exception is not null || Result?.Verdict == Verdict.NotLinearizable;
+
+    /// <summary>The message of a failed test. Writes the timeline into the folder, if there is one.</summary>
+    public string Report(string program, ulong seed, string? folder)
+    {
+        var report = new StringBuilder(Text ?? Result!.Explanation).Append('\n').Append(program).Append('\n');
+        if (Result is not null && folder is not null)
+        {
+            try
+            {
+                // Tests that run in parallel may share a seed.
+                var path = Path.Combine(Directory.CreateDirectory(folder).FullName, $"{seed}-{Guid.NewGuid().ToString("N")[..8]}.html");
+                using var page = new StreamWriter(path, append: false, Encoding.UTF8);
+                Result.WriteHtml(page);
+                report.Append("timeline: ").Append(path).Append('\n');
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                report.Append("no timeline: ").Append(failure.Message).Append('\n');
+            }
+        }
+
+        return report.Append("replay: set Seed = ").Append(seed).Append(" in the options, or WW_SEED=").Append(seed).ToString();
+    }
+}

@@ -1,0 +1,164 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Wetware.Linearizability.Engine;
+
+namespace Wetware.Linearizability;
+
+/// <summary>Creates models: your own, and those of common objects.</summary>
+public static class Model
+{
+    /// <summary>A model in which each call has one correct output.</summary>
+    /// <param name="initial">The state before the first call.</param>
+    /// <param name="step">Returns the next state and the output of a call. It must not change the state that it receives.</param>
+    public static Model<TState, TInput, TOutput> Create<TState, TInput, TOutput>(
+        TState initial,
+        Func<TState, TInput, (TState State, TOutput Output)> step
+    )
+    {
+        ArgumentNullException.ThrowIfNull(step);
+        return new(initial) { Step = step };
+    }
+
+    /// <summary>A model in which a call has several possible outcomes, or none if it cannot complete in a state.</summary>
+    /// <param name="initial">The state before the first call.</param>
+    /// <param name="outcomes">Returns each possible next state with its output. It must not change the state that it receives.</param>
+    public static Model<TState, TInput, TOutput> Nondeterministic<TState, TInput, TOutput>(
+        TState initial,
+        Func<TState, TInput, IEnumerable<(TState State, TOutput Output)>> outcomes
+    )
+    {
+        ArgumentNullException.ThrowIfNull(outcomes);
+        return new(initial) { Outcomes = outcomes };
+    }
+
+    /// <summary>A register with reads and writes. <see cref="RegisterCall{T}"/> gives the outputs.</summary>
+    public static Model<T?, RegisterCall<T>, object?> Register<T>(T? initial = default) => Register(initial, hasSwap: false);
+
+    /// <summary>A register that also has compare-and-swap. <see cref="RegisterCall{T}"/> gives the outputs.</summary>
+    public static Model<T?, RegisterCall<T>, object?> CasRegister<T>(T? initial = default) => Register(initial, hasSwap: true);
+
+    /// <summary>A map, partitioned by key. <see cref="MapCall{TKey, TValue}"/> gives the outputs.</summary>
+    /// <param name="missing">What a key without a value reads as.</param>
+    public static Model<object?, MapCall<TKey, TValue>, object?> Map<TKey, TValue>(object? missing = null)
+    {
+        var values = new ValueComparer<object?>();
+        return new(missing)
+        {
+            Step = (state, call) =>
+                call.Verb switch
+                {
+                    Verb.Read => (state, state),
+                    Verb.Write => (call.Value, "ok"),
+                    Verb.Remove => (missing, !values.Equals(state, missing)),
+                    Verb.Append => (string.Create(CultureInfo.InvariantCulture, $"{state}{call.Value}"), "ok"),
+                    Verb.CompareAndSwap => values.Equals(state, call.Expected) ? (call.Value, true) : (state, false),
+                    _ => throw NoSuch(call.Verb, "map"),
+                },
+            PartitionKey = static call => call.Key,
+            IsReadOnly = static call => call.Verb == Verb.Read,
+            OutputMatches = (call, expected, recorded) =>
+                call.Verb is Verb.Write or Verb.Append
+                || (call.Verb == Verb.Remove && recorded is null)
+                || values.Equals(expected, recorded),
+            HadNoEffect = static (call, output) => call.Verb == Verb.CompareAndSwap && output is false,
+            Excludes = static (state, call, output) =>
+                call.Verb == Verb.Read
+                && state is string start
+                && !(output is string all && all.StartsWith(start, StringComparison.Ordinal)),
+            Resets = static call => call.Verb != Verb.Append,
+        };
+    }
+
+    /// <summary>A set. <see cref="SetCall{T}"/> gives the outputs.</summary>
+    /// <param name="readsAll">Whether calls read the whole set. Without such calls, it is partitioned by element, which is faster.</param>
+    public static Model<ImmutableHashSet<T>, SetCall<T>, object?> Set<T>(bool readsAll = false) =>
+        new(ImmutableHashSet.Create<T>(new ValueComparer<T>()))
+        {
+            Step = (state, call) =>
+                call.Verb switch
+                {
+                    Verb.Add => (state.Add(call.Value!), !state.Contains(call.Value!)),
+                    Verb.Remove => (state.Remove(call.Value!), state.Contains(call.Value!)),
+                    Verb.Contains => (state, state.Contains(call.Value!)),
+                    Verb.Read when readsAll => (state, state),
+                    _ => throw NoSuch(call.Verb, readsAll ? "set" : "set without readsAll"),
+                },
+            PartitionKey = readsAll ? null : static call => call.Value,
+            IsReadOnly = static call => call.Verb is Verb.Contains or Verb.Read,
+            OutputMatches = static (call, expected, recorded) =>
+                expected is ImmutableHashSet<T> all
+                    ? recorded is IEnumerable<T> read && read.Count() == all.Count && all.SetEquals(read)
+                    : Equals(expected, recorded) || (recorded is null && call.Verb != Verb.Contains),
+        };
+
+    /// <summary>A counter. <see cref="CounterCall"/> gives the outputs.</summary>
+    public static Model<long, CounterCall, long?> Counter(long initial = 0) =>
+        new(initial)
+        {
+            Step = static (state, call) => (state + call.Amount, state + call.Amount),
+            IsReadOnly = static call => call.Amount == 0,
+            OutputMatches = static (call, expected, recorded) => expected == recorded || (recorded is null && call.Verb == Verb.Add),
+        };
+
+    /// <summary>
+    /// A FIFO queue. <see cref="QueueCall{T}"/> gives the outputs. If no value is enqueued twice, a check takes O(n log n) time.
+    /// </summary>
+    public static Model<ImmutableArray<T>, QueueCall<T>, object?> Queue<T>()
+        where T : notnull
+    {
+        var values = new ValueComparer<object?>();
+        return new([])
+        {
+            Step = static (state, call) =>
+                call.Verb == Verb.Enqueue ? (state.Add(call.Value!), "ok")
+                : call.Verb != Verb.Dequeue ? throw NoSuch(call.Verb, "queue")
+                : state.IsEmpty ? (state, null)
+                : (state.RemoveAt(0), state[0]),
+            OutputMatches = (call, expected, recorded) => call.Verb == Verb.Enqueue || values.Equals(expected, recorded),
+            HadNoEffect = static (call, output) => call.Verb == Verb.Dequeue && output is null,
+            Monitor = static initial => initial.IsEmpty ? new QueueMonitor<T>() : null,
+        };
+    }
+
+    /// <summary>A lock that is not reentrant. <see cref="LockCall"/> gives the outputs.</summary>
+    public static Model<(bool IsHeld, object? Owner), LockCall, bool> Lock()
+    {
+        var owners = new ValueComparer<object?>();
+        return new(default)
+        {
+            Step = (state, call) =>
+                call.Verb switch
+                {
+                    Verb.Acquire => state.IsHeld ? (state, false) : ((true, call.Owner), true),
+                    Verb.Release => state.IsHeld && owners.Equals(state.Owner, call.Owner) ? (default, true) : (state, false),
+                    _ => throw NoSuch(call.Verb, "lock"),
+                },
+            HadNoEffect = static (_, succeeded) => !succeeded,
+            DescribeState = static state =>
+                !state.IsHeld ? "free"
+                : state.Owner is null ? "held"
+                : $"held by {ValueText.Of(state.Owner)}",
+        };
+    }
+
+    private static Model<T?, RegisterCall<T>, object?> Register<T>(T? initial, bool hasSwap)
+    {
+        var (values, outputs) = (new ValueComparer<T?>(), new ValueComparer<object?>());
+        return new(initial)
+        {
+            Step = (state, call) =>
+                call.Verb switch
+                {
+                    Verb.Read => (state, state),
+                    Verb.Write => (call.Value, "ok"),
+                    Verb.CompareAndSwap when hasSwap => values.Equals(state, call.Expected) ? (call.Value, true) : (state, false),
+                    _ => throw NoSuch(call.Verb, "register; use CasRegister"),
+                },
+            IsReadOnly = static call => call.Verb == Verb.Read,
+            OutputMatches = (call, expected, recorded) => call.Verb == Verb.Write || outputs.Equals(expected, recorded),
+            HadNoEffect = static (call, output) => call.Verb == Verb.CompareAndSwap && output is false,
+        };
+    }
+
+    private static ArgumentException NoSuch(Verb verb, string model) => new($"{verb} is not a call of a {model}", nameof(verb));
+}

@@ -1,0 +1,59 @@
+using Wetware.Linearizability.Engine;
+
+namespace Wetware.Linearizability;
+
+/// <summary>
+/// What an object does when one thread uses it. Create it with <see cref="Model"/>, and set its options in a <c>with</c> expression.
+/// States must be immutable. States and outputs are compared by value, which includes the content of collections, tuples and records.
+/// </summary>
+public sealed record Model<TState, TInput, TOutput>
+{
+    internal Model(TState initial) => Initial = initial;
+
+    /// <summary>The state before the first call. With a <see cref="PartitionKey"/>, that of each partition.</summary>
+    public TState Initial { get; init; }
+
+    /// <summary>
+    /// The independent part of the object that a call uses, such as the key of a map. Each partition has a state of its own, and is checked
+    /// alone, which is much faster.
+    /// </summary>
+    public Func<TInput, object?>? PartitionKey { get; init; }
+
+    /// <summary>Whether a call never changes the state. Optional; it makes the search much faster.</summary>
+    public Func<TInput, bool>? IsReadOnly { get; init; }
+
+    /// <summary>Whether a call's recorded output (third) is acceptable for the model's (second). By default, they must be equal.</summary>
+    public Func<TInput, TOutput, TOutput, bool>? OutputMatches { get; init; }
+
+    /// <summary>Compares states. States that are equal must behave equally.</summary>
+    public IEqualityComparer<TState> StateComparer { get; init; } = new ValueComparer<TState>();
+
+    /// <summary>Shows a state in reports.</summary>
+    public Func<TState, string>? DescribeState { get; init; }
+
+    /// <summary>Invariant: exactly one of this and <see cref="Outcomes"/> is set.</summary>
+    internal Func<TState, TInput, (TState State, TOutput Output)>? Step { get; init; }
+
+    internal Func<TState, TInput, IEnumerable<(TState State, TOutput Output)>>? Outcomes { get; init; }
+
+    /// <summary>Whether this output shows that the call changed nothing, like that of a failed swap.</summary>
+    internal Func<TInput, TOutput, bool>? HadNoEffect { get; init; }
+
+    /// <summary>
+    /// Whether the output is wrong in the state, and in all states that follow without a call that <see cref="Resets"/>. Then the search
+    /// backtracks early. For example, appending never changes the start of a text.
+    /// </summary>
+    internal Func<TState, TInput, TOutput, bool>? Excludes { get; init; }
+
+    internal Func<TInput, bool>? Resets { get; init; }
+
+    /// <summary>Decides some histories without a search.</summary>
+    internal Func<TState, IMonitor<TInput, TOutput>?>? Monitor { get; init; }
+
+    private ValueComparer<TOutput> OutputComparer { get; } = new();
+
+    internal bool Matches(TInput input, TOutput expected, TOutput recorded) =>
+        OutputMatches?.Invoke(input, expected, recorded) ?? OutputComparer.Equals(expected, recorded);
+
+    internal string Describe(TState state) => DescribeState is null ? ValueText.Of(state) : ValueText.Printable(DescribeState(state));
+}

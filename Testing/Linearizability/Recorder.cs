@@ -1,0 +1,48 @@
+using System.Collections.Concurrent;
+
+namespace Wetware.Linearizability;
+
+/// <summary>Records the calls of concurrent clients in one process. All members are thread-safe, and none holds a lock over a call.</summary>
+public sealed class Recorder<TInput, TOutput>
+{
+    private readonly ConcurrentQueue<PendingCall<TInput, TOutput>> _calls = new();
+    private long _clock;
+
+    /// <summary>Call this just before the call itself. Its outcome is unknown until you report another.</summary>
+    /// <param name="client">The caller, for reports.</param>
+    /// <param name="input">The call and its arguments.</param>
+    public PendingCall<TInput, TOutput> Begin(int client, TInput input)
+    {
+        var call = new PendingCall<TInput, TOutput>(this, client, input, Tick());
+        _calls.Enqueue(call);
+        return call;
+    }
+
+    /// <summary>Makes a call and records it. If it throws, its outcome is unknown, and the exception passes through.</summary>
+    public TOutput Record(int client, TInput input, Func<TOutput> call)
+    {
+        var pending = Begin(client, input);
+        var output = call();
+        pending.Complete(output);
+        return output;
+    }
+
+    /// <inheritdoc cref="Record"/>
+    public async Task<TOutput> RecordAsync(int client, TInput input, Func<Task<TOutput>> call)
+    {
+        var pending = Begin(client, input);
+        var output = await call().ConfigureAwait(false);
+        pending.Complete(output);
+        return output;
+    }
+
+    /// <summary>The history until now, in the order of invocation. Calls in progress have an unknown outcome.</summary>
+    public IReadOnlyList<Operation<TInput, TOutput>> ToHistory()
+    {
+        // A call that returns later may have seen one that the enumeration misses.
+        var now = Volatile.Read(ref _clock);
+        return [.. _calls.Select(call => call.At(now)).Where(call => call.Invoked <= now).OrderBy(static call => call.Invoked)];
+    }
+
+    internal long Tick() => Interlocked.Increment(ref _clock);
+}

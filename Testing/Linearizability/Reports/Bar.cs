@@ -1,0 +1,19 @@
+namespace Wetware.Linearizability.Reports;
+
+/// <summary>An operation in a report.</summary>
+/// <param name="Name">Where to find it: its line or its position.</param>
+/// <param name="Client">The caller.</param>
+/// <param name="Text">Its input and output.</param>
+/// <param name="Invoked">When it began.</param>
+/// <param name="Returned">When it returned; null if its outcome is unknown.</param>
+internal sealed record Bar(string Name, int Client, string Text, long Invoked, long? Returned)
+{
+    /// <summary>Its place in the valid order, from 1; zero for none.</summary>
+    public int Place { get; init; }
+
+    /// <summary>The model's state after it, if it has a place.</summary>
+    public string State { get; init; } = "";
+
+    /// <summary>What is wrong with it; null for all but the culprit.</summary>
+    public string? Fault { get; init; }
+}

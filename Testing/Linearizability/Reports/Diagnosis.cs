@@ -1,0 +1,120 @@
+using System.Globalization;
+using System.Text;
+using Wetware.Linearizability.Engine;
+
+namespace Wetware.Linearizability.Reports;
+
+/// <summary>Explains a verdict. It searches again, so that a check whose report nobody reads keeps no orders and no states.</summary>
+internal sealed class Diagnosis<TState, TInput, TOutput>(
+    Model<TState, TInput, TOutput> model,
+    IReadOnlyList<Operation<TInput, TOutput>> history,
+    Origins origins,
+    CheckOptions options,
+    CancellationToken cancellationToken
+)
+{
+    public Report OfSuccess(List<Partition> partitions)
+    {
+        var headline = $"linearizable: {Count(history.Count)}";
+        return new(headline, headline, [], Sections());
+
+        IEnumerable<Section> Sections()
+        {
+            var (room, budget) = (Limits.TimelineOperationsMax, Start());
+            foreach (var partition in partitions.OrderBy(static partition => partition.Positions[0]).TakeWhile(_ => room > 0))
+            {
+                var section = Draw($"History{Of(partition)}", partition.Positions, -1, room, budget);
+                room -= section.Bars.Length;
+                yield return section;
+            }
+        }
+    }
+
+    public Report OfUndecided(Partition partition, string exhausted)
+    {
+        var headline = $"undecided: the search of {Count(partition.Positions.Count)}{Of(partition)} reached its {exhausted} budget";
+        var advice = "Raise the budget, or use fewer concurrent clients, fewer unknown outcomes, distinct values or more partitions.";
+        return new(headline, $"{headline}\n{advice}", [], Context(partition, -1));
+    }
+
+    public Report OfFailure(Partition partition)
+    {
+        var budget = Start();
+        var (kept, at) = new Minimizer<TState, TInput, TOutput>(new(model), budget).Minimize(partition.Of(history));
+        var (positions, culprit) = (kept.Select(one => partition.Positions[one]).Order().ToArray(), at < 0 ? at : partition.Positions[at]);
+        var headline = $"not linearizable: no valid order exists for {positions.Length} of {Count(history.Count)}{Of(partition)}";
+        var text = new StringBuilder(headline).Append(budget.IsLate ? " (the time to minimize them ran out)\n" : "\n");
+        var section = Draw("Counterexample", positions, culprit, Limits.TimelineOperationsMax, Start());
+        List(text, [.. section.Bars], positions.Length, static bar =>
+            string.Create(CultureInfo.InvariantCulture, $"{bar.Name}, client {bar.Client}, time {bar.Invoked}..{bar.Returned}: {bar.Text}")
+        );
+        if (section.Order.ToArray() is [.., var last] order)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"the closest order, from state {section.Initial}:\n");
+            List(text, order, last.Place, static bar => $"{bar.Place}. {bar.Text}: {bar.Fault ?? $"state {bar.State}"}");
+        }
+
+        return new(headline, text.ToString().TrimEnd(), positions, Context(partition, culprit).Prepend(section));
+    }
+
+    private static string Count(int operations) => operations == 1 ? "1 operation" : $"{operations} operations";
+
+    private static string Of(Partition partition) =>
+        (partition.Key.Object is null ? "" : $" on {ValueText.Of(partition.Key.Object)}")
+        + (partition.Key.Part is null ? "" : $" with key {ValueText.Of(partition.Key.Part)}");
+
+    private static void List(StringBuilder text, Bar[] bars, int count, Func<Bar, string> line)
+    {
+        var shown = bars.TakeLast(Limits.ExplainedOperationsMax).ToArray();
+        text.Append(count > shown.Length ? $"  ({count - shown.Length} more)\n" : "");
+        Array.ForEach(shown, bar => text.Append("  ").Append(line(bar)).Append('\n'));
+    }
+
+    private Budget Start() => Budget.Start(options.MinimizeTimeout, options.MemoryBytesMax, cancellationToken);
+
+    private IEnumerable<Section> Context(Partition partition, int culprit)
+    {
+        yield return Draw($"History{Of(partition)}", partition.Positions, culprit, Limits.TimelineOperationsMax, Start());
+    }
+
+    /// <summary>
+    /// The operations around the culprit, or else the first ones. Their order is valid up to the culprit's return, except for its output.
+    /// </summary>
+    private Section Draw(string title, IEnumerable<int> some, int culprit, int room, Budget budget)
+    {
+        var positions = some.OrderBy(at => history[at].Invoked).ToArray();
+        var (all, excused) = (Array.ConvertAll(positions, at => history[at]), Array.IndexOf(positions, culprit));
+        var end = Math.Min(all.Length, Math.Max(room, excused + (room / 20)));
+        var first = Math.Max(0, end - room);
+        var bars = Array.ConvertAll(positions[first..end], BarOf);
+        if (excused >= 0)
+        {
+            bars[excused - first] = bars[excused - first] with { Fault = "no order allows this" };
+        }
+
+        // The end of a long history has no bearing on the order of its start.
+        var last = excused >= 0 || end == all.Length ? excused : Array.FindLastIndex(all, end - 1, static one => one.IsKnown);
+        var checker = new PartitionChecker<TState, TInput, TOutput>(model);
+        var known = last < 0 ? all : Minimizer<TState, TInput, TOutput>.Cut(all, last);
+        _ = checker.Search([.. known.TakeWhile(one => last < 0 || one.Invoked <= all[last].End)], budget, excused);
+        var place = 0;
+        foreach (var (at, state, output) in checker.Replay(skipped: checker.Order.Length - (2 * room)))
+        {
+            place++;
+            if (at >= first && at < end)
+            {
+                var fault = output.Exists ? $"the model returns {ValueText.Of(output.Value)} here" : "the model has no such output here";
+                bars[at - first] = bars[at - first] with { Place = place, State = state, Fault = at == excused ? fault : null };
+            }
+        }
+
+        var shown = bars.Length < all.Length ? $" ({bars.Length} of {Count(all.Length)})" : "";
+        return new(title + shown, model.Describe(model.Initial), bars);
+    }
+
+    private Bar BarOf(int at)
+    {
+        var (operation, name) = (history[at], origins.Lines is { } lines ? $"line {lines[at]}" : $"#{at}");
+        return new(name, operation.Client, operation.ToString(), operation.Invoked, operation.IsKnown ? operation.Returned : null);
+    }
+}

@@ -1,0 +1,150 @@
+using System.Globalization;
+using System.Net;
+
+namespace Wetware.Linearizability.Reports;
+
+/// <summary>
+/// Draws a report as an HTML page: a row for each client, a bar for each operation, a line through the points at which they take effect,
+/// and a table of that order with the model's states. Only the order of times is kept, and each bar is wide enough for its text.
+/// </summary>
+internal static class Timeline
+{
+    private const int RowPixels = 44;
+    private const int BarPixels = 22;
+    private const int MarginPixels = 90;
+    private const int GapPixels = 14;
+    private const int CharPixels = 8;
+    private const int LabelCharsMax = 48;
+
+    private const string Head = """
+        <!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+        <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+        <style>
+        body { font: 15px system-ui, sans-serif; margin: 1.5em; color: #1c1c1c; background: #fff } h1 { font-size: 1.3em }
+        pre, td, svg { font: 13px ui-monospace, monospace } pre { white-space: pre-wrap } .scroll { overflow-x: auto; margin: 1em 0 }
+        rect { fill: #cfe3ff; stroke: #5b8bd0 } .unordered rect { fill: #eee; stroke: #888 } .unknown rect { stroke-dasharray: 4 3 }
+        .culprit rect { fill: #ffb3a8; stroke: #b00 } a:hover rect, a:target rect { stroke: #000; stroke-width: 2 }
+        polyline { fill: none; stroke: #176b2c; opacity: .5; pointer-events: none } circle { fill: #176b2c }
+        .state { fill: #176b2c; font-size: 11px } table { border-collapse: collapse }
+        th, td { text-align: left; padding: 2px 1em 2px 0; border-bottom: 1px solid #ddd; overflow-wrap: anywhere }
+        tr.culprit { color: #b00 } tr:target { background: #ffe98a }
+        </style>
+        """;
+
+    private const string Legend = """
+        <p>Time runs to the right. The green line is a valid order: a dot is where an operation takes effect, with the state after it.
+        Red is the first output that no order explains. Grey is outside that order, and dashed is an unknown outcome.
+        Point at a bar for its details, or click it for its row in the table.</p>
+        """;
+
+    public static void Write(TextWriter page, Report report)
+    {
+        page.WriteLine($"{Head}\n<title>{Encode(report.Headline)}</title><h1>{Encode(report.Headline)}</h1>");
+        page.WriteLine($"<pre>{Encode(report.Text[report.Headline.Length..].TrimStart())}</pre>{Legend}");
+        foreach (var (number, section) in report.Sections.Index())
+        {
+            page.WriteLine($"<h2>{Encode(section.Title)}</h2>");
+            if (Array.FindIndex(section.Bars, static bar => bar.Fault is not null) is >= 0 and var culprit)
+            {
+                Put(page, $"<a href=\"#bar-{number}-{culprit}\">Go to the wrong output</a>");
+            }
+
+            Draw(page, number, section.Bars);
+            Tabulate(page, number, section);
+        }
+    }
+
+    private static void Draw(TextWriter page, int section, Bar[] bars)
+    {
+        var (left, right, width) = Lay(bars);
+        var rows = bars.Select(static bar => bar.Client)
+            .Distinct()
+            .Order()
+            .Index()
+            .ToDictionary(row => row.Item, row => row.Index * RowPixels);
+        Put(page, $"<div class=\"scroll\" tabindex=\"0\"><svg width=\"{width + 200}\" height=\"{rows.Count * RowPixels}\">");
+        foreach (var (client, top) in rows)
+        {
+            Put(page, $"<text x=\"0\" y=\"{top + 16}\">client {client}</text>");
+        }
+
+        foreach (var (i, bar) in bars.Index())
+        {
+            var (top, kind) = (
+                rows[bar.Client],
+                bar.Fault is not null ? "culprit"
+                : bar.Place == 0 ? "unordered"
+                : "ordered"
+            );
+            var details = $"{bar.Name}: {bar.Text}\n{bar.Fault ?? (bar.Place > 0 ? $"state after it: {bar.State}" : "not in the order")}";
+            Put(
+                page,
+                $"<a id=\"bar-{section}-{i}\" href=\"#row-{section}-{i}\" class=\"{kind}{(bar.Returned is null ? " unknown" : "")}\">"
+            );
+            Put(page, $"<title>{Encode(details)}</title>");
+            Put(page, $"<rect x=\"{left[i]}\" y=\"{top + 1}\" width=\"{right[i] - left[i]}\" height=\"{BarPixels}\" rx=\"3\"/>");
+            Put(page, $"<text x=\"{left[i] + 4}\" y=\"{top + 16}\">{Encode(Short(bar.Text, LabelCharsMax))}</text></a>");
+        }
+
+        var (x, points) = (0, new List<string>());
+        foreach (var (i, bar) in bars.Index().Where(static one => one.Item.Place > 0).OrderBy(static one => one.Item.Place))
+        {
+            // An operation with an unknown outcome may take effect after the end of its bar.
+            x = Math.Max(x, Math.Min(Math.Max(x + 6, left[i] + 6), bar.Returned is null ? width : right[i]));
+            var y = rows[bar.Client] + BarPixels + 1;
+            var state = Short(bar.Fault is null ? bar.State : "", Math.Max(4, (right[i] - x) / CharPixels));
+            points.Add(string.Create(CultureInfo.InvariantCulture, $"{x},{y}"));
+            Put(page, $"<circle cx=\"{x}\" cy=\"{y}\" r=\"3\"/><text class=\"state\" x=\"{x + 4}\" y=\"{y + 13}\">{Encode(state)}</text>");
+        }
+
+        page.WriteLine($"<polyline points=\"{string.Join(' ', points)}\"/></svg></div>");
+    }
+
+    /// <summary>The edges of the bars. At equal times, invocations come first, so that the operations overlap.</summary>
+    private static (int[] Left, int[] Right, int Width) Lay(Bar[] bars)
+    {
+        var (left, right, x) = (new int[bars.Length], new int[bars.Length], MarginPixels);
+        var events = bars.Index()
+            .SelectMany(static one =>
+                new[] { (one.Item.Invoked, false, one.Index), (one.Item.Returned ?? one.Item.Invoked, true, one.Index) }
+            );
+        foreach (var (_, isReturn, i) in events.Order())
+        {
+            if (isReturn)
+            {
+                x = right[i] = Math.Max(x, left[i] + (Math.Min(bars[i].Text.Length, LabelCharsMax) * CharPixels) + CharPixels);
+            }
+            else
+            {
+                left[i] = x;
+            }
+
+            x += GapPixels;
+        }
+
+        return (left, right, x);
+    }
+
+    private static void Tabulate(TextWriter page, int number, Section section)
+    {
+        page.WriteLine("<table><tr><th>order<th>where<th>client<th>operation<th>state after it");
+        page.WriteLine($"<tr><td>0<td><td><td><td>{Encode(section.Initial)}");
+        foreach (var (i, bar) in section.Bars.Index().OrderBy(static one => one.Item.Place == 0 ? int.MaxValue : one.Item.Place))
+        {
+            Put(
+                page,
+                $"<tr id=\"row-{number}-{i}\"{(bar.Fault is null ? "" : " class=\"culprit\"")}><td>{(bar.Place > 0 ? bar.Place : null)}"
+            );
+            Put(page, $"<td><a href=\"#bar-{number}-{i}\">{bar.Name}</a><td>{bar.Client}<td>{Encode(bar.Text)}");
+            Put(page, $"<td>{Encode(bar.Fault ?? bar.State)}");
+        }
+
+        page.WriteLine("</table>");
+    }
+
+    private static void Put(TextWriter page, FormattableString html) => page.WriteLine(html.ToString(CultureInfo.InvariantCulture));
+
+    private static string Short(string text, int length) => text.Length > length ? text[..(length - 1)] + "…" : text;
+
+    private static string Encode(string text) => WebUtility.HtmlEncode(text);
+}

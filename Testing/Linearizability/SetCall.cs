@@ -1,0 +1,29 @@
+namespace Wetware.Linearizability;
+
+/// <summary>A call of <see cref="Model.Set{T}"/>.</summary>
+/// <param name="Verb">The kind of call.</param>
+/// <param name="Value">The element.</param>
+public readonly record struct SetCall<T>(Verb Verb, T? Value = default)
+{
+    /// <summary>Its output is whether the element was new, or null if the system does not say.</summary>
+    public static SetCall<T> Add(T value) => new(Verb.Add, value);
+
+    /// <summary>Its output is whether the element existed, or null if the system does not say.</summary>
+    public static SetCall<T> Remove(T value) => new(Verb.Remove, value);
+
+    /// <summary>Its output is true or false.</summary>
+    public static SetCall<T> Contains(T value) => new(Verb.Contains, value);
+
+    /// <summary>Its output is a collection of all elements, in any order. The model needs <c>readsAll</c>.</summary>
+    public static SetCall<T> Read() => new(Verb.Read);
+
+    /// <inheritdoc/>
+    public override string ToString() =>
+        Verb switch
+        {
+            Verb.Add => $"add {ValueText.Of(Value)}",
+            Verb.Remove => $"remove {ValueText.Of(Value)}",
+            Verb.Contains => $"contains {ValueText.Of(Value)}",
+            _ => "read",
+        };
+}

@@ -1,0 +1,54 @@
+using System.Collections;
+using System.Globalization;
+using System.Runtime.CompilerServices;
+
+namespace Wetware.Linearizability;
+
+/// <summary>Shows a user's value on one line of limited length, without control characters.</summary>
+internal static class ValueText
+{
+    private const int DepthMax = 6;
+
+    public static string Of(object? value) => Printable(Show(value, 0));
+
+    public static string Printable(string text)
+    {
+        const int half = Limits.ValueCharsMax / 2;
+        text = text.Length > Limits.ValueCharsMax ? $"{text[..half]}...{text[^half..]}" : text;
+        return text.Any(IsHidden) ? string.Concat(text.Select(static one => IsHidden(one) ? $"\\u{(int)one:x4}" : one.ToString())) : text;
+    }
+
+    // These include the marks that reverse the direction of text.
+    private static bool IsHidden(char one) => char.IsControl(one) || one is (>= '\u2028' and <= '\u202e') or (>= '\u2066' and <= '\u2069');
+
+    private static string Show(object? value, int depth) =>
+        Structure.Unwrap(value) switch
+        {
+            null => "null",
+            bool truth => truth ? "true" : "false",
+            string text => $"\"{text}\"",
+            IFormattable number => number.ToString(null, CultureInfo.InvariantCulture),
+            _ when depth == DepthMax => "...",
+            IEnumerable items => $"[{List(items.Cast<object?>(), depth)}]",
+            ITuple tuple => $"({List(Enumerable.Range(0, tuple.Length).Select(at => tuple[at]), depth)})",
+            var other => Composite(other, depth),
+        };
+
+    // The text that the compiler writes for a record names the types of its collections instead of their items.
+    private static string Composite(object value, int depth)
+    {
+        var type = value.GetType();
+        var isPair = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>);
+        var isGenerated = type.GetMethod(nameof(ToString), [])?.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) == true;
+        if (isPair)
+        {
+            return $"{Show(type.GetProperty("Key")!.GetValue(value), depth + 1)}: {Show(type.GetProperty("Value")!.GetValue(value), depth + 1)}";
+        }
+
+        return isGenerated && Structure.FieldsOf(type) is { } fields
+            ? $"{type.Name.Split('`')[0]}({List(fields.Select(field => field.GetValue(value)), depth)})"
+            : value.ToString() ?? "";
+    }
+
+    private static string List(IEnumerable<object?> items, int depth) => string.Join(", ", items.Select(item => Show(item, depth + 1)));
+}
