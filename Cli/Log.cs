@@ -7,8 +7,11 @@ namespace Wetware.Cli;
 /// <summary>The log messages of the command besides those of its node. Event ids are unique together with the host's.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(90, LogLevel.Information, "exporting traces and metrics to {Endpoint}")]
-    public static partial void Exporting(ILogger logger, string endpoint);
+    [LoggerMessage(90, LogLevel.Information, "exporting {Signal} to {Endpoint}")]
+    public static partial void Exporting(ILogger logger, string signal, string endpoint);
+
+    [LoggerMessage(89, LogLevel.Error, "not exporting {Signal}: {Reason}")]
+    public static partial void NotExporting(ILogger logger, string signal, string reason);
 
     [LoggerMessage(91, LogLevel.Warning, "traces or metrics were not exported: {Reason}")]
     public static partial void ExportFailed(ILogger logger, string reason);

@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
-using OpenTelemetry.Exporter;
-using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using Wetware.Core;
@@ -16,13 +14,11 @@ namespace Wetware.Cli.Start;
 /// </summary>
 internal sealed class TelemetryExport : IDisposable
 {
-    private const string Endpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
-
     private readonly ExportErrorListener _faults;
-    private readonly TracerProvider? _traces;
-    private readonly MeterProvider? _metrics;
+    private readonly IDisposable? _traces;
+    private readonly IDisposable? _metrics;
 
-    private TelemetryExport(PeerId peer, ILogger logger)
+    private TelemetryExport(PeerId peer, OtlpVariables traces, OtlpVariables metrics, ILogger logger)
     {
         _faults = new ExportErrorListener(logger);
         // The environment has precedence, so it comes last.
@@ -31,29 +27,24 @@ internal sealed class TelemetryExport : IDisposable
             .AddTelemetrySdk()
             .AddService("wetware", serviceVersion: WetwareOptions.Version, serviceInstanceId: peer.ToString())
             .AddEnvironmentVariableDetector();
-        if (IsWanted("TRACES"))
-        {
-            _traces = Sdk.CreateTracerProviderBuilder()
+        _traces = TryStart("traces", traces, logger, () =>
+            Sdk.CreateTracerProviderBuilder()
                 .SetResourceBuilder(resource)
                 .AddSource(WetwareTelemetry.Name)
-                .AddOtlpExporter(static options => options.Protocol = Protocol("TRACES", options.Protocol))
-                .Build();
-        }
-
-        if (IsWanted("METRICS"))
-        {
-            _metrics = Sdk.CreateMeterProviderBuilder()
-                .SetResourceBuilder(resource)
-                .AddMeter(WetwareTelemetry.Name)
-                .AddOtlpExporter(static options => options.Protocol = Protocol("METRICS", options.Protocol))
-                .Build();
-        }
+                .AddOtlpExporter(traces.Apply)
+                .Build()
+        );
+        _metrics = TryStart("metrics", metrics, logger, () => new MetricExport(WetwareTelemetry.Name, resource, metrics));
     }
 
     /// <summary>Starts the export if the environment contains a destination.</summary>
     /// <returns>Null if there is no destination.</returns>
-    public static IDisposable? StartIfAsked(PeerId peer, ILogger logger) =>
-        Variable("OTEL_SDK_DISABLED") != "true" && (IsWanted("TRACES") || IsWanted("METRICS")) ? Start(peer, logger) : null;
+    public static IDisposable? StartIfAsked(PeerId peer, ILogger logger)
+    {
+        var traces = new OtlpVariables("TRACES", Environment.GetEnvironmentVariable);
+        var metrics = new OtlpVariables("METRICS", Environment.GetEnvironmentVariable);
+        return (traces.Endpoint ?? metrics.Endpoint) is null ? null : Start(peer, traces, metrics, logger);
+    }
 
     public void Dispose()
     {
@@ -64,22 +55,27 @@ internal sealed class TelemetryExport : IDisposable
 
     // A separate method, because running it loads OpenTelemetry's libraries.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static TelemetryExport Start(PeerId peer, ILogger logger)
+    private static TelemetryExport Start(PeerId peer, OtlpVariables traces, OtlpVariables metrics, ILogger logger) =>
+        new(peer, traces, metrics, logger);
+
+    /// <summary>An invalid variable does not stop the node, as OpenTelemetry's specification asks.</summary>
+    private static IDisposable? TryStart(string signal, OtlpVariables variables, ILogger logger, Func<IDisposable> start)
     {
-        Log.Exporting(logger, Variable(Endpoint) ?? Variable(OfSignal("TRACES")) ?? Variable(OfSignal("METRICS"))!);
-        return new TelemetryExport(peer, logger);
+        if (variables.Endpoint is not { } endpoint)
+        {
+            return null;
+        }
+
+        try
+        {
+            var export = start();
+            Log.Exporting(logger, signal, endpoint);
+            return export;
+        }
+        catch (WetwareException invalid)
+        {
+            Log.NotExporting(logger, signal, invalid.Message);
+            return null;
+        }
     }
-
-    private static bool IsWanted(string signal) =>
-        (Variable(Endpoint) ?? Variable(OfSignal(signal))) is not null && Variable($"OTEL_{signal}_EXPORTER") is null or "otlp";
-
-    /// <summary>The protocol: HTTP by default, as in OpenTelemetry's specification. The library's own default is gRPC.</summary>
-    private static OtlpExportProtocol Protocol(string signal, OtlpExportProtocol asked) =>
-        (Variable($"OTEL_EXPORTER_OTLP_{signal}_PROTOCOL") ?? Variable("OTEL_EXPORTER_OTLP_PROTOCOL")) is null
-            ? OtlpExportProtocol.HttpProtobuf
-            : asked;
-
-    private static string OfSignal(string signal) => $"OTEL_EXPORTER_OTLP_{signal}_ENDPOINT";
-
-    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 }
