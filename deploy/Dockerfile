@@ -14,6 +14,7 @@ RUN --mount=type=cache,target=/root/.nuget/packages \
 FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS runtime
 # 1654 is the image's user "app". Kubernetes can only verify that a number is not root.
 COPY --from=build --chown=1654:1654 /out/data /data
+COPY LICENSE THIRD-PARTY-NOTICES.txt /app/
 USER 1654:1654
 VOLUME /data
 ENV PATH=/app:$PATH

@@ -43,7 +43,7 @@ services:
     <<: *node
     build: { context: .., dockerfile: deploy/Dockerfile, target: scheduler }
     depends_on: [node1, node2, node3]
-    command: [--join, /dns4/node1/tcp/8822, --workers, "2"]
+    command: [--open, --join, /dns4/node1/tcp/8822, --workers, "2"]
     ports: ["127.0.0.1:8080:8080"]
     volumes: ["scheduler:/data"]
   site:

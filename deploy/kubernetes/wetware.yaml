@@ -78,6 +78,9 @@ spec:
             - { name: WW_ADVERTISE, value: "/dns4/$(POD).ww-peers.$(NAMESPACE).svc/tcp/8822" }
             - { name: WW_DATA_FOLDER, value: /data/ww }
             - { name: WW_IDENTITY_FILE, value: /tmp/identity.pem }
+            # Programs are outside the heap. A heap of 1.25 GiB, the programs and the runtime must fit in the limit together.
+            - { name: DOTNET_GCHeapHardLimit, value: "0x50000000" }
+            - { name: WW_PROCESSES_TOTAL_MEMORY_BYTES_MAX, value: 384MiB }
           ports:
             - { name: rpc, containerPort: 8822, protocol: TCP }
             - { name: gossip, containerPort: 8822, protocol: UDP }

@@ -10,7 +10,7 @@ internal sealed record SchedulerOptions
     /// <summary>The command line.</summary>
     public const string Usage =
         "usage: scheduler [--gateway | --dial PEER] [--discover MULTIADDR] [--data FOLDER]"
-        + " [--listen MULTIADDR] [--join MULTIADDR]... [--urls URL] [--workers N] [--authority PEER] [--policy FILE]";
+        + " [--listen MULTIADDR] [--join MULTIADDR]... [--urls URL] [--workers N] [--authority PEER | --open] [--policy FILE]";
 
     /// <summary>The folder for the node's persistent data.</summary>
     public string DataFolder { get; init; } = "scheduler-data";
@@ -47,6 +47,8 @@ internal sealed record SchedulerOptions
     public static SchedulerOptions Parse(IReadOnlyList<string> arguments)
     {
         var options = DefaultsOfRole(arguments.Contains("--gateway"), arguments.Contains("--dial"));
+        var isOpen = arguments.Contains("--open");
+        arguments = [.. arguments.Where(static text => text != "--open")];
         arguments = [.. arguments.Where((text, i) => text != "--gateway" && (text != "true" || i == 0 || arguments[i - 1] != "--gateway"))];
         for (var i = 0; i < arguments.Count; i += 2)
         {
@@ -71,9 +73,14 @@ internal sealed record SchedulerOptions
             };
         }
 
-        return options.Authority is not null || new Uri(options.Urls).IsLoopback
+        if (isOpen && options.Authority is not null)
+        {
+            throw new FormatException("--open and --authority exclude each other");
+        }
+
+        return isOpen || options.Authority is not null || new Uri(options.Urls).IsLoopback
             ? options
-            : throw new FormatException($"every machine that can reach {options.Urls} could run programs; add --authority");
+            : throw new FormatException($"every machine that can reach {options.Urls} could run programs; add --authority or --open");
     }
 
     /// <summary>Several workers can start in one folder, so each has a port and a data folder of its own.</summary>
