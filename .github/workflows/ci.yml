@@ -9,9 +9,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with: { fetch-depth: 50 }
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev fish zsh
       - run: bash .ci/run
@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 30
     env: { COMPOSE_FILE: deploy/compose.yaml }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: sudo apt-get update && sudo apt-get install -y python3-jsonschema python3-yaml
       - run: .ci/manifests
       - run: docker compose run --rm --entrypoint promtool prometheus test rules /etc/prometheus/alerts.test.yml

@@ -12,8 +12,8 @@ jobs:
       matrix:
         run: [raft --minutes 30, hostile --minutes 30, mutants]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       - run: dotnet build
       - run: dotnet run -c Release --no-build --project fuzz -- ${{ matrix.run }}
@@ -21,13 +21,13 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev etcd-server nats-server rabbitmq-server
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with: { path: artifacts/history.jsonl, key: "bench-${{ github.run_id }}", restore-keys: bench- }
       - run: dotnet run -c Release --project bench -- all --report artifacts/bench.html --history artifacts/history.jsonl
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: { name: bench, path: artifacts }

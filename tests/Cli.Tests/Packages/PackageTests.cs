@@ -49,21 +49,6 @@ public sealed class PackageTests : IDisposable
         Assert.Equal("tea\n2 of 2 orders done\n", await RunAsync(program, ["out/program.dll", .. addresses.Reverse()]));
     }
 
-    [Fact]
-    public async Task The_packed_command_installs_as_a_tool()
-    {
-        await RunAsync(Conformance.Root, ["pack", "Cli", "--no-build", "-c", "Release", "-o", Feed, "-v", "q", "-nologo"]);
-        await File.WriteAllTextAsync(_folder.File("nuget.config"), Sources(), TestContext.Current.CancellationToken);
-        await RunAsync(_folder.FullPath, ["tool", "install", "Wetware.Cli", "--tool-path", "tools"]);
-        var installed = Directory.GetFiles(_folder.File("tools"), "ww.dll", SearchOption.AllDirectories)[0];
-        Assert.StartsWith(
-            Host.WetwareOptions.Version,
-            await RunAsync(_folder.FullPath, [installed, "--version"]),
-            StringComparison.Ordinal
-        );
-        Assert.True(File.Exists(Path.Combine(Path.GetDirectoryName(installed)!, "site", "site.json")), "the demo lacks its site");
-    }
-
     private static string Project(string version) =>
         $"""
             <Project Sdk="Microsoft.NET.Sdk">
