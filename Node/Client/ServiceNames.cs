@@ -41,10 +41,13 @@ public static class ServiceNames
     /// <summary>Content by its id.</summary>
     public const string Blobs = "blobs";
 
+    /// <summary>The replicated state machines of applications.</summary>
+    public const string Machines = "machines";
+
     /// <summary>Connects to peers of the cluster through this node.</summary>
     public const string Relay = Net.Circuit.ServiceName;
 
     /// <summary>All services that a session can contain.</summary>
     public static IReadOnlyList<string> All { get; } =
-    [View, Queues, Crawls, MemberAdmin, Processes, PubSub, Anchors, Channels, Registry, Names, Blobs, Relay];
+    [View, Queues, Crawls, MemberAdmin, Processes, PubSub, Anchors, Channels, Registry, Names, Blobs, Machines, Relay];
 }

@@ -43,6 +43,7 @@ public sealed class WetwareSession
         Upgrade = new UpgradeClient(source);
         Names = new NameClient(source);
         Blobs = new BlobClient(source);
+        Machines = new MachineClient(source);
     }
 
     /// <summary>The node that serves the session. It changes when a client's node is lost.</summary>
@@ -101,6 +102,9 @@ public sealed class WetwareSession
 
     /// <summary>Content by its id.</summary>
     public BlobClient Blobs { get; }
+
+    /// <summary>The replicated state machines of applications.</summary>
+    public MachineClient Machines { get; }
 
     /// <summary>
     /// Runs a query on the node, and yields its records as they arrive. A slow reader slows the node and does not fill memory. Leaving the

@@ -111,6 +111,7 @@ internal sealed class ConsensusStack : IDisposable
                 .. from one in Loop.Groups.All
                 where one.Mismatch.State != DigestState.Agreed && (one != Group || one.Mismatch.State != DigestState.Diverged)
                 select one == Group ? one.Mismatch.Finding : $"group {one.Id}: {one.Mismatch.Finding}",
+                .. Queues.Machines.Select(static machine => machine.Hosted.State?.Trouble ?? ""),
                 Unreached,
                 Damage(),
                 StateMemory.Trouble,
@@ -230,6 +231,12 @@ internal sealed class ConsensusStack : IDisposable
     public void Dispose()
     {
         Loop.Dispose();
+        // The log's thread waits for snapshots, which must not wait for the code of the application.
+        foreach (var machine in Queues.Machines)
+        {
+            machine.Hosted.Dispose();
+        }
+
         _thread.Dispose();
         Queues.Dispose();
         _log.Dispose();
@@ -265,7 +272,10 @@ internal sealed class ConsensusStack : IDisposable
         );
         var queues = new PeerQueues(links);
         var payloads = PayloadFiles.Beside(log, options.PayloadCacheBytes, logger);
-        var machines = new QueueReplicas(payloads, config => Tune(options, config), () => NewSettings(options, loop, zoneOf));
+        var machines = new QueueReplicas(payloads, config => Tune(options, config), () => NewSettings(options, loop, zoneOf))
+        {
+            Catalog = new(options.Machines, logger),
+        };
         var machine = machines.First;
         var node = new RawNode(Tune(options, ConsensusStore.Configure(stored, self.Node, seed: 0)) with { WaitsAlone = !isFresh });
         var election = options.RaftTick * options.ElectionTicks;

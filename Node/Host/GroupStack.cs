@@ -59,7 +59,9 @@ internal sealed class GroupStack : IAsyncDisposable
         Digests = new DigestExchange(loop, peers, options.Release);
         _levels = new LevelSync(loop.Groups, consensus.Folder, Upgrade, logger);
         desk.WhyNeeded = Admin.WhyNeeded;
-        _controller = new GroupController(loop, first, _directory, peers, Router, sites, logger);
+        Machines = new MachineStack(options, consensus, this, _directory, sites, logger);
+        Router.Machines = Machines.Replicas;
+        _controller = new GroupController(loop, first, _directory, peers, Router, sites, Machines.FindEligibleAsync, logger);
         _former = new FormerMember(first, peers);
         _following = new Chore("the replicas of groups", TimeSpan.FromMilliseconds(500), FollowAsync, logger);
         _placing = new Chore("the placement of groups", TimeSpan.FromSeconds(2), PlaceAsync, logger);
@@ -86,6 +88,7 @@ internal sealed class GroupStack : IAsyncDisposable
             var own = NewProposer(group, () => $"group {group.Id} has no leader; see 'ww group ls'");
             var replica = new ReplicaQueues(own, machine, loop, group, Router, logger);
             replica.Start();
+            Machines.Replicas.Add(replica, machine.Hosted);
             Router.Add(replica);
             _levels.Wake();
         }
@@ -101,6 +104,8 @@ internal sealed class GroupStack : IAsyncDisposable
     public GroupAdmin Admin { get; }
 
     public ClusterBackups Backups { get; }
+
+    public MachineStack Machines { get; }
 
     public GroupDesk Desk { get; }
 
@@ -121,6 +126,7 @@ internal sealed class GroupStack : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _following.DisposeAsync().ConfigureAwait(false);
+        await Machines.DisposeAsync().ConfigureAwait(false);
         await _levels.DisposeAsync().ConfigureAwait(false);
         await _placing.DisposeAsync().ConfigureAwait(false);
         Backups.Dispose();
@@ -156,18 +162,24 @@ internal sealed class GroupStack : IAsyncDisposable
             _following.Wake();
             _placing.Wake();
             _splitting.Wake();
+            Machines.Wake();
         }
     }
 
-    private async Task<List<GroupId>> FindLedAsync() =>
-        (await _directory.ReadAsync().ConfigureAwait(false)).Count == 0
-            ? []
-            :
-            [
-                .. from one in (await Admin.ListAsync(CancellationToken.None).ConfigureAwait(false)).Skip(1)
-                where one.Leader != NodeId.None
-                select one.Id,
-            ];
+    /// <summary>The groups of machines get only the queues that ask for them.</summary>
+    private async Task<List<GroupId>> FindLedAsync()
+    {
+        if ((await _directory.ReadAsync().ConfigureAwait(false)).Count == 0)
+        {
+            return [];
+        }
+
+        var (all, machines) = (
+            await Admin.ListAsync(CancellationToken.None).ConfigureAwait(false),
+            await Machines.FindEligibleAsync().ConfigureAwait(false)
+        );
+        return [.. from one in all.Skip(1) where one.Leader != NodeId.None && !machines.ContainsKey(one.Id) select one.Id];
+    }
 
     private async Task<bool> FollowAsync(CancellationToken stop)
     {

@@ -153,6 +153,7 @@ internal sealed class ServiceStack : IAsyncDisposable
                 .. NamesAndBlobs(server, hosts, service => new ReservedKeys(service, queues, query =>
                     groups.ReadAsync(query, isLinear: true)
                 )),
+                groups.Machines.Service,
                 new ExtraServices([
                     new RelayService(membership.AddressesOf, _options.DialTimeout, pool.Reservations),
                     .. _options.Services,

@@ -9,6 +9,7 @@ using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
 using Wetware.Host.Settings;
 using Wetware.Membership.Boot;
+using Wetware.Protocol.Machines;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Host;
@@ -289,6 +290,9 @@ public sealed record WetwareOptions
     /// <summary>The services that the application adds to those of every node.</summary>
     public IReadOnlyList<IWetwareService> Services { get; init; } = [];
 
+    /// <summary>The replicated state machines that this node can host.</summary>
+    public IReadOnlyList<MachineRegistration> Machines { get; init; } = [];
+
     /// <summary>The limits for the programs on the node.</summary>
     [Settings]
     public ProcessOptions Processes { get; init; } = ProcessOptions.Default;
@@ -383,6 +387,8 @@ public sealed record WetwareOptions
             Require(Condition.IsLabelName(key), $"Meta key '{key}' has another meaning in queries; choose another one");
         }
 
+        MachineRegistration.Validate(Machines);
+        Require(Votes || Machines.Count == 0, "a node without a vote cannot host Machines; it can call them without registering them");
         Require(
             Services.All(static service => service.Name.Length > 0 && !ServiceNames.All.Contains(service.Name))
                 && Services.DistinctBy(static service => service.Name).Count() == Services.Count,

@@ -20,6 +20,7 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
     private readonly Registry.Client _registry = held.Wire.Registry;
     private readonly ProcessNames.Client _names = held.Wire.Names;
     private readonly BlobStore.Client _blobs = held.Wire.Blobs;
+    private readonly MachineService.Client _machines = held.Wire.Machines;
     private readonly MemberAdmin.Client _members = held.Wire.Members;
     private volatile bool _isLost;
     private volatile string? _endReason;
@@ -60,6 +61,13 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
     public ProcessNames.Client Names => Require(_names, ServiceNames.Names);
 
     public BlobStore.Client Blobs => Require(_blobs, ServiceNames.Blobs);
+
+    public MachineService.Client Machines =>
+        _machines.Capability is null or { IsNull: true }
+        && IdempotentCalls.ReleaseOf(this) is var release
+        && release == Protocol.Release.First
+            ? throw new WetwareException(FailureReason.Unsupported, $"the node runs Wetware {release}, which has no state machines")
+            : Require(_machines, ServiceNames.Machines);
 
     public MemberAdmin.Client Members => Require(_members, ServiceNames.MemberAdmin);
 

@@ -20,6 +20,7 @@ internal static class SessionParts
         new(ServiceNames.Registry, static held => held.Registry.Capability, static (wire, one) => wire.SetRegistry(new(one))),
         new(ServiceNames.Names, static held => held.Names.Capability, static (wire, one) => wire.SetNames(new(one))),
         new(ServiceNames.Blobs, static held => held.Blobs.Capability, static (wire, one) => wire.SetBlobs(new(one))),
+        new(ServiceNames.Machines, static held => held.Machines.Capability, static (wire, one) => wire.SetMachines(new(one))),
     ];
 
     /// <summary>The names of the services in a session. Those of the application come last.</summary>

@@ -280,6 +280,11 @@ public sealed class Verifier
                 _problems.Add($"at least {repair.Count - NamedMax} more messages and values are damaged");
             }
 
+            if (machine.Hosted is { State: not null } hosted)
+            {
+                Say($"machine   '{hosted.Name}'; its checksums are verified, and only the application can load it");
+            }
+
             return machine.Digest;
         }
         catch (OutOfMemoryException failure) when (scratch.Trouble is { } trouble)

@@ -61,7 +61,7 @@ public static class ServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
         HostedConnection.Register(services, isNode: true, "wetware", provider => new HostedNode(
-            () => configure(provider, WetwareOptions.Default),
+            () => configure(provider, WetwareOptions.Default).WithMachinesOf(provider),
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
             provider.GetRequiredService<IHostApplicationLifetime>()
         ));

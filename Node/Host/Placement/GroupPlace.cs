@@ -33,6 +33,9 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     /// <summary>The size of its state. Not stored.</summary>
     public long Bytes { get; init; }
 
+    /// <summary>The members that can have a replica, because they have its state machine; null for all. Not stored.</summary>
+    public IReadOnlySet<NodeId>? Hosts { get; init; }
+
     public bool IsFounded => Settled > LogIndex.Zero;
 
     public bool IsMoving => !IsFounded || !Leaving.IsEmpty || !Coming.IsEmpty;

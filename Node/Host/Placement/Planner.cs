@@ -44,10 +44,10 @@ internal sealed class Planner
     }
 
     /// <summary>Places a new group; null if no node can take it.</summary>
-    public GroupPlace? Add(GroupId id, int replicas, long bytes = 0)
+    public GroupPlace? Add(GroupId id, int replicas, long bytes = 0, IReadOnlySet<NodeId>? hosts = null)
     {
         ImmutableArray<NodeId> members = [];
-        while (members.Length < replicas && Best(members, bytes) is { } node)
+        while (members.Length < replicas && Best(members, new(bytes, hosts)) is { } node)
         {
             members = members.Add(node.Site.Node);
         }
@@ -80,7 +80,7 @@ internal sealed class Planner
             if (
                 place is { IsMoving: false, IsPinned: false, IsStuck: false }
                 && AreOpen(place.Wanted)
-                && (Balance(place.Wanted, place.Bytes) ?? Lead(place.Wanted)) is { } wanted
+                && (Balance(place.Wanted, Needs.Of(place)) ?? Lead(place.Wanted)) is { } wanted
             )
             {
                 Begin(place, wanted, changes);
@@ -100,18 +100,18 @@ internal sealed class Planner
         }
     }
 
-    /// <summary>Replaces a lost member, or adds a missing one. A dead member stays while no other node can take its place.</summary>
+    /// <summary>Replaces a lost member, or adds a missing one. A dead or unsuitable member stays while no other can take its place.</summary>
     private ImmutableArray<NodeId>? Repair(GroupPlace place)
     {
         foreach (var member in place.Wanted)
         {
-            if (_nodes.TryGetValue(member, out var node) && !node.Site.IsDead)
+            if (_nodes.TryGetValue(member, out var node) && !node.Site.IsDead && place.Hosts?.Contains(member) != false)
             {
                 continue;
             }
 
             var others = place.Wanted.Remove(member);
-            if (Best(others, place.Bytes) is { } next)
+            if (Best(others, Needs.Of(place)) is { } next)
             {
                 return place.Wanted.Replace(member, next.Site.Node);
             }
@@ -122,18 +122,18 @@ internal sealed class Planner
             }
         }
 
-        return place.Wanted.Length < place.Replicas && Best(place.Wanted, place.Bytes) is { } added
+        return place.Wanted.Length < place.Replicas && Best(place.Wanted, Needs.Of(place)) is { } added
             ? place.Wanted.Add(added.Site.Node)
             : null;
     }
 
-    private ImmutableArray<NodeId>? Balance(ImmutableArray<NodeId> members, long bytes)
+    private ImmutableArray<NodeId>? Balance(ImmutableArray<NodeId> members, Needs needs)
     {
         var (from, to, most) = (NodeId.None, NodeId.None, (Zones: 0, Replicas: 1));
         foreach (var member in members)
         {
             var (node, others) = (_nodes[member], members.Remove(member));
-            var next = Best(others, bytes) ?? node;
+            var next = Best(others, needs) ?? node;
             var gain = (Zones: Neighbours(node.Zone, others) - Neighbours(next.Zone, others), Replicas: node.Replicas - next.Replicas);
             // A node below the mean would get a replica back later.
             var isLoaded = (long)node.Replicas * node.Zone.Open.Count >= node.Zone.Replicas;
@@ -153,7 +153,7 @@ internal sealed class Planner
     }
 
     /// <summary>The best node for a replica beside some others; null if there is none.</summary>
-    private Load? Best(ImmutableArray<NodeId> others, long bytes)
+    private Load? Best(ImmutableArray<NodeId> others, Needs needs)
     {
         var (best, fewest) = ((Load?)null, int.MaxValue);
         foreach (var zone in _zones.Values)
@@ -161,7 +161,7 @@ internal sealed class Planner
             var neighbours = Neighbours(zone, others);
             if (
                 neighbours <= fewest
-                && zone.Lightest(others, bytes) is { } node
+                && zone.Lightest(others, needs) is { } node
                 && (neighbours < fewest || node.Rank.CompareTo(best!.Rank) < 0)
             )
             {
@@ -212,6 +212,12 @@ internal sealed class Planner
         }
     }
 
+    /// <summary>What a replica needs of its node: room, and for a machine of the application its code.</summary>
+    private readonly record struct Needs(long Bytes, IReadOnlySet<NodeId>? Hosts)
+    {
+        public static Needs Of(GroupPlace place) => new(place.Bytes, place.Hosts);
+    }
+
     private sealed class Load(Site site, Zone zone)
     {
         public Site Site => site;
@@ -230,7 +236,8 @@ internal sealed class Planner
         public (int, ulong, ulong) Rank => (Replicas, site.Traffic, site.Node.Value * ((2 * (ulong)Replicas) + 1) * 0x9E3779B97F4A7C15);
 
         /// <summary>A received state is on the disk twice for a while.</summary>
-        public bool HasRoomFor(long bytes) => site.FreeBytes >= FreeBytesMin + (2 * (ComingBytes + bytes));
+        public bool Suits(Needs needs) =>
+            site.FreeBytes >= FreeBytesMin + (2 * (ComingBytes + needs.Bytes)) && needs.Hosts?.Contains(site.Node) != false;
     }
 
     private sealed class Zone
@@ -240,9 +247,9 @@ internal sealed class Planner
         /// <summary>The replicas of its open nodes.</summary>
         public long Replicas { get; set; }
 
-        public Load? Lightest(ImmutableArray<NodeId> except, long bytes) =>
-            Open.Min is { } first && !except.Contains(first.Site.Node) && first.HasRoomFor(bytes)
+        public Load? Lightest(ImmutableArray<NodeId> except, Needs needs) =>
+            Open.Min is { } first && !except.Contains(first.Site.Node) && first.Suits(needs)
                 ? first
-                : Open.FirstOrDefault(node => !except.Contains(node.Site.Node) && node.HasRoomFor(bytes));
+                : Open.FirstOrDefault(node => !except.Contains(node.Site.Node) && node.Suits(needs));
     }
 }

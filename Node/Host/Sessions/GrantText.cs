@@ -56,6 +56,7 @@ internal static class GrantText
         [ServiceNames.Registry] = [Provide, Find],
         [ServiceNames.Names] = [Read, Write],
         [ServiceNames.Blobs] = [Read, Write],
+        [ServiceNames.Machines] = [Read, Write],
         [ServiceNames.MemberAdmin] = [Read, Change],
         [ServiceNames.Processes] = [ProgramLimits.Count, ProgramLimits.Memory, ProgramLimits.Time],
     };

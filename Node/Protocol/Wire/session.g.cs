@@ -1230,6 +1230,12 @@ public static class Session
         /// <summary>The field blobs.</summary>
         public global::Wetware.Protocol.Wire.BlobStore.Client Blobs => _raw.GetPointer(13).Get<global::Wetware.Protocol.Wire.BlobStore.Client>();
 
+        /// <summary>Whether machines is set.</summary>
+        public bool HasMachines => _raw.HasPointer(14);
+
+        /// <summary>The field machines.</summary>
+        public global::Wetware.Protocol.Wire.MachineService.Client Machines => _raw.GetPointer(14).Get<global::Wetware.Protocol.Wire.MachineService.Client>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1399,14 +1405,23 @@ public static class Session
         /// <summary>Sets the capability. The message adds a reference.</summary>
         public void SetBlobs(global::Wetware.Protocol.Wire.BlobStore.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(13), value.Capability);
 
+        /// <summary>Whether machines is set.</summary>
+        public bool HasMachines => _raw.HasPointer(14);
+
+        /// <summary>The field machines.</summary>
+        public global::Wetware.Protocol.Wire.MachineService.Client Machines => _raw.GetPointer(14).Get<global::Wetware.Protocol.Wire.MachineService.Client>();
+
+        /// <summary>Sets the capability. The message adds a reference.</summary>
+        public void SetMachines(global::Wetware.Protocol.Wire.MachineService.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(14), value.Capability);
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Session.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 14);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 15);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 14)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 15)));
     }
 
     /// <summary>The capabilities in a Session that has not arrived yet.</summary>
@@ -1454,6 +1469,9 @@ public static class Session
 
         /// <summary>The field blobs.</summary>
         public global::Wetware.Protocol.Wire.BlobStore.Client Blobs => new(_answer.GetCapability(_path.Field(13)));
+
+        /// <summary>The field machines.</summary>
+        public global::Wetware.Protocol.Wire.MachineService.Client Machines => new(_answer.GetCapability(_path.Field(14)));
 
         static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
     }

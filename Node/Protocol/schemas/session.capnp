@@ -15,6 +15,7 @@ using MemberAdmin = import "member.capnp".MemberAdmin;
 using Release = import "member.capnp".Release;
 using ProcessNames = import "names.capnp".ProcessNames;
 using BlobStore = import "blob.capnp".BlobStore;
+using MachineService = import "machine.capnp".MachineService;
 
 interface Terminal {
   # The bootstrap capability of every connection.
@@ -94,6 +95,7 @@ struct Session {
 
   names @12 :ProcessNames;
   blobs @13 :BlobStore;
+  machines @14 :MachineService;
 
   struct Account {
     peer @0 :Data;

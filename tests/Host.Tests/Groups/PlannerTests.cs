@@ -22,6 +22,18 @@ public sealed class PlannerTests
         Assert.Equal(2, new Planner(sites, []).Add(new(2), 3)!.Wanted.Length);
     }
 
+    [Fact]
+    public void The_group_of_a_machine_is_only_on_its_hosts_and_keeps_a_former_one_until_another_can_take_over()
+    {
+        List<Site> sites = [.. Enumerable.Range(1, 5).Select(static node => new Site(new((ulong)node), ""))];
+        var place = new Planner(sites, []).Add(new(2), 3, hosts: Hosts(2, 4))!.SettleAt(new(1));
+        Assert.Equal([new(2), new(4)], place.Wanted.Order());
+        Assert.Empty(new Planner(sites, [place with { Hosts = Hosts(2) }]).Plan());
+        Assert.Equal([new(2), new(5)], new Planner(sites, [place with { Hosts = Hosts(2, 5) }]).Plan().Single().Wanted.Order());
+
+        static HashSet<NodeId> Hosts(params ulong[] nodes) => [.. nodes.Select(static node => new NodeId(node))];
+    }
+
     private static void Run(int[] events)
     {
         List<Site> sites = [new(new NodeId(1), "0")];

@@ -20,6 +20,7 @@ namespace Wetware.Host.Services.Groups;
 /// <param name="peers">The other members.</param>
 /// <param name="groups">Carries out commands in any group.</param>
 /// <param name="sites">Describes the members as places.</param>
+/// <param name="eligible">Returns the members that can have a replica, for the groups that cannot be on any.</param>
 /// <param name="logger">Learns of moves.</param>
 internal sealed class GroupController(
     RaftLoop loop,
@@ -28,6 +29,7 @@ internal sealed class GroupController(
     GroupPeers peers,
     GroupRouter groups,
     GroupSites sites,
+    Func<Task<Dictionary<GroupId, IReadOnlySet<NodeId>>>> eligible,
     ILogger logger
 )
 {
@@ -61,6 +63,8 @@ internal sealed class GroupController(
         places = places.ConvertAll(place =>
             GroupPeers.LeaderAmong(replicas[place.Id]) is { } leader ? place with { Bytes = leader.Bytes } : place with { IsStuck = true }
         );
+        var hosts = await eligible().ConfigureAwait(false);
+        places = places.ConvertAll(place => place with { Hosts = hosts.GetValueOrDefault(place.Id) });
         var changes = new Planner(members, places).Plan();
         var planned = changes.Select(static place => place.Id).ToHashSet();
         var up = survey.Select(static replica => replica.Node).ToHashSet();

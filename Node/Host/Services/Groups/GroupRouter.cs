@@ -6,6 +6,7 @@ using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
+using Wetware.Protocol.Machines;
 using Wetware.Protocol.Members;
 using Wetware.Queue;
 
@@ -48,6 +49,9 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
 
     public GroupPeers Peers => peers;
 
+    /// <summary>Answers the requests for machines of the application. Set before the first request.</summary>
+    public IMachineReplicas Machines { get; set; } = null!;
+
     /// <inheritdoc cref="Proposer.Repair"/>
     public Func<ReplicaQueues, DamagedPayload, Task<bool>> Repair { get; set; } = static (_, _) => Task.FromResult(false);
 
@@ -84,6 +88,11 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
         if (FindServing(request) is not { } replica)
         {
             return Outcome.Dropped($"group {request.Group} has no leader that member {peers.Self} knows; see 'ww group ls'");
+        }
+
+        if (MachineRequest.IsIn(request.Bytes.Span))
+        {
+            return await Machines.ServeAsync(request, stop).ConfigureAwait(false);
         }
 
         if (request.Kind == RequestKind.Command)
@@ -125,12 +134,18 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
                 : await FindAsync(request.Group).ConfigureAwait(false);
             var sending =
                 !place.IsFounded ? Task.FromResult(Outcome.Dropped($"group {place.Id} is being founded"))
-                : FindServing(request) is { } own && (own.Group.Status.IsLeader || place.Wanted.Contains(peers.Self))
+                : FindServing(request) is { } own
+                && (own.Group.Status.IsLeader || place.Wanted.Contains(peers.Self))
+                && !(MachineRequest.IsIn(request.Bytes.Span) && Machines.IsDown(place.Id))
                     ? ServeAsync(request, stop)
                 : PassOnAsync(place, request, stop);
             var outcome = await sending.ConfigureAwait(false);
             var isCommand = request.Kind == RequestKind.Command;
-            if (outcome.Kind == OutcomeKind.Committed || (isCommand && outcome.Kind != OutcomeKind.Dropped))
+            if (
+                outcome.Kind == OutcomeKind.Committed
+                || outcome.Kind == OutcomeKind.Refused
+                || (isCommand && outcome.Kind != OutcomeKind.Dropped)
+            )
             {
                 return outcome;
             }

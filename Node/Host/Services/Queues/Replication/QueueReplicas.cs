@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Machines;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol.Members;
@@ -30,6 +31,9 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
         (_configure, _settings) = (configure, settings);
         First = new QueueStateMachine(_payloads);
     }
+
+    /// <summary>The machines of the application, which placement groups can have.</summary>
+    public MachineCatalog? Catalog { get; init; }
 
     /// <summary>The machine of the first group.</summary>
     public QueueStateMachine First { get; }
@@ -72,7 +76,7 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
     public RaftGroup Open(Func<IStateMachine, GroupSettings, RaftGroup> create)
     {
         _count++;
-        var machine = new QueueStateMachine(_payloads);
+        var machine = new QueueStateMachine(_payloads, Catalog);
         var group = create(machine, _settings() with { QuiesceTicks = QuiesceTicks });
         Invariant.Check(_placed.TryAdd(group.Id, (group, machine)));
         _changed?.Invoke(group, machine);

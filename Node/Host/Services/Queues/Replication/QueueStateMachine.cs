@@ -4,14 +4,17 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Loops;
+using Wetware.Host.Machines;
+using Wetware.Protocol.Machines;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 
 namespace Wetware.Host.Services.Queues.Replication;
 
-/// <summary>Adapts the queue machine to the state machine of a Raft group.</summary>
+/// <summary>The state machine of a Raft group: the queue machine, and beside it at most one machine of the application.</summary>
 /// <param name="payloads">Where the machine stores the payloads of its messages.</param>
-internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine, IDisposable
+/// <param name="catalog">The machines of the application; null for a group that does not run.</param>
+internal sealed class QueueStateMachine(PayloadOptions payloads, MachineCatalog? catalog = null) : IStateMachine, IDisposable
 {
     /// <summary>Calls of <see cref="Compact"/> without a command, about one for each tick, after which spare memory is released.</summary>
     private const int IdleCallsMax = 100;
@@ -27,6 +30,11 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
     /// <summary>The machine, which is replaced when a snapshot is loaded. Must be used on its thread.</summary>
     public QueueMachine Current => _machine;
 
+    /// <summary>The machine of the application, if the group has one.</summary>
+    public MachineSlot Hosted { get; } = new(catalog);
+
+    public bool IsBacklogged => Hosted.State is MachineRunner { IsBacklogged: true };
+
     /// <summary>The number of keys with values. Any thread can read it.</summary>
     public int Keys => _machine.KeyCount;
 
@@ -36,9 +44,9 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public bool IsDigestComparable => _machine.IsDigestComparable;
 
-    public ulong Clock => _machine.Clock;
+    public ulong Clock => Math.Max(_machine.Clock, Hosted.Clock);
 
-    public long Bytes => _machine.SnapshotBytes;
+    public long Bytes => _machine.SnapshotBytes + (Hosted.State?.Bytes ?? 0);
 
     public long SharedBytes => _machine.SharedBytes;
 
@@ -59,6 +67,12 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
+        if (MachineRequest.IsIn(command) && _machine.Level >= Protocol.ClusterLevel.Second)
+        {
+            Hosted.Append(index, time, command);
+            return;
+        }
+
         _machine.Apply(index, time, command, reply);
         if (_machine.UnsupportedLevel > 0)
         {
@@ -96,12 +110,13 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
         return hasMore;
     }
 
-    public IStateCapture Capture() => new QueueStateCapture(_machine.Capture());
+    public IStateCapture Capture() => Hosted.Capture(new QueueStateCapture(_machine.Capture()));
 
     public void Dispose()
     {
         Charge(default);
         _machine.Dispose();
+        Hosted.Dispose();
     }
 
     /// <summary>Frees the state. Calls that are still on their way to the machine's thread find an empty one.</summary>
@@ -109,13 +124,15 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
     {
         _machine.Dispose();
         _machine = new QueueMachine();
+        Hosted.Load(null);
         Charge(default);
         ReportGarbage();
     }
 
     public void Check(IStoredBytes snapshot)
     {
-        var loaded = Read(snapshot);
+        StoredMachine.Cut(snapshot, out var queues)?.Bytes.Dispose();
+        var loaded = Read(queues);
         try
         {
             loaded.VerifyPayloads();
@@ -135,9 +152,11 @@ internal sealed class QueueStateMachine(PayloadOptions payloads) : IStateMachine
 
     public Action Load(IStoredBytes snapshot)
     {
-        var loaded = Read(snapshot);
+        var hosted = StoredMachine.Cut(snapshot, out var queues);
+        var loaded = Read(queues);
         return () =>
         {
+            Hosted.Load(hosted);
             _machine.Dispose();
             _machine = loaded;
             Charge(Use);

@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using Wetware.Core;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Client;
+
+/// <summary>The replicated state machines of applications, wherever they are hosted. Safe for concurrent use.</summary>
+public sealed class MachineClient
+{
+    private readonly ISessionSource _source;
+    private readonly ConcurrentDictionary<string, RemoteMachine> _machines = new(StringComparer.Ordinal);
+
+    internal MachineClient(ISessionSource source) => _source = source;
+
+    /// <summary>Returns a machine by its name, without asking the cluster. Calls fail if no node has registered it.</summary>
+    /// <exception cref="WetwareException">No machine can have this name.</exception>
+    public RemoteMachine Get(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return _machines.GetOrAdd(
+            name,
+            static (name, source) =>
+                MachineLimits.IsName(name) ? new(source, name) : throw new WetwareException(FailureReason.Invalid, MachineLimits.NameRule),
+            _source
+        );
+    }
+
+    /// <summary>Returns a machine with typed commands, without asking the cluster.</summary>
+    /// <exception cref="WetwareException">No machine can have the name of the contract.</exception>
+    public RemoteMachine<TCommand, TQuery, TReply> Get<TCommand, TQuery, TReply>(MachineContract<TCommand, TQuery, TReply> contract)
+    {
+        ArgumentNullException.ThrowIfNull(contract);
+        return new(Get(contract.Name), contract);
+    }
+
+    /// <summary>Lists the machines to which the session has access, with the state of each replica.</summary>
+    /// <exception cref="WetwareException">The node refused, was lost, or has no quorum.</exception>
+    public Task<IReadOnlyList<MachineInfo>> ListAsync(CancellationToken cancellationToken = default)
+    {
+        return RpcFailures.TranslateAsync(() => _source.AskAsync(AskAsync, cancellationToken), cancellationToken);
+
+        async Task<IReadOnlyList<MachineInfo>> AskAsync(GrantedServices services)
+        {
+            using var answer = services.Machines.List(cancellationToken);
+            var machines = new List<MachineInfo>();
+            foreach (var machine in (await answer.ConfigureAwait(false)).Machines)
+            {
+                machines.Add(MachineCodec.Read(machine));
+            }
+
+            return machines;
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using Microsoft.Extensions.DependencyInjection;
+using Wetware.Core;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Host.Hosting;
+
+/// <summary>Registers state machines by dependency injection.</summary>
+public static class MachineServiceCollectionExtensions
+{
+    /// <summary>Lets the node of <c>AddWetware</c> host a replicated state machine.</summary>
+    /// <typeparam name="TMachine">Its class. Each instance is a new one, whose constructor gets its arguments from the services.</typeparam>
+    /// <param name="services">The host's services.</param>
+    /// <param name="name">Its name in the cluster and in policies.</param>
+    /// <param name="version">The highest version that this build has.</param>
+    /// <param name="replicas">The number of replicas if enough nodes register it: 3 or 5.</param>
+    /// <exception cref="WetwareOptionsException">An argument is invalid, or the name is registered already.</exception>
+    public static IServiceCollection AddWetwareMachine<TMachine>(
+        this IServiceCollection services,
+        string name,
+        int version = 1,
+        int replicas = 3
+    )
+        where TMachine : class, IReplicatedMachine
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        var added = new Added(provider =>
+            new(name, () => ActivatorUtilities.CreateInstance<TMachine>(provider!)) { Version = version, Replicas = replicas }
+        );
+        var earlier = services
+            .Where(static service => service.ServiceType == typeof(Added))
+            .Select(static one => (Added)one.ImplementationInstance!);
+        MachineRegistration.Validate(earlier.Append(added).Select(static one => one.Bind(null)));
+        return services.AddSingleton(added);
+    }
+
+    /// <summary>Adds the machines of a host to the options of its node.</summary>
+    internal static WetwareOptions WithMachinesOf(this WetwareOptions options, IServiceProvider provider) =>
+        options with
+        {
+            Machines = [.. options.Machines, .. provider.GetServices<Added>().Select(one => one.Bind(provider))],
+        };
+
+    /// <param name="Bind">Returns the registration. Without services, it can be checked, but creates no machine.</param>
+    private sealed record Added(Func<IServiceProvider?, MachineRegistration> Bind);
+}

@@ -1,0 +1,76 @@
+using System.Buffers;
+using System.Buffers.Binary;
+
+namespace Wetware.Host.Machines;
+
+/// <summary>Writes a section of unknown length: chunks that follow their lengths, and then a length of zero.</summary>
+/// <param name="output">Receives the section.</param>
+internal sealed class ChunkWriter(IBufferWriter<byte> output) : Stream
+{
+    private readonly byte[] _chunk = new byte[Limits.ChunkBytes];
+    private int _filled;
+    private long _length;
+    private bool _hasEnded;
+
+    public override bool CanRead => false;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => _length;
+
+    public override long Position
+    {
+        get => _length;
+        set => throw new NotSupportedException();
+    }
+
+    public override void Write(ReadOnlySpan<byte> buffer)
+    {
+        ObjectDisposedException.ThrowIf(_hasEnded, this);
+        _length += buffer.Length;
+        while (!buffer.IsEmpty)
+        {
+            var count = Math.Min(buffer.Length, _chunk.Length - _filled);
+            buffer[..count].CopyTo(_chunk.AsSpan(_filled));
+            buffer = buffer[count..];
+            if ((_filled += count) == _chunk.Length)
+            {
+                WriteChunk();
+            }
+        }
+    }
+
+    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
+
+    public override void WriteByte(byte value) => Write([value]);
+
+    /// <summary>Ends the section. Disposing does not, because the application may do that.</summary>
+    public void End()
+    {
+        if (_filled > 0)
+        {
+            WriteChunk();
+        }
+
+        WriteChunk();
+        _hasEnded = true;
+    }
+
+    public override void Flush() { }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    private void WriteChunk()
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(output.GetSpan(sizeof(int)), _filled);
+        output.Advance(sizeof(int));
+        output.Write(_chunk.AsSpan(0, _filled));
+        _filled = 0;
+    }
+}

@@ -1,0 +1,53 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Host.Consensus.StateMachines;
+
+namespace Wetware.Host.Machines;
+
+/// <summary>
+/// A replica of a machine whose code this process lacks, as in <c>ww restore</c>. It keeps the last snapshot and the entries after it,
+/// so that a node with the code can continue from them.
+/// </summary>
+/// <param name="name">The name of the machine.</param>
+/// <param name="stored">Its last snapshot, which this object disposes of; null if it has none.</param>
+/// <param name="bytesMax">Bytes of later entries that it keeps. Beyond them, it can write no snapshot, so that the log keeps them.</param>
+internal sealed class DormantMachine(string name, StoredMachine? stored, long bytesMax) : IMachineState
+{
+    private List<(LogIndex Index, ulong Time, byte[] Entry)>? _entries = [];
+    private long _entryBytes;
+
+    public string Trouble { get; } = $"machine '{name}' is not registered on this node";
+
+    public long Bytes => (stored?.Bytes.Length ?? 0) + _entryBytes;
+
+    public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
+    {
+        _entries?.Add((index, time, entry.ToArray()));
+        _entryBytes += _entries is null ? 0 : entry.Length;
+        _entries = _entryBytes + ((long)Limits.JobBytes * _entries?.Count) > bytesMax ? null : _entries;
+    }
+
+    public IStateCapture Capture() =>
+        new Copy(stored is null ? null : stored with { Bytes = stored.Bytes.Share() }, _entries?.ToArray(), Trouble);
+
+    public void Dispose()
+    {
+        stored?.Bytes.Dispose();
+        (stored, _entries) = (null, null);
+    }
+
+    private sealed class Copy(StoredMachine? stored, (LogIndex, ulong, byte[])[]? entries, string trouble) : IStateCapture
+    {
+        public void WriteTo(IBufferWriter<byte> output)
+        {
+            var later = entries ?? throw new IOException($"{trouble}, and too many of its entries wait");
+            using var section = new ChunkWriter(output);
+            using var saved = stored?.OpenSaved();
+            saved?.CopyTo(section);
+            section.End();
+            StoredMachine.WriteEntries(output, (stored?.ReadEntries() ?? []).Concat(later));
+        }
+
+        public void Dispose() => stored?.Bytes.Dispose();
+    }
+}

@@ -1,0 +1,19 @@
+using Wetware.Core;
+using Wetware.Host.Consensus.StateMachines;
+
+namespace Wetware.Host.Machines;
+
+/// <summary>Takes the committed entries of a machine of the application. Called by the loop, which it never makes wait.</summary>
+internal interface IMachineState : IDisposable
+{
+    /// <summary>Why this replica applies no entries; empty if it does. Safe for concurrent use.</summary>
+    string Trouble { get; }
+
+    /// <summary>The approximate size of its part of a snapshot. Safe for concurrent use.</summary>
+    long Bytes { get; }
+
+    void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry);
+
+    /// <summary>Captures the state after the entries so far, as the two sections that <see cref="StoredMachine"/> reads.</summary>
+    IStateCapture Capture();
+}

@@ -1,0 +1,12 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Host.Machines;
+
+/// <summary>The state machines that a running node has registered.</summary>
+/// <param name="Machines">The machines.</param>
+/// <param name="Logger">The logger of the node.</param>
+internal sealed record MachineCatalog(IReadOnlyList<MachineRegistration> Machines, ILogger Logger)
+{
+    public MachineRegistration? Find(string name) => Machines.FirstOrDefault(machine => machine.Name == name);
+}

@@ -1,0 +1,15 @@
+using Wetware.Core;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
+
+namespace Wetware.Host.Services.Groups;
+
+/// <summary>This node's replicas of the state machines of the application. Safe for concurrent use.</summary>
+internal interface IMachineReplicas
+{
+    /// <summary>Whether the replica in a group has stopped, or lacks its code, so that other members should be asked.</summary>
+    bool IsDown(GroupId group);
+
+    /// <summary>Answers a request whose bytes are a <see cref="Protocol.Machines.MachineRequest"/>.</summary>
+    Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop);
+}

@@ -1,0 +1,10 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Services.Machines;
+
+/// <summary>The entry in the directory that says that a member has registered a machine.</summary>
+/// <param name="Node">The member.</param>
+/// <param name="Name">The machine.</param>
+/// <param name="Version">The version that the member has.</param>
+/// <param name="Replicas">The number of replicas that it asks for.</param>
+internal sealed record MachineHost(NodeId Node, string Name, int Version, int Replicas);

@@ -1,0 +1,114 @@
+using System.Text;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Placement;
+using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
+using Wetware.Protocol.Machines;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Services.Machines;
+
+/// <summary>
+/// Enters this node's machines in the directory. On the leader of the first group, it also gives each new machine a group, and switches
+/// versions. All that it knows is in the directory, so the next leader continues. One round at a time.
+/// </summary>
+/// <param name="registered">The machines of this node.</param>
+/// <param name="first">The first group.</param>
+/// <param name="machines">The directory of machines, read linearizably.</param>
+/// <param name="groups">The directory of groups.</param>
+/// <param name="router">Reaches the groups.</param>
+/// <param name="sites">Describes the members as places.</param>
+internal sealed class MachinePlacement(
+    IReadOnlyList<MachineRegistration> registered,
+    RaftGroup first,
+    MachineDirectory machines,
+    GroupDirectory groups,
+    GroupRouter router,
+    GroupSites sites
+)
+{
+    /// <returns>Whether work is left for this node, or for the next leader.</returns>
+    public async Task<bool> RunRoundAsync(CancellationToken stop)
+    {
+        if (first.Status is not { IsReady: true, Level: >= ClusterLevel.Second })
+        {
+            return registered.Count > 0 || !first.Status.IsReady;
+        }
+
+        var (self, hosts) = (first.Status.Node, await machines.ListHostsAsync().ConfigureAwait(false));
+        var own = registered.Select(machine => new MachineHost(self, machine.Name, machine.Version, machine.Replicas)).ToList();
+        var gone = hosts.FindAll(host =>
+            host.Node == self ? !own.Exists(one => one.Name == host.Name) : first.Status.IsLeader && first.Directory.Find(host.Node) is null
+        );
+        if (gone.Count > 0 || own.Except(hosts).Any())
+        {
+            await machines.ChangeHostsAsync(own.Except(hosts), gone, stop).ConfigureAwait(false);
+            return true;
+        }
+
+        var (records, places) = (await machines.ListAsync().ConfigureAwait(false), await groups.ReadAsync().ConfigureAwait(false));
+        var byName = hosts.ToLookup(static host => host.Name);
+        List<Func<Task>> steps = [.. records.Select(record => NextStep(record, places, byName[record.Name], stop)).OfType<Func<Task>>()];
+        if (byName.FirstOrDefault(named => !records.Exists(record => record.Name == named.Key)) is { } unplaced)
+        {
+            steps.Add(() => AddAsync([.. unplaced], places, stop));
+        }
+
+        await Task.WhenAll(first.Status.IsLeader ? steps.Select(static step => step()) : []).ConfigureAwait(false);
+        return steps.Count > 0;
+    }
+
+    private Func<Task>? NextStep(MachineRecord record, List<GroupPlace> places, IEnumerable<MachineHost> hosts, CancellationToken stop)
+    {
+        // The end of a move changes the directory, which starts another round.
+        if (places.Find(place => place.Id == record.Group) is not { IsFounded: true } place)
+        {
+            return null;
+        }
+
+        var common = place.Holders.Min(node => hosts.FirstOrDefault(host => host.Node == node)?.Version ?? 0);
+        // The place is written too, so that no member is added between the comparison and the new version.
+        return record.Switched < record.Version ? () => SwitchAsync(record, stop)
+            : common > record.Version ? () => groups.WriteAsync([place], machines.Put(record with { Version = common }), stop)
+            : null;
+    }
+
+    private async Task AddAsync(List<MachineHost> hosts, List<GroupPlace> places, CancellationToken stop)
+    {
+        var (name, id) = (hosts[0].Name, new GroupId((ulong)places.Count + 2));
+        if (id.Value > GroupInfo.GroupsMax)
+        {
+            throw new WetwareException(
+                FailureReason.Exhausted,
+                $"machine '{name}' gets no group: a cluster has at most {GroupInfo.GroupsMax}"
+            );
+        }
+
+        var members = await sites.DescribeAsync(await router.Peers.SurveyAsync([], stop).ConfigureAwait(false)).ConfigureAwait(false);
+        var place = new Planner(members, places).Add(id, hosts[0].Replicas, hosts: hosts.Select(static host => host.Node).ToHashSet())
+            ?? throw new WetwareException(
+                FailureReason.Unavailable,
+                $"no node that has registered machine '{name}' runs, can vote and has room"
+            );
+        var version = hosts.Where(host => place.Wanted.Contains(host.Node)).Min(static host => host.Version);
+        await groups.WriteAsync([place], machines.Put(new(name, id, version, Switched: 0, Revision: 0)), stop).ConfigureAwait(false);
+    }
+
+    /// <summary>Each step can be repeated.</summary>
+    private async Task SwitchAsync(MachineRecord record, CancellationToken stop)
+    {
+        // A new group starts at level 1, where its entries for a machine would have no effect.
+        await router.ExecuteAsync(QueueCommand.RaiseLevel(first.Status.Level).In(record.Group), stop).ConfigureAwait(false);
+        var entry = new MachineRequest(MachineRequestKind.Switch, Number: (ulong)record.Version).Encode(
+            Encoding.UTF8.GetBytes(record.Name)
+        );
+        _ = GroupCalls.ReplyOf(
+            record.Group,
+            await router.SendAsync(new(record.Group, RequestKind.Command, entry), stop).ConfigureAwait(false)
+        );
+        await machines.WriteAsync(record with { Switched = record.Version }, stop).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,96 @@
+using System.Buffers.Binary;
+using System.Text;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Machines;
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Services.Machines;
+
+/// <summary>
+/// Moves the messages that machines have published to the outboxes of their groups. A key in the group, the cursor, has the number of the
+/// next message. One transaction compares it, publishes and advances it, so each message moves once, however many replicas try.
+/// Safe for concurrent use.
+/// </summary>
+/// <param name="groups">The groups.</param>
+/// <param name="commands">Carries out transactions across groups.</param>
+/// <param name="homes">Knows the group of each queue.</param>
+internal sealed class MachinePublisher(IGroupQueues groups, IQueueCommands commands, QueueHomes homes)
+{
+    /// <summary>Messages in one transaction.</summary>
+    private const int MessagesMax = 2_048;
+
+    /// <summary>Bytes of payloads from which on a transaction takes no further message.</summary>
+    private const int BytesEnough = 1 << 20;
+
+    private static ReadOnlyMemory<byte> Cursor { get; } = "ww/machines/published"u8.ToArray();
+
+    /// <summary>The oldest messages that wait, as many as one transaction takes. Must be called on the machine's thread.</summary>
+    public static PublishedMessage[] Next(MachineCore core)
+    {
+        var bytes = 0;
+        return
+        [
+            .. core
+                .Unpublished.Take(MessagesMax)
+                .TakeWhile(message => (bytes += message.Payload.Length) - message.Payload.Length < BytesEnough),
+        ];
+    }
+
+    /// <summary>Moves those of some messages that have not moved yet, and lets the machine forget them.</summary>
+    /// <exception cref="WetwareException">A group has not answered, or an outbox is full.</exception>
+    public async Task MoveAsync(GroupId group, string machine, PublishedMessage[] messages, CancellationToken stop)
+    {
+        var cursor = (await groups.AskAsync(QueueQuery.Get(Cursor).In(group), stop).ConfigureAwait(false)).Keys.SingleOrDefault();
+        var next = BinaryPrimitives.TryReadUInt64LittleEndian(cursor.Value.Span, out var stored) ? stored : 0;
+        var queues = new Dictionary<string, QueueInfo>(StringComparer.Ordinal);
+        List<QueueOperation> operations = [QueueOperation.Expect(Cursor, cursor.Revision).In(group)];
+        foreach (var (number, name, payload) in messages.Where(message => message.Number >= next))
+        {
+            var queue = queues.TryGetValue(name, out var known) ? known : queues[name] = await OpenAsync(name, stop).ConfigureAwait(false);
+            operations.Add(
+                queue.Options.Dedupe
+                    ? QueueOperation.Enqueue(queue.Id, Encoding.UTF8.GetBytes($"{machine}/{number}"), payload)
+                    : QueueOperation.Enqueue(queue.Id, payload)
+            );
+        }
+
+        if (operations.Count > 1)
+        {
+            var value = new byte[sizeof(ulong)];
+            BinaryPrimitives.WriteUInt64LittleEndian(value, next = messages[^1].Number + 1);
+            operations.Add(QueueOperation.Put(Cursor, value).In(group));
+            var reply = await commands.ExecuteAsync(QueueCommand.Transact(operations), stop).ConfigureAwait(false);
+            if (reply.Status == QueueStatus.KeyChanged)
+            {
+                return;
+            }
+
+            QueueFailures.ThrowUnlessOk(reply.Status, string.Join("', '", queues.Keys));
+        }
+
+        var published = new MachineRequest(MachineRequestKind.Published, Number: next).Encode();
+        _ = GroupCalls.ReplyOf(group, await groups.SendAsync(new(group, RequestKind.Command, published), stop).ConfigureAwait(false));
+    }
+
+    private async Task<QueueInfo> OpenAsync(string name, CancellationToken stop)
+    {
+        if (await homes.FindAsync(name, stop).ConfigureAwait(false) is not { } home)
+        {
+            var created = await groups.ExecuteAsync(QueueCommand.CreateQueue(name, QueueOptions.Default), stop).ConfigureAwait(false);
+            QueueFailures.ThrowUnlessOk(created.Status, name);
+            home = Protocol.Members.GroupInfo.First;
+        }
+
+        var answer = await groups.AskAsync(QueueQuery.Find(name).In(home), stop).ConfigureAwait(false);
+        QueueFailures.ThrowUnlessOk(answer.Status, name);
+        return answer.Queue is { } queue
+            ? queue with
+            {
+                Id = queue.Id with { Group = home },
+            }
+            : throw new WetwareException($"queue '{name}' is gone");
+    }
+}

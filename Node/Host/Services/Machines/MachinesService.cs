@@ -1,0 +1,20 @@
+using Wetware.Client;
+using Wetware.Host.Services.Queues;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Host.Services.Machines;
+
+/// <summary>The replicated state machines of applications.</summary>
+internal sealed class MachinesService(IGroupQueues groups, MachineLocator locator) : IService
+{
+    public string Name => ServiceNames.Machines;
+
+    public IServiceSession Open(SessionOpening session)
+    {
+        var served = session.Rights.Serve<MachineService.Client>(new MachineServer(groups, locator, session.Rights));
+        return new Lent(wire => wire.SetMachines(served), served);
+    }
+
+    public ValueTask DisposeAsync() => default;
+}

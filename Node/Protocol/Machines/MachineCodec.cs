@@ -1,0 +1,48 @@
+using Wetware.Core;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Protocol.Machines;
+
+/// <summary>Converts the descriptions of state machines to and from their wire form.</summary>
+internal static class MachineCodec
+{
+    public static void Write(MachineService.Machine.Builder wire, MachineInfo machine)
+    {
+        wire.SetName(machine.Name);
+        (wire.Group, wire.Version) = (machine.Group.Value, (uint)machine.Version);
+        var replicas = wire.InitReplicas(machine.Replicas.Count);
+        for (var i = 0; i < machine.Replicas.Count; i++)
+        {
+            Write(replicas[i], machine.Replicas[i]);
+        }
+    }
+
+    public static void Write(MachineService.Replica.Builder wire, MachineReplicaInfo replica)
+    {
+        (wire.Node, wire.IsLeader, wire.Version) = (replica.Node.Value, replica.IsLeader, (uint)replica.Version);
+        (wire.Applied, wire.Commands, wire.Bytes) = (replica.Applied.Value, replica.Commands, (ulong)replica.Bytes);
+        wire.SetTrouble(replica.Trouble);
+    }
+
+    public static MachineInfo Read(MachineService.Machine.Reader wire)
+    {
+        var replicas = new List<MachineReplicaInfo>();
+        foreach (var replica in wire.Replicas)
+        {
+            replicas.Add(Read(replica));
+        }
+
+        return new(wire.Name.ToString(), new GroupId(wire.Group), (int)wire.Version, replicas);
+    }
+
+    public static MachineReplicaInfo Read(MachineService.Replica.Reader wire) =>
+        new(new NodeId(wire.Node))
+        {
+            IsLeader = wire.IsLeader,
+            Version = (int)wire.Version,
+            Applied = new LogIndex(wire.Applied),
+            Commands = wire.Commands,
+            Bytes = (long)wire.Bytes,
+            Trouble = wire.Trouble.ToString(),
+        };
+}

@@ -1,0 +1,78 @@
+using System.Text;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Host.Tests.Machines;
+
+/// <summary>Calls of the <see cref="ScriptedMachine"/> with the name "sum".</summary>
+internal static class SumCalls
+{
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
+    public static WetwareOptions Hosting(this WetwareOptions options, Func<IReplicatedMachine>? create = null, int version = 1) =>
+        options with
+        {
+            Machines = [new("sum", create ?? (static () => new ScriptedMachine())) { Version = version }],
+        };
+
+    public static async Task<string> DoAsync(this WetwareSession session, string command, string name = "sum") =>
+        Encoding.UTF8.GetString(await session.Machines.Get(name).ExecuteAsync(Encoding.UTF8.GetBytes(command), Limit));
+
+    public static async Task<string> SumAsync(this WetwareSession session) =>
+        Encoding.UTF8.GetString(await session.Machines.Get("sum").QueryAsync([], Limit));
+
+    /// <summary>The state of replicas changes without a signal.</summary>
+    public static async Task<MachineInfo> UntilAsync(this WetwareSession session, Func<MachineInfo, bool> holds)
+    {
+        var (retry, seen) = (new Retry(TimeSpan.FromMilliseconds(50)) { Timeout = TimeSpan.FromSeconds(90) }, "");
+        do
+        {
+            try
+            {
+                var machine = (await session.Machines.ListAsync(Limit)).SingleOrDefault(static one => one.Name == "sum");
+                if (machine is not null && holds(machine))
+                {
+                    return machine;
+                }
+
+                seen = $"{machine} {string.Join(' ', machine?.Replicas ?? [])}";
+            }
+            catch (WetwareException failure) when (failure.IsTransient)
+            {
+                seen = failure.Message;
+            }
+        } while (await retry.TryAgainAsync(Limit));
+
+        throw new TimeoutException(seen);
+    }
+
+    /// <summary>Waits for some messages of a queue with the default options, and returns all that it has then.</summary>
+    public static async Task<List<string>> MessagesAsync(this WetwareSession session, string name, int count)
+    {
+        var queue = await session.Queues.OpenAsync(name, default, Limit);
+        await queue
+            .FollowAsync(QueuePosition.Start, Limit)
+            .Take(count)
+            .CountAsync(Limit)
+            .AsTask()
+            .WaitAsync(TimeSpan.FromSeconds(90), Limit);
+        return await queue
+            .ScanAsync(cancellationToken: Limit)
+            .Select(static one => Encoding.UTF8.GetString(one.Payload.Span))
+            .ToListAsync(Limit);
+    }
+
+    public static async Task BackUpAsync(this WetwareSession session, string path)
+    {
+        using var backup = await session.OpenBackupAsync(cancellationToken: Limit);
+        await using var file = File.Create(path);
+        while (file.Length < backup.Bytes)
+        {
+            await file.WriteAsync(await backup.ReadAsync(file.Length, 1 << 20, Limit), Limit);
+        }
+
+        await backup.FinishAsync(Limit);
+    }
+}
