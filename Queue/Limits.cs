@@ -123,6 +123,15 @@ internal static class Limits
     /// <summary>Chunks that stay in memory for blocks, which are read one by one. Older ones are left to the system's cache.</summary>
     internal const int BlockChunksMax = 2;
 
+    /// <summary>Bytes of memory that the record of a dead letter takes without its error.</summary>
+    internal const int DeadLetterBytes = 144;
+
+    /// <summary>
+    /// Bytes of the records of all dead letters, which are in memory. Beyond this, a message that dies gets no record. It then stays in its
+    /// queue, where it can be retried without one.
+    /// </summary>
+    internal const long DeadLetterBytesMax = 256L << 20;
+
     /// <summary>Bytes of payloads in a step of a split, so that it delays others only a little. One message can be larger.</summary>
     internal const int TransferBytesMax = 1 << 20;
 

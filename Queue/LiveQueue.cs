@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Frontier;
 using Wetware.Queue.Messages;
@@ -15,7 +16,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 {
     public readonly int Number = number;
     public readonly byte[] Name = name;
-    public readonly QueueOptions Options = options;
+
+    /// <summary>Only <see cref="QueueState.SetOptions"/> changes them.</summary>
+    public QueueOptions Options = options;
 
     /// <summary>Who created it; 0 for the cluster itself.</summary>
     public readonly uint Account = account;
@@ -41,7 +44,10 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public Timeline Timeline = new();
 
     /// <summary>The name of the queue for dead messages; empty if they stay.</summary>
-    public readonly byte[] DeadLetters = System.Text.Encoding.UTF8.GetBytes(options.DeadLetters);
+    public byte[] DeadLetters = System.Text.Encoding.UTF8.GetBytes(options.DeadLetters);
+
+    /// <summary>The records of its dead letters, by their offsets. Only the <see cref="DeadLetterLedger"/> changes them.</summary>
+    public ImmutableSortedDictionary<ulong, DeadLetterRecord> Letters = ImmutableSortedDictionary<ulong, DeadLetterRecord>.Empty;
 
     /// <summary>Its lanes, which take the place of <see cref="Line"/> and <see cref="Groups"/>; null if it has none.</summary>
     public LaneSet? Lanes;
@@ -174,13 +180,14 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         }
     }
 
-    /// <summary>Whether a dead message of another queue can move here.</summary>
+    /// <summary>Whether dead messages of other queues can move here, if there is room.</summary>
+    public bool TakesDeadLetters => IsServing && Keys is null && (Options.AcceptedMax == 0 || Accepted < Options.AcceptedMax);
+
+    /// <summary>Whether a message of another queue fits.</summary>
     /// <param name="bytes">Bytes of its payload and headers.</param>
-    public bool CanTake(ulong bytes) =>
-        IsServing
-        && Keys is null
-        && Backlog is null
-        && (Options.AcceptedMax == 0 || Accepted < Options.AcceptedMax)
+    public bool HasRoom(ulong bytes) =>
+        Backlog is null
+        && Lanes is null
         && (Options.DropsOldest ? bytes <= BytesMax : Live < MessagesMax && Bytes + bytes <= BytesMax)
         && NextOffset - Index.Oldest(NextOffset) < QueueLimits.OffsetSpanMax;
 

@@ -48,7 +48,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     }
 
     /// <summary>Leases the first ready message, which must exist. Returns its slot.</summary>
-    public int LeaseNext(LiveQueue queue, ulong visibility)
+    public int LeaseNext(LiveQueue queue, ulong visibility, LeaseMark mark)
     {
         var slot = queue.First;
         Invariant.Check(slot != 0);
@@ -63,7 +63,8 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
 
         var (tries, isTimed) = (_messages.TriesOf(slot), _messages.DueOf(slot) > 0);
-        _messages.SetTries(slot, new(tries.Lease + 1, tries.Attempts + 1));
+        mark = tries.Mark == LeaseMark.Suspect ? tries.Mark : mark;
+        _messages.SetTries(slot, new(tries.Lease + 1, Math.Min(tries.Attempts + 1, DeliveryCount.AttemptsMax), mark));
         Become(queue, slot, MessageState.Leased, owner.Clock + visibility);
         if (isTimed)
         {
@@ -75,6 +76,17 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
 
         return slot;
+    }
+
+    /// <summary>Notes that a shared lease has remained the only one of its consumer.</summary>
+    public void MarkOnly(int slot)
+    {
+        if (_messages.TriesOf(slot) is { Mark: LeaseMark.Shared } tries)
+        {
+            _messages.Unseal(slot);
+            _messages.SetTries(slot, tries with { Mark = LeaseMark.Only });
+            _messages.Seal(slot);
+        }
     }
 
     public void Extend(LiveQueue queue, int slot, ulong visibility)
@@ -97,19 +109,15 @@ internal sealed class MessageLifecycle(QueueState owner)
     }
 
     /// <summary>Ends a lease before its deadline. If it gives back its attempt, the lease does not count towards the limit.</summary>
-    public void Nack(LiveQueue queue, int slot, ulong delay, bool givesBack)
+    public void Nack(LiveQueue queue, int slot, ulong delay, bool givesBack, ReadOnlySpan<byte> error)
     {
         var tries = _messages.TriesOf(slot);
         Invariant.Check(_messages.Read(slot).State == MessageState.Leased && tries.Attempts > 0);
         _timers.Remove(queue, slot);
         _messages.Unseal(slot);
         queue.Nacked++;
-        if (givesBack)
-        {
-            _messages.SetTries(slot, tries with { Attempts = tries.Attempts - 1 });
-        }
-
-        EndLease(queue, slot, delay);
+        _messages.SetTries(slot, tries with { Mark = tries.Mark == LeaseMark.Suspect ? tries.Mark : LeaseMark.None });
+        EndLease(queue, slot, delay, givesBack, error);
     }
 
     /// <summary>Makes a dead message ready and resets its attempts. It does not expire any more.</summary>
@@ -117,7 +125,12 @@ internal sealed class MessageLifecycle(QueueState owner)
     {
         Invariant.Check(_messages.Read(slot).State == MessageState.Dead);
         _messages.Unseal(slot);
-        _messages.SetTries(slot, _messages.TriesOf(slot) with { Attempts = 0 });
+        _messages.SetTries(slot, new(_messages.TriesOf(slot).Lease, Attempts: 0));
+        if (DeadLetterLedger.Find(queue, _messages.OffsetOf(slot))?.IsFrom(queue) == true)
+        {
+            owner.Letters.Remove(queue, _messages.OffsetOf(slot));
+        }
+
         _messages.SetExpiry(slot, 0);
         Admit(queue, slot, delay: 0);
     }
@@ -176,6 +189,32 @@ internal sealed class MessageLifecycle(QueueState owner)
         Remove(queue, slot);
     }
 
+    /// <summary>Whether a message can <see cref="Move"/> to a queue.</summary>
+    public bool HasRoom(LiveQueue other, int slot) =>
+        _messages.Count < QueueLimits.MessagesMax && other.HasRoom((uint)_messages.Read(slot).Payload.Length);
+
+    /// <summary>Moves a message to the end of another queue, with its headers, priority and group.</summary>
+    /// <returns>Its new offset.</returns>
+    public ulong Move(LiveQueue queue, int slot, LiveQueue other)
+    {
+        var message = _messages.Read(slot);
+        var moved = new NewMessage
+        {
+            Payload = default,
+            Priority = message.Priority,
+            Group = _messages.GroupOf(slot),
+        };
+        var health = _payloads.Inspect(message, queue.Number, _messages.OffsetOf(slot), out var stored);
+        var offset = Enqueue(other, stored, message.Payload.HasHeaders, moved);
+        if (health != PayloadHealth.Sound)
+        {
+            PayloadOwner.InheritDamage(owner, other.Index.Find(offset), message.PayloadHash);
+        }
+
+        Discard(queue, slot);
+        return offset;
+    }
+
     /// <summary>Whether a leased message is dead when its lease ends.</summary>
     public bool IsLastAttempt(LiveQueue queue, int slot) =>
         queue.Options.AttemptsMax > 0 && _messages.TriesOf(slot).Attempts >= queue.Options.AttemptsMax;
@@ -200,7 +239,9 @@ internal sealed class MessageLifecycle(QueueState owner)
 
         Invariant.Check(state == MessageState.Leased);
         queue.Expired++;
-        EndLease(queue, slot, delay: 0);
+        var tries = _messages.TriesOf(slot);
+        _messages.SetTries(slot, tries with { Mark = tries.Mark == LeaseMark.None ? tries.Mark : LeaseMark.Suspect });
+        EndLease(queue, slot, delay: 0, givesBack: tries.Mark == LeaseMark.Shared, "the lease expired"u8);
     }
 
     private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, in NewMessage added)
@@ -224,14 +265,22 @@ internal sealed class MessageLifecycle(QueueState owner)
         return offset;
     }
 
-    private void EndLease(LiveQueue queue, int slot, ulong delay)
+    private void EndLease(LiveQueue queue, int slot, ulong delay, bool givesBack, ReadOnlySpan<byte> error)
     {
+        if (givesBack)
+        {
+            var tries = _messages.TriesOf(slot);
+            _messages.SetTries(slot, tries with { Attempts = tries.Attempts - 1 });
+        }
+
         queue.Lanes?.EndLease(slot);
-        if (IsLastAttempt(queue, slot))
+
+        // An update can have lowered the limit below the attempts. Even then, only an attempt kills a message.
+        if (!(givesBack && owner.IsBounded) && IsLastAttempt(queue, slot))
         {
             Become(queue, slot, MessageState.Dead, turn: 0);
             Pass(queue, slot);
-            Bury(queue, slot);
+            Bury(queue, slot, error);
         }
         else
         {
@@ -303,37 +352,37 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
     }
 
-    /// <summary>Moves a dead message to the queue for dead messages, if this has room.</summary>
-    private void Bury(LiveQueue queue, int slot)
+    /// <summary>Moves a dead message to the queue for dead messages, if this has room. From level 2 on, it records the death.</summary>
+    private void Bury(LiveQueue queue, int slot, ReadOnlySpan<byte> error)
     {
-        var place = _messages.Read(slot).Payload;
-        if (
-            queue.DeadLetters.Length == 0
-            || owner.Queues.Find(queue.DeadLetters) is not { } other
-            || other == queue
-            || _messages.Count >= QueueLimits.MessagesMax
-            || !other.CanTake((uint)place.Length)
-        )
+        if (owner.Letters.IsFull)
         {
             return;
         }
 
-        var letter = new NewMessage
+        var offset = _messages.OffsetOf(slot);
+        var record = owner.IsBounded
+            ? new DeadLetterRecord(queue.Name, offset, _messages.TriesOf(slot).Attempts, DeadLetterRecord.Shorten(error), owner.Clock)
+            : null;
+        if (
+            queue.DeadLetters.Length > 0
+            && owner.Queues.Find(queue.DeadLetters) is { TakesDeadLetters: true } other
+            && other != queue
+            && HasRoom(other, slot)
+        )
         {
-            Payload = default,
-            Priority = _messages.Read(slot).Priority,
-            Group = _messages.GroupOf(slot),
-        };
-        var message = _messages.Read(slot);
-        var health = _payloads.Inspect(message, queue.Number, _messages.OffsetOf(slot), out var stored);
-        var offset = Enqueue(other, stored, place.HasHeaders, letter);
-        if (health != PayloadHealth.Sound)
+            (offset, queue) = (Move(queue, slot, other), other);
+        }
+        else if (DeadLetterLedger.Find(queue, offset) is { } first)
         {
-            PayloadOwner.InheritDamage(owner, other.Index.Find(offset), message.PayloadHash);
+            // A dead letter that dies in its dead-letter queue can still go back to its source.
+            record = record! with { Source = first.Source, Offset = first.Offset };
         }
 
-        queue.Dropped++;
-        Remove(queue, slot);
+        if (record is not null)
+        {
+            owner.Letters.Set(queue, offset, record);
+        }
     }
 
     /// <summary>Changes the state of a message, and adds it to the digest.</summary>
@@ -368,6 +417,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         queue.CountOf(state)--;
         queue.Bytes -= (uint)payload.Length;
         _payloads.Free(payload);
+        owner.Letters.Remove(queue, _messages.OffsetOf(slot));
         queue.Index.Remove(slot);
         _dirty.Add(queue);
     }

@@ -22,6 +22,7 @@ internal sealed class QueueState : IDisposable
     public readonly TimerSchedule Timers = new();
     public readonly KeySetReclaimer ForgottenKeys = new();
     public readonly DirtyQueues Dirty = new();
+    public readonly DeadLetterLedger Letters = new();
     public readonly MessageLifecycle Lifecycle;
     private readonly List<LiveQueue> _withLanes = [];
     private readonly List<LaneSet> _lanes = [];
@@ -44,6 +45,7 @@ internal sealed class QueueState : IDisposable
     /// <summary>About how many bytes of memory the messages and the dedupe keys take, without payloads.</summary>
     public long IndexBytes =>
         Messages.Bytes
+        + Letters.Bytes
         + ((long)Messages.Cache.Count * Limits.ColdPageBytes)
         + ((long)Timers.Count * sizeof(int))
         + (Dirty.DedupeKeys * Limits.DedupeKeyBytes);
@@ -82,7 +84,7 @@ internal sealed class QueueState : IDisposable
         {
             Invariant.Check(Dirty.IsEmpty);
             // The numbers of deleted queues are state too: they decide the number of the next queue.
-            var queues = Dirty.HashSum + (ulong)(Queues.LastNumber - Queues.All.Count);
+            var queues = Dirty.HashSum + Letters.HashSum + (ulong)(Queues.LastNumber - Queues.All.Count);
             var level = (ulong)(Level - ClusterLevel.First);
             return StateHash.Mix(Clock, Messages.HashSum) + queues + StateHash.Mix(Keys.Revision, Keys.HashSum) + (level << 48);
         }
@@ -172,6 +174,16 @@ internal sealed class QueueState : IDisposable
         Queues.Add(queue);
         Dirty.Add(queue);
         return queue;
+    }
+
+    /// <summary>Changes the options of a queue without lanes and backlog. They apply to the messages that it has too.</summary>
+    public void SetOptions(LiveQueue queue, in QueueOptions options)
+    {
+        Invariant.Check(options is { Lanes: null, IsPacked: false } && options.Dedupe == queue.Options.Dedupe);
+        (queue.Options, queue.DeadLetters) = (options, System.Text.Encoding.UTF8.GetBytes(options.DeadLetters));
+        queue.Keys?.Milliseconds = options.DedupeMilliseconds;
+        Queues.Reclassify();
+        Dirty.Add(queue);
     }
 
     /// <summary>Removes a queue that has no messages.</summary>

@@ -87,6 +87,13 @@ internal sealed class QueueTable
         LastNumber = queue.Number;
     }
 
+    /// <summary>Must be called after the options of a queue have changed.</summary>
+    public void Reclassify()
+    {
+        _retaining.Clear();
+        _retaining.AddRange(_all.Where(static queue => queue.IsRetaining));
+    }
+
     public void Remove(LiveQueue queue)
     {
         ref var place = ref _places[queue.Number % QueueLimits.QueuesMax];

@@ -20,10 +20,13 @@ internal sealed class DedupeWindow(ulong milliseconds, IBlockStore store)
     /// <summary>When the newer set began, on the replicated clock. Zero if there is no limit.</summary>
     public ulong Since { get; private set; }
 
+    /// <summary>How long a key is remembered; 0 for no limit.</summary>
+    public ulong Milliseconds { get; set; } = milliseconds;
+
     public int Count => New.Count + Old.Count;
 
     /// <summary>A part of the digest.</summary>
-    public ulong Hash => milliseconds == 0 ? New.HashSum : StateHash.Mix(New.HashSum, Old.HashSum ^ Since);
+    public ulong Hash => Milliseconds == 0 ? New.HashSum : StateHash.Mix(New.HashSum, Old.HashSum ^ Since);
 
     public bool Contains(UInt128 key) => New.Contains(key) || Old.Contains(key);
 
@@ -34,13 +37,13 @@ internal sealed class DedupeWindow(ulong milliseconds, IBlockStore store)
     /// <returns>Whether there was anything to do.</returns>
     public bool Forget(ulong clock, KeySetReclaimer reclaimer)
     {
-        if (milliseconds == 0 || clock - Since < milliseconds)
+        if (Milliseconds == 0 || clock - Since < Milliseconds)
         {
             return false;
         }
 
         Invariant.Check(clock > Since);
-        for (var turns = clock - Since < 2 * milliseconds ? 1 : 2; turns > 0; turns--)
+        for (var turns = clock - Since < 2 * Milliseconds ? 1 : 2; turns > 0; turns--)
         {
             reclaimer.Add(Old);
             (Old, New) = (New, new(store, Limits.RecentDedupeKeysMax));
@@ -57,6 +60,6 @@ internal sealed class DedupeWindow(ulong milliseconds, IBlockStore store)
         reclaimer.Add(Old);
     }
 
-    /// <summary>Sets the beginning of the newer set while a snapshot is loaded.</summary>
+    /// <summary>Sets the beginning of the newer set, while a snapshot is loaded or when the time changes.</summary>
     public void RestoreSince(ulong clock) => Since = clock;
 }

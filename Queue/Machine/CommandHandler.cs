@@ -71,7 +71,10 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
     {
         const int SmallBytes = 4096;
         const int OutcomeBytes = 32;
-        var operations = command.Kind == CommandKind.Transact ? Math.Min(command.Operations.Count, QueueLimits.OperationsMax) : 0;
+        var operations =
+            command.Kind == CommandKind.Transact ? Math.Min(command.Operations.Count, QueueLimits.OperationsMax)
+            : command.Kind == CommandKind.Redrive && state.IsBounded ? QueueLimits.RedriveCountMax
+            : 0;
         if (command.Kind == CommandKind.Lease)
         {
             _lease.Repeat(command.LeaseQueue, stored);
@@ -115,11 +118,17 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
             case CommandKind.Discard when state.Level > ClusterLevel.First:
                 Discard(command.DiscardQueue, command.DiscardOffset);
                 break;
+            case CommandKind.UpdateQueue when state.Level > ClusterLevel.First:
+                reply.Status(UpdateQueue(command.Raw), 0, state.Clock);
+                break;
+            case CommandKind.Redrive when state.Level > ClusterLevel.First:
+                new RedriveHandler(state, reply).Execute(command.Raw);
+                break;
             case CommandKind.DeleteQueue:
                 DeleteQueue(command.DeletedQueue);
                 break;
             case CommandKind.Transfer:
-                new TransferHandler(state, reply).Execute(command.Transfer);
+                new TransferHandler(state, reply).Execute(command.Raw);
                 break;
             case CommandKind.RaiseLevel when command.Account == 0:
                 RaiseLevel(command.Level);
@@ -205,6 +214,47 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         && (options.Dedupe || options.DedupeMilliseconds == 0)
         && System.Text.Encoding.UTF8.GetByteCount(options.DeadLetters) <= QueueLimits.QueueNameBytesMax
         && (!options.DropsOldest || options.MessagesMax > 0 || options.BytesMax > 0);
+
+    private QueueStatus UpdateQueue(Protocol.Queues.Generated.Command.Reader command)
+    {
+        QueueId id;
+        QueueOptions expected;
+        QueueOptions options;
+        try
+        {
+            var wire = command.UpdateQueue;
+            (id, expected, options) = (new(wire.Queue), OptionsCodec.Read(wire.Expected), OptionsCodec.Read(wire.Options));
+        }
+        catch (DecodeException)
+        {
+            return QueueStatus.Malformed;
+        }
+
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            return state.Queues.WhyAbsent(id);
+        }
+
+        if (queue.Options != expected)
+        {
+            return QueueStatus.QueueDiffers;
+        }
+
+        var isPlain = queue is { Lanes: null, Backlog: null } && options is { Lanes: null, IsPacked: false };
+        if (!isPlain || options.Dedupe != expected.Dedupe || !AreValid(options, queue.Account))
+        {
+            return QueueStatus.Malformed;
+        }
+
+        if (options.DedupeMilliseconds != expected.DedupeMilliseconds)
+        {
+            // The keys that it has are remembered for the new time from now on.
+            queue.Keys!.RestoreSince(options.DedupeMilliseconds == 0 ? 0 : state.Clock);
+        }
+
+        state.SetOptions(queue, options);
+        return QueueStatus.Ok;
+    }
 
     private void Purge(QueueId id, ulong below)
     {

@@ -43,6 +43,8 @@ internal readonly ref struct CommandReader
 
     public bool LeaseIdleOnly => _raw.Lease.IdleOnly;
 
+    public LeaseSharing LeaseSharing => (LeaseSharing)_raw.Lease.Sharing;
+
     public QueueId PurgeQueue => new(_raw.Purge.Queue);
 
     public ulong PurgeBelow => _raw.Purge.Below;
@@ -55,7 +57,8 @@ internal readonly ref struct CommandReader
 
     public int Level => _raw.RaiseLevel;
 
-    public Wire.Command.Reader Transfer => _raw;
+    /// <summary>For the kinds that are checked when they are read.</summary>
+    public Wire.Command.Reader Raw => _raw;
 
     /// <exception cref="DecodeException">The message is malformed.</exception>
     public static CommandReader Read(MessageReader message)

@@ -40,8 +40,11 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         var bytes = 0;
         TimerProcessor.CatchUp(state, queue, (int)command.LeaseCount);
         var (visible, skipped) = (Retention.FirstVisible(state, queue), 0);
+        var sharing = state.Level > ClusterLevel.First && queue.Lanes is null ? command.LeaseSharing : LeaseSharing.Unknown;
+        var (mark, isAlone) = (sharing == LeaseSharing.Unknown ? LeaseMark.None : LeaseMark.Shared, false);
         while (
             count < command.LeaseCount
+            && !isAlone
             && skipped < QueueLimits.LeaseCountMax
             && !(command.LeaseIdleOnly && queue.Lanes?.HasIdle == false)
             && state.Lifecycle.Offer(queue) is not 0 and var first
@@ -60,7 +63,24 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
                 break;
             }
 
-            _leased[count++] = state.Lifecycle.LeaseNext(queue, visibility);
+            isAlone = sharing != LeaseSharing.Unknown && state.Messages.TriesOf(first).Mark == LeaseMark.Suspect;
+            if (isAlone && (count > 0 || sharing == LeaseSharing.Busy))
+            {
+                break;
+            }
+
+            _leased[count++] = state.Lifecycle.LeaseNext(queue, visibility, mark);
+        }
+
+        if (count == 0 && isAlone)
+        {
+            reply.NeedsIdleConsumer(state.Clock);
+            return;
+        }
+
+        if (count == 1 && sharing == LeaseSharing.Batch)
+        {
+            state.Lifecycle.MarkOnly(_leased[0]);
         }
 
         var isBare = command.Session != 0 && state.Level > ClusterLevel.First;
@@ -94,7 +114,8 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         for (var i = 0; i < first.Messages.Count; i++)
         {
             var message = first.Messages[i];
-            var delivery = new Delivery(message.Deadline, 0, 0, new DeliveryCount(message.Token.Lease, message.Attempts));
+            var tries = new DeliveryCount(message.Token.Lease, message.Attempts, message.IsAlone ? LeaseMark.Suspect : LeaseMark.None);
+            var delivery = new Delivery(message.Deadline, 0, 0, tries);
             var slot = queue.Index.Find(message.Token.Offset);
             var length = slot == 0 ? int.MaxValue : state.Messages.Read(slot).Payload.Length;
             var content = default(Content);

@@ -46,6 +46,9 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
 
     public bool GivesBack => raw.Nack.GivesBack;
 
+    /// <summary>The error of a nack.</summary>
+    public ReadOnlySpan<byte> Error => raw.Nack.Error.Utf8;
+
     public bool HasKey => raw.Enqueue.HasKey;
 
     public ReadOnlySpan<byte> Key =>

@@ -197,17 +197,17 @@ internal sealed class QueryHandler : IDisposable
         var count = Collect(state, queue, scan, out var next);
         try
         {
-            WriteFound(state, count, next);
+            WriteFound(state, queue, count, next);
         }
         catch (DamagedRecordException damage) when (damage.Record.Queue > 0 && damage.Record.Offset > state.Messages.OffsetOf(_found[0]))
         {
             // The messages before a damaged one are returned. The next scan starts at it, and fails.
             next = damage.Record.Offset;
-            WriteFound(state, Array.IndexOf(_found, queue.Index.Find(next), 0, count), next);
+            WriteFound(state, queue, Array.IndexOf(_found, queue.Index.Find(next), 0, count), next);
         }
     }
 
-    private void WriteFound(QueueState state, int count, ulong next)
+    private void WriteFound(QueueState state, LiveQueue queue, int count, ulong next)
     {
         var entries = Begin(state).InitEntries();
         entries.Next = next;
@@ -220,6 +220,15 @@ internal sealed class QueryHandler : IDisposable
             entry.State = (ushort)message.State;
             entry.Attempts = state.Messages.TriesOf(slot).Attempts;
             entry.Priority = (byte)message.Priority;
+            if (DeadLetterLedger.Find(queue, entry.Offset) is { } record)
+            {
+                var letter = entry.InitDeadLetter();
+                letter.SetQueue(record.Source);
+                letter.SetError(record.Error);
+                (letter.Offset, letter.Attempts) = (record.Offset, record.Attempts);
+                (letter.Time, letter.Group) = (record.Time, state.Messages.GroupOf(slot));
+            }
+
             var content = state.ReadContent(slot);
             entry.SetPayload(content.Payload);
             if (!content.Headers.IsEmpty)
@@ -258,9 +267,11 @@ internal sealed class QueryHandler : IDisposable
         for (var seen = 0; seen < ScannedMax && count < countMax && queue.Index.FindFrom(next) is not 0 and var slot; seen++)
         {
             ref readonly var message = ref state.Messages.Read(slot);
-            if (scan.DeadOnly ? message.State == MessageState.Dead : !TimerProcessor.HasExpired(state, slot))
+            var record = DeadLetterLedger.Find(queue, state.Messages.OffsetOf(slot));
+            var isDead = message.State == MessageState.Dead || (scan.Letters && record is not null);
+            if (scan.DeadOnly ? isDead : !TimerProcessor.HasExpired(state, slot))
             {
-                bytes += message.Payload.Length;
+                bytes += message.Payload.Length + DeadLetterSnapshot.Measure(record);
                 if (count > 0 && bytes > bytesMax)
                 {
                     break;

@@ -99,13 +99,13 @@ internal static class TimerProcessor
     private static bool HasOverdueTimer(QueueState state, LiveQueue queue) =>
         queue.IsServing && Times.HasPassed(queue.Timers.NextDue, state.Clock);
 
-    /// <returns>The items of a step that it counts as. A dead letter is copied to its new queue.</returns>
+    /// <returns>The items of a step that it counts as. A dead letter gets a record, and is copied to its new queue.</returns>
     private static int RunFirstTimer(QueueState state, LiveQueue queue)
     {
         var slot = queue.Timers.First;
         ref readonly var message = ref state.Messages.Read(slot);
-        var isCopied = queue.DeadLetters.Length > 0 && message.State == MessageState.Leased && state.Lifecycle.IsLastAttempt(queue, slot);
-        var cost = isCopied ? Limits.TreeItemCost + (message.Payload.Length / Limits.StepItemBytes) : 1;
+        var dies = message.State == MessageState.Leased && state.Lifecycle.IsLastAttempt(queue, slot);
+        var cost = dies ? Limits.TreeItemCost + (queue.DeadLetters.Length > 0 ? message.Payload.Length / Limits.StepItemBytes : 0) : 1;
         state.Lifecycle.Due(queue, slot);
         return cost;
     }

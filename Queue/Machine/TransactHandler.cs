@@ -93,7 +93,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 operation.MessageAt(state.Clock)
             ),
             OperationKind.Ack => _transaction.CheckAck(operation.Queue, operation.Token),
-            OperationKind.Nack => _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds),
+            OperationKind.Nack => CheckNack(operation),
             OperationKind.Extend => operation.Milliseconds is 0 or > QueueLimits.DelayMillisecondsMax
                 ? QueueStatus.Malformed
                 : _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds),
@@ -104,6 +104,15 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             OperationKind.ExpectOffset when state.Level > ClusterLevel.First => CheckOffset(operation),
             _ => QueueStatus.Malformed,
         };
+
+    private QueueStatus CheckNack(in OperationReader operation)
+    {
+        // A malformed text must fail in the first pass.
+        _ = ErrorOf(operation);
+        return _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds);
+    }
+
+    private ReadOnlySpan<byte> ErrorOf(in OperationReader operation) => state.IsBounded ? operation.Error : default;
 
     private QueueStatus CheckKey(in OperationReader operation)
     {
@@ -145,7 +154,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 _transaction.Ack(operation.Queue, operation.Token);
                 break;
             case OperationKind.Nack:
-                _transaction.Nack(operation.Queue, operation.Token, operation.Milliseconds, operation.GivesBack);
+                _transaction.Nack(operation.Queue, operation.Token, operation.Milliseconds, operation.GivesBack, ErrorOf(operation));
                 break;
             case OperationKind.Extend:
                 _transaction.Extend(operation.Queue, operation.Token, operation.Milliseconds);

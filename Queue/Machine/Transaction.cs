@@ -177,10 +177,10 @@ internal sealed class Transaction(QueueState state)
         state.Lifecycle.Ack(queue, queue.Index.Find(token.Offset));
     }
 
-    public void Nack(QueueId id, LeaseToken token, ulong delay, bool givesBack)
+    public void Nack(QueueId id, LeaseToken token, ulong delay, bool givesBack, ReadOnlySpan<byte> error)
     {
         var queue = state.Queues.Find(id)!;
-        state.Lifecycle.Nack(queue, queue.Index.Find(token.Offset), delay, givesBack);
+        state.Lifecycle.Nack(queue, queue.Index.Find(token.Offset), delay, givesBack, error);
     }
 
     public void Extend(QueueId id, LeaseToken token, ulong visibility)

@@ -137,6 +137,11 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
             case TransferStep.Counters:
                 TimerProcessor.Advance(state, Math.Min(reader.UInt64(), QueueLimits.TimeMillisecondsMax), isTick: false);
                 QueueHeader.LoadCounters(reader, QueueSnapshot.Format, state, queue);
+                if (state.IsBounded && reader.HasMore)
+                {
+                    QueueHeader.ReloadOptions(reader, state, queue);
+                }
+
                 break;
         }
 
@@ -192,6 +197,11 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         }
 
         queue.NextOffset = Math.Max(queue.NextOffset, until);
+        if (state.IsBounded && reader.HasMore)
+        {
+            DeadLetterSnapshot.Load(reader, state, queue);
+        }
+
         return true;
     }
 

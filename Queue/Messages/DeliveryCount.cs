@@ -3,4 +3,17 @@ namespace Wetware.Queue.Messages;
 /// <summary>How often a message was leased.</summary>
 /// <param name="Lease">The number of its last lease; 0 if it was never leased.</param>
 /// <param name="Attempts">The number of leases that count.</param>
-internal readonly record struct DeliveryCount(uint Lease, uint Attempts);
+/// <param name="Mark">What it means if its lease expires.</param>
+internal readonly record struct DeliveryCount(uint Lease, uint Attempts, LeaseMark Mark = LeaseMark.None)
+{
+    /// <summary>The bits of <see cref="Packed"/> that the mark takes.</summary>
+    public const int MarkBits = 2;
+
+    /// <summary>The count of attempts stops here.</summary>
+    public const uint AttemptsMax = uint.MaxValue >> MarkBits;
+
+    /// <summary>The attempts, with the mark in the highest bits, as snapshots and the digest have them.</summary>
+    public uint Packed => Attempts | ((uint)Mark << (32 - MarkBits));
+
+    public static DeliveryCount Unpack(uint lease, uint packed) => new(lease, packed & AttemptsMax, (LeaseMark)(packed >> (32 - MarkBits)));
+}

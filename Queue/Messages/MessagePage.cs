@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Wetware.Core;
@@ -28,7 +29,7 @@ internal sealed class MessagePage
     private ulong[]? _expiries;
     private GroupLink[]? _links;
 
-    /// <summary>The lower 16 bits of both numbers of <see cref="DeliveryCount"/>.</summary>
+    /// <summary>The lower 16 bits of both numbers of <see cref="DeliveryCount"/>. The mark is below the attempts.</summary>
     private uint[]? _tries;
 
     /// <summary>Their upper 16 bits.</summary>
@@ -90,7 +91,8 @@ internal sealed class MessagePage
     public DeliveryCount TriesOf(int index)
     {
         var (low, high) = (_tries?[PlaceOf(index)] ?? 0, _manyTries?[PlaceOf(index)] ?? 0);
-        return new((ushort)low | (high << 16), (low >> 16) | (high >> 16 << 16));
+        var packed = BitOperations.RotateRight((low >> 16) | (high >> 16 << 16), DeliveryCount.MarkBits);
+        return DeliveryCount.Unpack((ushort)low | (high << 16), packed);
     }
 
     /// <summary>When a message changes with time; 0 for never.</summary>
@@ -104,7 +106,8 @@ internal sealed class MessagePage
 
     public void SetTries(int index, DeliveryCount tries)
     {
-        var (low, high) = ((ushort)tries.Lease | (tries.Attempts << 16), (tries.Lease >> 16) | (tries.Attempts >> 16 << 16));
+        var attempts = BitOperations.RotateLeft(tries.Packed, DeliveryCount.MarkBits);
+        var (low, high) = ((ushort)tries.Lease | (attempts << 16), (tries.Lease >> 16) | (attempts >> 16 << 16));
         Set(ref _tries, index, low, isDefault: low == 0);
         Set(ref _manyTries, index, high, isDefault: high == 0);
     }

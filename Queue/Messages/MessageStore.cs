@@ -274,7 +274,7 @@ internal sealed class MessageStore(PageCache cache)
             page.TriesOf(slot & IndexMask)
         );
         var (order, at) = message.HasOrder ? (message.Turn, expires) : (0, message.Turn);
-        var attempts = ((ulong)tries.Lease << 32) | tries.Attempts;
+        var attempts = ((ulong)tries.Lease << 32) | tries.Packed;
         var kind = (uint)message.State | ((uint)message.Priority << 8) | (message.Payload.HasHeaders ? 1u << 16 : 0);
         var hash = StateHash.Mix(((ulong)(uint)page.Queue << 32) | kind, page.First + (uint)(slot & IndexMask));
         hash = StateHash.Mix(hash ^ order, at);

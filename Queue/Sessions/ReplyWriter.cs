@@ -84,6 +84,9 @@ internal sealed class ReplyWriter : IDisposable
         _messages = _leased.InitMessages(count);
     }
 
+    /// <inheritdoc cref="QueueReply.NeedsIdleConsumer"/>
+    public void NeedsIdleConsumer(ulong clock) => Status(QueueStatus.Ok, QueueReply.NeedsIdleMark, clock);
+
     /// <summary>Marks a reply with messages in the field of failed transactions, so that snapshots keep the mark.</summary>
     public void MarkIncomplete() => _leased.Failed = 1;
 
@@ -96,6 +99,7 @@ internal sealed class ReplyWriter : IDisposable
         entry.Deadline = delivery.At;
         entry.Priority = (byte)priority;
         entry.Large = isLarge;
+        entry.Alone = delivery.Tries.Mark == LeaseMark.Suspect;
         entry.SetPayload(content.Payload);
         if (!content.Headers.IsEmpty)
         {

@@ -1,4 +1,5 @@
 using Wetware.Queue.Frontier;
+using Wetware.Queue.Messages;
 
 namespace Wetware.Queue.Snapshots;
 
@@ -12,6 +13,8 @@ internal sealed class FrozenQueue(LiveQueue queue)
     public readonly LaneRecord[]? Lanes = queue.Lanes?.All.Select(static lane => lane.Record).ToArray();
 
     public readonly FrozenBacklog? Backlog = queue.Backlog is { } backlog ? new(backlog) : null;
+
+    public readonly IReadOnlyCollection<KeyValuePair<ulong, DeadLetterRecord>> Letters = queue.Letters;
 
     public readonly uint Live = (uint)queue.Live;
     public readonly LaneProgress LaneProgress = queue.Lanes?.Progress ?? default;

@@ -36,7 +36,13 @@ internal static class QueueExport
                 break;
             default:
                 writer.UInt64(state.Clock);
-                new QueueHeader(queue).SaveCounters(ref writer);
+                var head = new QueueHeader(queue);
+                head.SaveCounters(ref writer);
+                if (state.IsBounded)
+                {
+                    head.SaveOptions(ref writer);
+                }
+
                 break;
         }
 
@@ -64,16 +70,22 @@ internal static class QueueExport
     )
     {
         var (next, bytes, format) = (queue.Index.FindFrom(query.From), 0, default(SavedMessageFormat));
+        var (letters, letterBytes) = (new List<KeyValuePair<ulong, DeadLetterRecord>>(), 0);
         for (; next != 0 && slots.Count < Limits.TransferCountMax; next = queue.Index.After(next))
         {
             var length = messages.OffsetOf(next) < query.Copied ? 0 : messages.Read(next).Payload.Length;
-            if (bytes > 0 && bytes + length > Limits.TransferBytesMax)
+            if (bytes + letterBytes > 0 && bytes + letterBytes + length > Limits.TransferBytesMax)
             {
                 break;
             }
 
             bytes += length;
             slots.Add(next);
+            if ((TransferStep)query.Step == TransferStep.Messages && DeadLetterLedger.Find(queue, messages.OffsetOf(next)) is { } record)
+            {
+                letters.Add(new(messages.OffsetOf(next), record));
+                letterBytes += DeadLetterSnapshot.Measure(record);
+            }
         }
 
         Invariant.Check(bytes <= QueueLimits.PayloadBytesMax);
@@ -83,6 +95,11 @@ internal static class QueueExport
         foreach (var slot in slots)
         {
             writer.Message(ref format, SavedMessage.Of(messages, slot), new(0, 0, (uint)messages.Read(slot).Payload.Length));
+        }
+
+        if (letters.Count > 0)
+        {
+            DeadLetterSnapshot.Save(ref writer, letters);
         }
 
         return next == 0 ? 0 : messages.OffsetOf(next);

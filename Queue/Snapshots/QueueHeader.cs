@@ -13,6 +13,8 @@ internal sealed class QueueHeader(LiveQueue queue)
     private const int IsPaused = 128;
 
     private readonly LiveQueue _queue = queue;
+    private readonly QueueOptions _options = queue.Options;
+    private readonly byte[] _deadLetters = queue.DeadLetters;
     private readonly int _flags =
         (queue.Options.DropsOldest ? DropsOldest : 0)
         | (queue.IsUsedWithKeys ? IsUsedWithKeys : 0)
@@ -35,27 +37,28 @@ internal sealed class QueueHeader(LiveQueue queue)
     /// <summary>Adds an empty queue. Its number has been read.</summary>
     public static LiveQueue LoadOptions(SnapshotReader reader, int format, QueueState state, int number)
     {
-        var account = format >= 3 ? reader.UInt32() : 0;
-        var name = reader.Bytes(QueueLimits.QueueNameBytesMax).ToArray();
+        var (account, name, options, flags) = ReadOptions(reader, format);
         SnapshotReader.Require(
             name.Length > 0 && state.Queues.Find(name) is null,
             "the snapshot contains a queue without a name or with a duplicate one"
         );
-        var (options, flags) = (LaneSnapshot.LoadKind(reader), 0);
-        options = options with { AttemptsMax = reader.UInt32(), AcceptedMax = reader.UInt64(), MessagesMax = reader.UInt64() };
-        if (format >= 5)
-        {
-            (options, flags) = (options with { BytesMax = reader.UInt64() }, reader.Byte());
-            options = options with { RetentionMilliseconds = reader.UInt64(), DedupeMilliseconds = reader.UInt64() };
-            options = options with { DeadLetters = Encoding.UTF8.GetString(reader.Bytes(QueueLimits.QueueNameBytesMax)) };
-        }
-
         var phase = (QueuePhase)((flags & ~IsPaused) >> PhaseShift);
         SnapshotReader.Require(Enum.IsDefined(phase), "the snapshot's queue options are unknown");
-        var added = state.AddQueue(number, name, options with { DropsOldest = (flags & DropsOldest) != 0 }, account);
+        var added = state.AddQueue(number, name, options, account);
         (added.Phase, added.IsUsedWithKeys) = (phase, (flags & IsUsedWithKeys) != 0);
         added.Lanes?.IsPaused = (flags & IsPaused) != 0;
         return added;
+    }
+
+    /// <summary>Gives a queue of a split the options that it has in the end. An update can have changed them during the copy.</summary>
+    public static void ReloadOptions(SnapshotReader reader, QueueState state, LiveQueue queue)
+    {
+        var (number, options) = (reader.UInt32(), ReadOptions(reader, QueueSnapshot.Format).Options);
+        SnapshotReader.Require(
+            number == queue.Number && options is { Lanes: null, IsPacked: false } && options.Dedupe == queue.Options.Dedupe,
+            "the options belong to another queue"
+        );
+        state.SetOptions(queue, options);
     }
 
     public static void LoadCounters(SnapshotReader reader, int format, QueueState state, LiveQueue into)
@@ -78,21 +81,20 @@ internal sealed class QueueHeader(LiveQueue queue)
         }
     }
 
-    /// <summary>Reads only those fields of the queue that never change.</summary>
     public void SaveOptions(ref SnapshotWriter writer)
     {
         writer.UInt32((uint)_queue.Number);
         writer.UInt32(_queue.Account);
         writer.Bytes(_queue.Name);
-        LaneSnapshot.SaveKind(ref writer, _queue.Options);
-        writer.UInt32(_queue.Options.AttemptsMax);
-        writer.UInt64(_queue.Options.AcceptedMax);
-        writer.UInt64(_queue.Options.MessagesMax);
-        writer.UInt64(_queue.Options.BytesMax);
+        LaneSnapshot.SaveKind(ref writer, _options);
+        writer.UInt32(_options.AttemptsMax);
+        writer.UInt64(_options.AcceptedMax);
+        writer.UInt64(_options.MessagesMax);
+        writer.UInt64(_options.BytesMax);
         writer.Byte((byte)_flags);
-        writer.UInt64(_queue.Options.RetentionMilliseconds);
-        writer.UInt64(_queue.Options.DedupeMilliseconds);
-        writer.Bytes(_queue.DeadLetters);
+        writer.UInt64(_options.RetentionMilliseconds);
+        writer.UInt64(_options.DedupeMilliseconds);
+        writer.Bytes(_deadLetters);
     }
 
     public void SaveCounters(ref SnapshotWriter writer)
@@ -111,6 +113,22 @@ internal sealed class QueueHeader(LiveQueue queue)
         }
 
         writer.UInt64(_keysSince);
+    }
+
+    private static (uint Account, byte[] Name, QueueOptions Options, int Flags) ReadOptions(SnapshotReader reader, int format)
+    {
+        var account = format >= 3 ? reader.UInt32() : 0;
+        var name = reader.Bytes(QueueLimits.QueueNameBytesMax).ToArray();
+        var (options, flags) = (LaneSnapshot.LoadKind(reader), 0);
+        options = options with { AttemptsMax = reader.UInt32(), AcceptedMax = reader.UInt64(), MessagesMax = reader.UInt64() };
+        if (format >= 5)
+        {
+            (options, flags) = (options with { BytesMax = reader.UInt64() }, reader.Byte());
+            options = options with { RetentionMilliseconds = reader.UInt64(), DedupeMilliseconds = reader.UInt64() };
+            options = options with { DeadLetters = Encoding.UTF8.GetString(reader.Bytes(QueueLimits.QueueNameBytesMax)) };
+        }
+
+        return (account, name, options with { DropsOldest = (flags & DropsOldest) != 0 }, flags);
     }
 
     private static Timeline LoadTimeline(SnapshotReader reader, ulong clock, ulong next)

@@ -20,7 +20,7 @@ internal static class QueueSnapshot
     /// <summary>The format of level 1, and of the steps of a split. A snapshot starts with "WWQ" and the digit of its format.</summary>
     public const int Format = 7;
 
-    /// <summary>The format from level 2 on. It has the level after the digest, and the progress of steps in each queue.</summary>
+    /// <summary>The format from level 2 on. It has the level after the digest, and each queue's progress of steps and dead letters.</summary>
     public const int FormatWithLevel = 8;
 
     public const int QueueBytesMin = 80;
@@ -78,6 +78,7 @@ internal static class QueueSnapshot
         var bytes =
             state.Payloads.BytesStored
             + state.Keys.Bytes
+            + state.Letters.Bytes
             + ((long)state.Messages.Count * SavedMessageFormat.BytesUsual)
             + ((long)state.Keys.Count * (KeyBytesMin + sizeof(uint)))
             + ((long)state.Keys.Large.Count * LargeValueBytes);
@@ -145,6 +146,11 @@ internal static class QueueSnapshot
         }
 
         SaveMessages(ref writer, state, queue.Live, queue.Number, chunks);
+        if (state.Level > ClusterLevel.First)
+        {
+            DeadLetterSnapshot.Save(ref writer, queue.Letters);
+        }
+
         if (queue.Backlog is { } backlog)
         {
             SaveMessages(ref writer, state, backlog.BlockCount, -queue.Number, chunks);

@@ -9,7 +9,7 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="Order">The place among the ready messages of its queue; 0 if it is not ready.</param>
 /// <param name="At">When its lease or delay ends; 0 for neither.</param>
 /// <param name="Lease">The number of its last lease; 0 if it was never leased.</param>
-/// <param name="Attempts">The number of leases that count.</param>
+/// <param name="Attempts">The number of leases that count, as in <see cref="DeliveryCount.Packed"/>.</param>
 /// <param name="PayloadHash">A part of the payload's hash.</param>
 /// <param name="Expires">When it is removed, unless it is leased or dead then; 0 for never.</param>
 /// <param name="Priority">The priority.</param>
@@ -32,6 +32,8 @@ internal readonly record struct SavedMessage(
     /// <summary>Whether the message has a <see cref="Delivery"/>.</summary>
     public bool IsDelivered => Lease > 0 || At > 0 || Expires > 0 || Group > 0;
 
+    public DeliveryCount Tries => DeliveryCount.Unpack(Lease, Attempts);
+
     public bool HasState => State != MessageState.None && Enum.IsDefined(State);
 
     public static SavedMessage Of(ulong offset, in Message message, in Delivery delivery) =>
@@ -41,7 +43,7 @@ internal readonly record struct SavedMessage(
             message.Order,
             delivery.At,
             delivery.Tries.Lease,
-            delivery.Tries.Attempts,
+            delivery.Tries.Packed,
             message.PayloadHash,
             delivery.Expires,
             message.Priority,
@@ -62,7 +64,7 @@ internal readonly record struct SavedMessage(
             MessageState.Delayed => Order == 0 && IsTimed(clock, QueueLimits.TimeToLiveMillisecondsMax, canBeOverdue),
             MessageState.Leased => Order == 0
                 && IsTimed(clock, QueueLimits.DelayMillisecondsMax, canBeOverdue)
-                && this is { Lease: > 0, Attempts: > 0 },
+                && Tries is { Lease: > 0, Attempts: > 0 },
             MessageState.Waiting => At == Expires && Order > 0 && Order < queue.NextOrder && Group > 0,
             MessageState.Dead => this is { Order: 0, At: 0, Lease: > 0 },
             _ => false,

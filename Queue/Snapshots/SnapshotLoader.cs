@@ -152,6 +152,11 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         }
 
         LoadMessages(queue);
+        if (_format >= QueueSnapshot.FormatWithLevel)
+        {
+            DeadLetterSnapshot.Load(_reader, state, queue);
+        }
+
         if (opened > 0)
         {
             SnapshotReader.Require(

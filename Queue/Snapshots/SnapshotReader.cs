@@ -21,6 +21,9 @@ internal sealed class SnapshotReader(IStoredBytes bytes, long from)
     private int _filled;
     private uint _crc = Crc32C.Empty;
 
+    /// <summary>Whether there are further fields.</summary>
+    public bool HasMore => Remaining > 0;
+
     private long Remaining => _end - _read + _filled - _at;
 
     public static void Require(bool condition, string message)

@@ -70,7 +70,7 @@ internal sealed class StateBuilder(QueueState state)
     {
         if (hasColumns)
         {
-            state.Messages.SetTries(slot, new(saved.Lease, saved.Attempts));
+            state.Messages.SetTries(slot, saved.Tries);
             state.Messages.SetExpiry(slot, saved.Expires);
             state.Messages.SetGroup(slot, saved.Group);
         }

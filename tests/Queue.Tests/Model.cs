@@ -43,6 +43,10 @@ internal partial class Model
     protected virtual bool IsHeld(ModelMessage? message, LeaseToken token) =>
         message?.State == MessageState.Leased && message.Lease == token.Lease;
 
+    /// <summary>Whether an expired lease is no attempt, because its consumer had other messages.</summary>
+    protected virtual bool IsExcused(ModelMessage message) =>
+        !message.IsSuspect && message.Sharing is LeaseSharing.Idle or LeaseSharing.Busy;
+
     private void Retain(bool dropsOldest)
     {
         foreach (var queue in _queues)
@@ -175,6 +179,10 @@ internal partial class Model
                 return Transact(command.Operations);
             case CommandKind.Purge:
                 return Purge(command);
+            case CommandKind.UpdateQueue when _level > 1:
+                return Status(Update(command));
+            case CommandKind.Redrive when _level > 1:
+                return Redrive(command);
             case CommandKind.DeleteQueue:
                 return Status(_queues.RemoveAll(t => t.Number == (int)command.Queue.Value) > 0 ? QueueStatus.Ok : QueueStatus.QueueUnknown);
             case CommandKind.RaiseLevel:
@@ -201,8 +209,19 @@ internal partial class Model
             .ThenBy(m => m.Order)
             .Take(command.Count)
             .ToList();
+        var sharing = _level > 1 ? command.Sharing : LeaseSharing.Unknown;
+        if (sharing != LeaseSharing.Unknown && taken.FindIndex(m => m.IsSuspect) is >= 0 and var suspect)
+        {
+            taken = taken[..Math.Max(1, suspect)];
+            if (suspect == 0 && sharing == LeaseSharing.Busy)
+            {
+                return Status(QueueStatus.Ok, QueueReply.NeedsIdleMark);
+            }
+        }
+
         foreach (var message in taken)
         {
+            message.Sharing = sharing == LeaseSharing.Batch && taken.Count > 1 ? LeaseSharing.Busy : sharing;
             message.State = MessageState.Leased;
             message.At = Clock + command.VisibilityMilliseconds;
             message.Lease++;
@@ -213,14 +232,54 @@ internal partial class Model
     }
 
     private static LeasedMessage Leased(ModelMessage message) =>
-        new(
-            new LeaseToken(message.Offset, message.Lease),
-            message.Attempts,
-            message.At,
-            message.Payload,
-            message.Headers,
-            message.Priority
-        );
+        new(new LeaseToken(message.Offset, message.Lease), message.Attempts, message.At, message.Payload, message.Headers, message.Priority)
+        {
+            IsAlone = message.IsSuspect,
+        };
+
+    private QueueStatus Update(QueueCommand command)
+    {
+        var (queue, options) = (_queues.Find(t => t.Number == (int)command.Queue.Value), command.Options);
+        if (queue is null || queue.Options != command.Expected)
+        {
+            return queue is null ? QueueStatus.QueueUnknown : QueueStatus.QueueDiffers;
+        }
+
+        if (
+            options.Dedupe != queue.Options.Dedupe
+            || options is { Dedupe: false, DedupeMilliseconds: > 0 } or { DropsOldest: true, MessagesMax: 0, BytesMax: 0 }
+        )
+        {
+            return QueueStatus.Malformed;
+        }
+
+        queue.KeysSince = options.DedupeMilliseconds == queue.Options.DedupeMilliseconds ? queue.KeysSince : Clock;
+        queue.Options = options;
+        return QueueStatus.Ok;
+    }
+
+    private QueueReply Redrive(QueueCommand command)
+    {
+        var (queue, source) = (_queues.Find(t => t.Number == command.Queue.Value), _queues.Find(t => t.Number == command.Source.Value));
+        if (queue is null || source is null || queue == source)
+        {
+            return Status(queue is null || source is null ? QueueStatus.QueueUnknown : QueueStatus.Malformed);
+        }
+
+        var results = new List<OperationResult>();
+        foreach (var offset in command.Offsets)
+        {
+            var letter = queue.Messages.Find(m => m.Offset == offset && m.Letter?.Queue == source.Name && m.State != MessageState.Leased);
+            var isFull = results.Exists(result => result.Outcome == OperationOutcome.LimitReached);
+            results.Add(
+                letter is null ? new(OperationOutcome.Absent, 0)
+                : isFull || !HasRoom(source, letter) ? new(OperationOutcome.LimitReached, 0)
+                : new(OperationOutcome.Done, Move(queue, letter, source).Offset)
+            );
+        }
+
+        return new QueueReply { Clock = Clock, Outcomes = results };
+    }
 
     private QueueReply Purge(QueueCommand command)
     {
@@ -336,15 +395,15 @@ internal partial class Model
                 Remove(queue, message);
                 break;
             case OperationKind.Nack:
-                message.Attempts -= operation.GivesBack ? 1u : 0;
                 queue.Nacked++;
-                End(queue, message, operation.Milliseconds);
+                End(queue, message, operation.Milliseconds, operation.GivesBack, operation.Error ?? "");
                 break;
             case OperationKind.Extend:
                 message.At = Clock + operation.Milliseconds;
                 break;
             case OperationKind.Revive:
-                (message.Attempts, message.Expires) = (0, 0);
+                (message.Attempts, message.Expires, message.IsSuspect) = (0, 0, false);
+                message.Letter = message.Letter?.Queue == queue.Name ? null : message.Letter;
                 Admit(queue, message, 0);
                 break;
             default:

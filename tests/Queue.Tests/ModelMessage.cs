@@ -35,5 +35,13 @@ internal sealed class ModelMessage
 
     public uint Attempts { get; set; }
 
+    /// <summary>What its consumer has said it holds; a batch only if that had no other message.</summary>
+    public LeaseSharing Sharing { get; set; }
+
+    /// <summary>Whether it is leased alone.</summary>
+    public bool IsSuspect { get; set; }
+
+    public DeadLetter? Letter { get; set; }
+
     public ModelMessage Copy() => (ModelMessage)MemberwiseClone();
 }

@@ -7,7 +7,7 @@ internal sealed class ModelQueue
 {
     public required string Name { get; init; }
 
-    public required QueueOptions Options { get; init; }
+    public required QueueOptions Options { get; set; }
 
     public required int Number { get; init; }
 
@@ -18,7 +18,7 @@ internal sealed class ModelQueue
 
     public HashSet<string> OldKeys { get; private set; } = [];
 
-    public ulong KeysSince { get; private set; }
+    public ulong KeysSince { get; set; }
 
     public void ForgetKeys(ulong clock)
     {

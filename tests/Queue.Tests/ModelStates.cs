@@ -11,7 +11,9 @@ internal partial class Model
         {
             case MessageState.Leased:
                 queue.Expired++;
-                End(queue, message, 0);
+                var isExcused = IsExcused(message);
+                message.IsSuspect |= message.Sharing != LeaseSharing.Unknown;
+                End(queue, message, 0, isExcused, "the lease expired");
                 break;
             case MessageState.Delayed:
                 Line(queue, message, 0);
@@ -39,12 +41,13 @@ internal partial class Model
             Expires = operation.TimeToLiveMilliseconds == 0 ? 0 : Clock + operation.TimeToLiveMilliseconds,
         };
 
-    private void End(ModelQueue queue, ModelMessage message, ulong delay)
+    private void End(ModelQueue queue, ModelMessage message, ulong delay, bool givesBack, string error)
     {
-        if (queue.Options.AttemptsMax > 0 && message.Attempts >= queue.Options.AttemptsMax)
+        message.Attempts -= givesBack ? 1u : 0;
+        if (!givesBack && queue.Options.AttemptsMax > 0 && message.Attempts >= queue.Options.AttemptsMax)
         {
             (message.State, message.At) = (MessageState.Dead, 0);
-            Bury(queue, message);
+            Bury(queue, message, error);
             Pass(queue, message.Group);
         }
         else
@@ -53,17 +56,34 @@ internal partial class Model
         }
     }
 
-    private void Bury(ModelQueue queue, ModelMessage message)
+    private void Bury(ModelQueue queue, ModelMessage message, string error)
     {
+        var time = DateTimeOffset.FromUnixTimeMilliseconds((long)Clock);
+        var letter = new DeadLetter(queue.Name, message.Offset, message.Attempts, error, time) { Group = message.Group };
         var other = _queues.Find(t => t.Name == queue.Options.DeadLetters && t != queue && !t.Options.Dedupe);
-        var isFull =
-            other is { Options.DropsOldest: false }
-            && ((ulong)other.Messages.Count >= other.MessagesMax || other.Bytes + message.Bytes > other.BytesMax);
-        if (other is null || isFull || message.Bytes > other.BytesMax)
+        if (
+            other is not null
+            && HasRoom(other, message)
+            && (other.Options.AcceptedMax == 0 || other.NextOffset < other.Options.AcceptedMax)
+        )
         {
-            return;
+            message = Move(queue, message, other);
+        }
+        else if (message.Letter is { } first)
+        {
+            letter = letter with { Queue = first.Queue, Offset = first.Offset };
         }
 
+        message.Letter = _level > 1 ? letter : null;
+    }
+
+    private static bool HasRoom(ModelQueue queue, ModelMessage message) =>
+        queue.Options.DropsOldest
+            ? message.Bytes <= queue.BytesMax
+            : (ulong)queue.Messages.Count < queue.MessagesMax && queue.Bytes + message.Bytes <= queue.BytesMax;
+
+    private ModelMessage Move(ModelQueue queue, ModelMessage message, ModelQueue other)
+    {
         var moved = new ModelMessage
         {
             Offset = other.NextOffset++,
@@ -75,10 +95,11 @@ internal partial class Model
         other.Times.Add(Clock);
         other.Messages.Add(moved);
         Admit(other, moved, 0);
-        queue.Messages.Remove(message);
+        Remove(queue, message);
         queue.Dropped++;
         other.Moved = (other.Moved.Messages + 1, other.Moved.Bytes + (long)message.Bytes);
         queue.Moved = (queue.Moved.Messages - 1, queue.Moved.Bytes - (long)message.Bytes);
+        return moved;
     }
 
     private void Line(ModelQueue queue, ModelMessage message, ulong delay)

@@ -17,4 +17,13 @@ public class ModelTests
     public void A_model_in_which_an_expired_lease_still_acks_is_detected_in_a_few_steps() =>
         // Enqueue, lease, wait until it has expired, lease again, ack with the first lease.
         Property.Finds(new QueuePrograms(() => new ModelThatForgives()), stepsMax: 10);
+
+    [Fact]
+    public void A_model_that_blames_each_message_of_a_dead_consumer_is_detected() =>
+        Property.Finds(new QueuePrograms(() => new ModelThatBlames(), level: 2), stepsMax: 10);
+
+    private sealed class ModelThatBlames : Model
+    {
+        protected override bool IsExcused(ModelMessage message) => false;
+    }
 }

@@ -133,7 +133,7 @@ public static class QueueCodec
                 scan.From = query.From;
                 scan.Count = (uint)query.Count;
                 scan.Bytes = (uint)query.BytesMax;
-                scan.DeadOnly = query.DeadOnly;
+                (scan.DeadOnly, scan.Letters) = (query.DeadOnly, query.IncludesLetters);
                 scan.Since = query.Since;
                 break;
         }

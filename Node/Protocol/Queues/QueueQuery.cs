@@ -31,6 +31,9 @@ public sealed record QueueQuery
     /// <summary>Whether Scan returns dead messages only.</summary>
     public bool DeadOnly { get; private init; }
 
+    /// <summary>Whether a scan for dead messages also returns the dead letters of other queues.</summary>
+    internal bool IncludesLetters { get; init; }
+
     /// <summary>The key for Get, or the start of the keys for List and Changes.</summary>
     public ReadOnlyMemory<byte> Key { get; private init; }
 

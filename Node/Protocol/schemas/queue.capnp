@@ -438,6 +438,9 @@ struct Query {
 
       deadOnly @6 :Bool;
 
+      letters @22 :Bool;
+      # With `deadOnly`: also the dead letters of other queues.
+
       since @16 :UInt64;
       # Skips messages that were published before this time, in Unix milliseconds. Messages from up to a second before it, or up to a hundredth
       # of their age, can be returned.

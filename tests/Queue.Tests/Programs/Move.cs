@@ -91,7 +91,10 @@ internal sealed record OnLease(OperationKind Kind, int Back, int Milliseconds, b
         return Kind switch
         {
             OperationKind.Ack => QueueOperation.Ack(queue, token),
-            OperationKind.Nack => QueueOperation.Nack(queue, token, (uint)Milliseconds, GivesBack),
+            OperationKind.Nack => QueueOperation.Nack(queue, token, (uint)Milliseconds, GivesBack) with
+            {
+                Error = Back == 1 ? null : $"{token}",
+            },
             OperationKind.Extend => QueueOperation.Extend(queue, token, (uint)Milliseconds),
             OperationKind.Revive => QueueOperation.Revive(queue, token.Offset),
             _ => QueueOperation.Drop(queue, token.Offset),

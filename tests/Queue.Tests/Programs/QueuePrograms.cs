@@ -108,7 +108,8 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
             from queue in s_queue
             from count in Gen.Choose(1, 4)
             from milliseconds in Gen.Choose(1, 400)
-            select (Request)new Lease(queue, count, milliseconds)
+            from sharing in Gen.Elements(Enum.GetValues<LeaseSharing>())
+            select (Request)new Lease(queue, count, milliseconds, sharing)
         ),
         (
             12,
@@ -116,6 +117,14 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
             select (Request)new Transaction(moves.Length == 0 ? [new Enqueue(1, 0, 0, 0)] : moves)
         )
     );
+
+    private static readonly Gen<Request> s_administration =
+        from queue in s_queue
+        from like in Gen.Elements(s_queues)
+        from fields in Gen.Frequency((6, Gen.Choose(0, 255)), (1, Gen.Choose(256, 1023)))
+        from count in Gen.Choose(1, 5)
+        from request in Gen.Elements<Request>(new Update(queue, like.Options, fields), new Redrive(queue, count, IsToSource: count != 3))
+        select request;
 
     private static readonly Gen<int> s_pause = Gen.Frequency(
         (10, Gen.Choose(1, 50)),
@@ -159,7 +168,7 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
         Gen.Frequency(
             (
                 40,
-                from request in s_request
+                from request in Gen.Frequency((12, s_request), (1, s_administration))
                 from session in Gen.Frequency((6, Gen.Constant(0)), (4, Gen.Choose(0, world.Sessions.Count)))
                 select (Operation<ReplicaPair, QueueWorld>)new Send(request, session)
             ),

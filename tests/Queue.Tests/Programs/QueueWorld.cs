@@ -58,6 +58,7 @@ internal sealed record QueueWorld(Model Model)
         [
             reply.Status == QueueStatus.Ok ? "Ok" : $"{reply.Status} (operation {reply.Failed})",
             $"at {reply.Clock}",
+            reply.NeedsIdleConsumer ? "only for an idle consumer" : "",
             reply.Session == 0 ? "" : $"session {reply.Session}",
             reply.Queue == QueueId.None ? "" : $"queue {reply.Queue}",
             reply.Purged == 0 ? "" : $"purged {reply.Purged}",
@@ -72,6 +73,6 @@ internal sealed record QueueWorld(Model Model)
             CultureInfo.InvariantCulture,
             $"message {message.Token.Offset} lease {message.Token.Lease} attempt {message.Attempts} until {message.Deadline} "
                 + $"({message.Payload.Length} bytes {Crc32C.Of(message.Payload.Span):x8}) "
-                + $"priority {message.Priority} with {message.Headers.Length} bytes of headers"
+                + $"priority {message.Priority} with {message.Headers.Length} bytes of headers{(message.IsAlone ? " alone" : "")}"
         );
 }

@@ -28,7 +28,7 @@ internal sealed record Plain(QueueCommand Asked) : Request
         };
 }
 
-internal sealed record Lease(uint Queue, int Count, int Milliseconds) : Request
+internal sealed record Lease(uint Queue, int Count, int Milliseconds, LeaseSharing Sharing = default) : Request
 {
     public override IEnumerable<Request> Simpler =>
         [
@@ -36,9 +36,55 @@ internal sealed record Lease(uint Queue, int Count, int Milliseconds) : Request
             .. Shrinking.Number(Milliseconds - 1).Select(less => this with { Milliseconds = less + 1 }),
         ];
 
-    public override QueueCommand Command(QueueWorld world) => QueueCommand.Lease(new QueueId(Queue), Count, (uint)Milliseconds);
+    public override QueueCommand Command(QueueWorld world) =>
+        QueueCommand.Lease(new QueueId(Queue), Count, (uint)Milliseconds) with
+        {
+            Sharing = Sharing,
+        };
 
-    public override string ToString() => $"lease {Count} of queue {Queue} for {Milliseconds} ms";
+    public override string ToString() => $"lease {Count} of queue {Queue} for {Milliseconds} ms ({Sharing})";
+}
+
+/// <summary>Gives a queue some of the options of another one.</summary>
+/// <param name="Queue">The number of the queue.</param>
+/// <param name="Like">The other options.</param>
+/// <param name="Fields">A bit for each option that is taken, and one for expecting the wrong options.</param>
+internal sealed record Update(uint Queue, QueueOptions Like, int Fields) : Request
+{
+    public override IEnumerable<Request> Simpler =>
+        Enumerable.Range(0, 10).Where(Has).Select(bit => this with { Fields = Fields & ~(1 << bit) });
+
+    public override QueueCommand Command(QueueWorld world)
+    {
+        var before = world.Model.Queues.FirstOrDefault(queue => queue.Number == Queue)?.Options ?? default;
+        var after = new QueueOptions(Of(8).Dedupe, Of(0).AcceptedMax, Of(1).AttemptsMax, Of(2).MessagesMax)
+        {
+            BytesMax = Of(3).BytesMax,
+            DropsOldest = Of(4).DropsOldest,
+            RetentionMilliseconds = Of(5).RetentionMilliseconds,
+            DedupeMilliseconds = Of(6).DedupeMilliseconds,
+            DeadLetters = Of(7).DeadLetters,
+        };
+        return QueueCommand.UpdateQueue(new(Queue), Has(9) ? Like : before, after);
+
+        QueueOptions Of(int bit) => Has(bit) ? Like : before;
+    }
+
+    private bool Has(int bit) => (Fields & (1 << bit)) != 0;
+}
+
+/// <summary>Moves the last messages of a queue with dead letters, one of them twice, to their source or to some queue.</summary>
+internal sealed record Redrive(uint Queue, int Count, bool IsToSource) : Request
+{
+    public override QueueCommand Command(QueueWorld world)
+    {
+        var queues = world.Model.Queues;
+        var from = queues.OrderBy(queue => queue.Number == Queue).LastOrDefault(queue => queue.Messages.Exists(m => m.Letter is not null));
+        var name = IsToSource ? from?.Messages.FindLast(m => m.Letter is not null)!.Letter!.Queue : null;
+        var source = (uint?)queues.FirstOrDefault(queue => queue.Name == name)?.Number ?? Queue;
+        ulong[] offsets = [.. from?.Messages.Select(m => m.Offset).TakeLast(Count) ?? []];
+        return QueueCommand.Redrive(new((uint)(from?.Number ?? 1)), new(source), [.. offsets, .. offsets.Take(1)]);
+    }
 }
 
 internal sealed record Transaction(IReadOnlyList<Move> Moves) : Request

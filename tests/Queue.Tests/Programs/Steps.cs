@@ -21,6 +21,21 @@ internal sealed class Send(Request request, int session) : Step<ReplicaPair, Que
     {
         Assert.Equal(QueueWorld.Text(world.Reply), QueueWorld.Text(actual.Apply(sent.Time, sent.Bytes)));
         Assert.All(world.Model.Queues, queue => Assert.Equal(queue.Stats, actual.Stats(queue.Number) with { Oldest = 0 }));
+        Assert.Equal(
+            world.Model.Queues.Select(queue => queue.Options),
+            actual.Ask(QueueQuery.Queues).Queues.Select(queue => queue.Options)
+        );
+        foreach (var queue in world.Model.Queues)
+        {
+            var scan = QueueQuery.Scan(new((uint)queue.Number), 0, 1_000, deadOnly: true) with { IncludesLetters = true };
+            Assert.Equal(
+                queue
+                    .Messages.Where(one => one.Letter is not null || one.State == MessageState.Dead)
+                    .Select(one => (one.Offset, one.Letter)),
+                actual.Ask(scan).Entries.Select(one => (one.Offset, one.DeadLetter))
+            );
+        }
+
         Assert.Equal(ModelKeys.Text(world.Model.Keys.All.Values), ModelKeys.Text(actual.Ask(QueueQuery.List(default)).Keys));
         Assert.Equal(ModelKeys.Text(world.Model.Keys.Changes), ModelKeys.Text(actual.Ask(QueueQuery.Changes(default, 1)).Keys));
     }

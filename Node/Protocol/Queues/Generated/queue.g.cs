@@ -3910,6 +3910,7 @@ internal static class Query
         {
             _raw.SetUInt16(0, 2);
             _raw.SetBool(16, false);
+            _raw.SetBool(17, false);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt32(4, 0);
             _raw.SetUInt32(5, 0);
@@ -4081,6 +4082,9 @@ internal static class Query
             /// <summary>The field deadOnly.</summary>
             public bool DeadOnly => _raw.GetBool(16);
 
+            /// <summary>With `deadOnly`: also the dead letters of other queues.</summary>
+            public bool Letters => _raw.GetBool(17);
+
             /// <summary>
             /// Skips messages that were published before this time, in Unix milliseconds. Messages from up to a second before it, or up to a hundredth
             /// of their age, can be returned.
@@ -4136,6 +4140,13 @@ internal static class Query
             {
                 get => _raw.GetBool(16);
                 set => _raw.SetBool(16, value);
+            }
+
+            /// <summary>With `deadOnly`: also the dead letters of other queues.</summary>
+            public bool Letters
+            {
+                get => _raw.GetBool(17);
+                set => _raw.SetBool(17, value);
             }
 
             /// <summary>

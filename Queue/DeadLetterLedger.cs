@@ -1,0 +1,40 @@
+using Wetware.Queue.Messages;
+
+namespace Wetware.Queue;
+
+/// <summary>
+/// Changes <see cref="LiveQueue.Letters"/> of all queues. Invariant: the sums are those of all records, and each record has a message.
+/// </summary>
+internal sealed class DeadLetterLedger
+{
+    /// <summary>About how many bytes of memory the records take. Replicated, because it decides whether there is room.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>A part of the digest; 0 without records.</summary>
+    public ulong HashSum { get; private set; }
+
+    public bool IsFull => Bytes >= Limits.DeadLetterBytesMax;
+
+    public static DeadLetterRecord? Find(LiveQueue queue, ulong offset) =>
+        !queue.Letters.IsEmpty && queue.Letters.TryGetValue(offset, out var record) ? record : null;
+
+    public void Set(LiveQueue queue, ulong offset, DeadLetterRecord record)
+    {
+        Remove(queue, offset);
+        queue.Letters = queue.Letters.Add(offset, record);
+        (Bytes, HashSum) = (Bytes + record.Bytes, HashSum + HashOf(queue, offset, record));
+    }
+
+    /// <summary>Removes the record of a message, if it has one.</summary>
+    public void Remove(LiveQueue queue, ulong offset)
+    {
+        if (Find(queue, offset) is { } record)
+        {
+            queue.Letters = queue.Letters.Remove(offset);
+            (Bytes, HashSum) = (Bytes - record.Bytes, HashSum - HashOf(queue, offset, record));
+        }
+    }
+
+    private static ulong HashOf(LiveQueue queue, ulong offset, DeadLetterRecord record) =>
+        StateHash.Mix(StateHash.Mix((ulong)queue.Number, offset), record.Hash);
+}

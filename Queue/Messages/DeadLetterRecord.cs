@@ -1,0 +1,28 @@
+using System.Text.Unicode;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Queue.Messages;
+
+/// <summary>Where and why a message has died: the replicated form of a <see cref="DeadLetter"/>. Its arrays never change.</summary>
+/// <param name="Source">The name of its source queue.</param>
+/// <param name="Offset">Its offset there.</param>
+/// <param name="Attempts">The number of its attempts.</param>
+/// <param name="Error">Why the last one has failed, in UTF-8.</param>
+/// <param name="Time">When it died.</param>
+internal sealed record DeadLetterRecord(byte[] Source, ulong Offset, uint Attempts, byte[] Error, ulong Time)
+{
+    /// <summary>What it counts towards <see cref="Limits.DeadLetterBytesMax"/>.</summary>
+    public int Bytes => Limits.DeadLetterBytes + Error.Length;
+
+    public ulong Hash => StateHash.Mix(StateHash.Mix(StateHash.Of(Source) ^ Offset, Attempts) ^ Time, StateHash.Of(Error));
+
+    /// <summary>The start of an error that a record keeps: whole characters, up to the limit or the first invalid byte.</summary>
+    public static byte[] Shorten(ReadOnlySpan<byte> error)
+    {
+        Span<char> text = stackalloc char[QueueLimits.ErrorBytesMax];
+        Utf8.ToUtf16(error[..Math.Min(error.Length, text.Length)], text, out var valid, out _, replaceInvalidSequences: false);
+        return error[..valid].ToArray();
+    }
+
+    public bool IsFrom(LiveQueue queue) => Source.AsSpan().SequenceEqual(queue.Name);
+}

@@ -1,0 +1,42 @@
+using Wetware.Protocol.Queues;
+using Wetware.Queue.Messages;
+
+namespace Wetware.Queue.Snapshots;
+
+/// <summary>The format of the records of a queue's dead letters in snapshots and splits, from level 2 on.</summary>
+internal static class DeadLetterSnapshot
+{
+    private const int RecordBytesMin = 36;
+
+    public static int Measure(DeadLetterRecord? record) => record is null ? 0 : RecordBytesMin + record.Source.Length + record.Error.Length;
+
+    public static void Save(ref SnapshotWriter writer, IReadOnlyCollection<KeyValuePair<ulong, DeadLetterRecord>> records)
+    {
+        writer.UInt32((uint)records.Count);
+        foreach (var (offset, record) in records)
+        {
+            writer.UInt64(offset);
+            writer.Bytes(record.Source);
+            writer.UInt64(record.Offset);
+            writer.UInt32(record.Attempts);
+            writer.Bytes(record.Error);
+            writer.UInt64(record.Time);
+        }
+    }
+
+    /// <summary>Adds records to messages that the queue has.</summary>
+    public static void Load(SnapshotReader reader, QueueState state, LiveQueue queue)
+    {
+        byte[] source = [];
+        for (var left = reader.Count((long)queue.Live, RecordBytesMin); left > 0; left--)
+        {
+            var offset = reader.UInt64();
+            var name = reader.Bytes(QueueLimits.QueueNameBytesMax);
+            source = name.SequenceEqual(source) ? source : name.ToArray();
+            var (before, attempts) = (reader.UInt64(), reader.UInt32());
+            var error = DeadLetterRecord.Shorten(reader.Bytes(QueueLimits.ErrorBytesMax));
+            SnapshotReader.Require(queue.Index.Find(offset) != 0, "the snapshot describes a dead letter that it lacks");
+            state.Letters.Set(queue, offset, new(source, before, attempts, error, reader.UInt64()));
+        }
+    }
+}
