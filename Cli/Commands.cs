@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Wetware.Cli.Access;
 using Wetware.Cli.Administration;
@@ -15,6 +14,7 @@ using Wetware.Cli.Discovery;
 using Wetware.Cli.Health;
 using Wetware.Cli.Help;
 using Wetware.Cli.Keys;
+using Wetware.Cli.Parsing;
 using Wetware.Cli.Programs;
 using Wetware.Cli.Queues;
 using Wetware.Cli.Start;
@@ -29,32 +29,53 @@ internal static class Commands
     private const string Description = """
         ww: run, query and use a Wetware cluster.
 
-        Results go to standard output, complaints and logs to standard error. Options may also stand in the environment (WW_JOIN,
-        WW_NAMESPACE, WW_TIMEOUT), in a file or in a context.
+        'ww COMMAND --help' explains a command. Results go to standard output, and errors and logs to standard error. Options can also be
+        set in the environment (WW_JOIN, WW_NAMESPACE, WW_TIMEOUT), in a file or in a context.
 
         Exit codes: 0 done, 1 failed, 2 usage, 3 cannot connect, 4 not found, 5 no quorum, 130 interrupted.
         """;
 
+    private const string Nodes = "Run nodes";
+    private const string Observe = "Observe a cluster";
+    private const string Data = "Store and pass data";
+    private const string Coordinate = "Coordinate processes";
+    private const string Programs = "Run programs";
+    private const string Crawl = "Crawl";
+    private const string Operate = "Operate a cluster";
+    private const string Access = "Control access";
+    private const string Tools = "Tools";
+
     public static async Task<int> RunAsync(string[] args)
     {
-        Completion? completion = null;
-        var parsed = Root(args, () => completion!).Parse(args);
-        if (parsed.Action is not HelpAction && UsageError.Find(parsed) is { } error)
-        {
-            return Complain(error, ExitCode.Usage);
-        }
-
+        var (completion, parsed, path) = (default(Completion), default(ParseResult), "ww");
         try
         {
-            // The configuration of a cluster does not apply to the tools for schemas, whose namespace is that of C#.
-            if (parsed.Action is not HelpAction && !parsed.CommandResult.Command.Parents.Any(static parent => parent.Name == "capnp"))
+            ProcessText.RequireArguments(args);
+            var root = Root(args, () => completion!);
+            if (args is [var directive, ..] && directive.StartsWith("[suggest", StringComparison.Ordinal))
             {
-                completion = Completion.Of(args, parsed, static () => [.. StartCommand.Create().Options, SharedOptions.Timeout()]);
+                return await root.Parse(args).InvokeAsync().ConfigureAwait(false);
+            }
+
+            var reader = new WordReader(root, args);
+            path = reader.Line.Path;
+            var line = reader.Read();
+            if (line.IsHelp)
+            {
+                return HelpCommand.Show(new ManualPage(path, line.Command), Tasks());
+            }
+
+            line.RefuseConflicts();
+            parsed = line.Parse();
+            UsageError.Require(parsed);
+            line.Notes.ForEach(static note => Console.Error.WriteLine($"ww: {note}"));
+
+            // The configuration of a cluster does not apply to the tools for schemas, whose namespace is that of C#.
+            if (!line.Command.Parents.Any(static parent => parent.Name == "capnp"))
+            {
+                completion = Completion.Of(line, parsed, static () => [.. StartCommand.Create().Options, SharedOptions.Timeout()]);
                 parsed = completion.Parsed;
-                if (UsageError.Find(parsed, completion) is { } misconfigured)
-                {
-                    return Complain(misconfigured, ExitCode.Usage);
-                }
+                UsageError.Require(parsed, completion);
             }
 
             return await InvokeAsync(parsed).ConfigureAwait(false);
@@ -63,25 +84,25 @@ internal static class Commands
         {
             return ExitCode.Interrupted;
         }
+        catch (UsageException failure)
+        {
+            return Complain($"{failure.Message} Try '{path} --help'.", ExitCode.Usage);
+        }
         catch (WetwareOptionsException failure)
         {
-            return Complain(UsageError.Explain(failure, parsed, completion), ExitCode.Usage);
+            return Complain(UsageError.Explain(failure, parsed!, completion), ExitCode.Usage);
         }
         catch (Exception failure) when (Failures.Explain(failure) is { } line)
         {
-            return Complain(line, await Failures.CodeAsync(failure, parsed).ConfigureAwait(false));
+            return Complain(line, parsed is null ? ExitCode.Failure : await Failures.CodeAsync(failure, parsed).ConfigureAwait(false));
         }
     }
 
     private static async Task<int> InvokeAsync(ParseResult parsed)
     {
-        using var interruption = new Interruption();
+        var runsNodes = parsed.CommandResult.Command is { Name: "start" or "demo" };
+        using var interruption = new Interruption(runsNodes);
         var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
-        if (parsed.Action is HelpAction)
-        {
-            return HelpCommand.Show(parsed);
-        }
-
         InputFiles.Require(parsed.CommandResult);
         if (ConnectOptions.Of(parsed.CommandResult.Command) is not null)
         {
@@ -96,18 +117,23 @@ internal static class Commands
         using var notice = WaitNotice.Begin(parsed.CommandResult);
         return await OnceAsync().ConfigureAwait(false);
 
-        Task<int> OnceAsync() => parsed.InvokeAsync(invocation, interruption.Token);
+        // Up to its first await, a command reads local files, and does not watch its token.
+        Task<int> OnceAsync()
+        {
+            using var blocking = Interruption.Blocking();
+            return parsed.InvokeAsync(invocation, interruption.Token);
+        }
     }
 
     /// <summary>Creates only the command that the first argument names, if it names one. All of them would slow down each start.</summary>
     private static RootCommand Root(string[] args, Func<Completion> completion)
     {
         var (root, all) = (new RootCommand(Description) { Completion.FileOption }, All(completion));
-        var named = Array.FindAll(all, entry => args.Length > 0 && entry.Word == args[0]);
+        var named = Array.FindAll(all, entry => args.Length > 0 && entry.Word == args[0] && !entry.NeedsAll);
         foreach (var entry in named.Length > 0 || args is ["--version"] ? named : all)
         {
             var command = entry.Create();
-            Invariant.Check(entry.Word is null || entry.Word == command.Name || command.Aliases.Contains(entry.Word));
+            Invariant.Check(entry.Word == command.Name || command.Aliases.Contains(entry.Word));
             root.Add(command);
         }
 
@@ -151,56 +177,61 @@ internal static class Commands
         }
     }
 
+    /// <summary>The headings of the top help, each with the names of its commands.</summary>
+    private static ILookup<string, string> Tasks() => All(null!).ToLookup(static entry => entry.Task, static entry => entry.Word);
+
     private static Entry[] All(Func<Completion> completion) =>
         [
-            new("start", StartCommand.Create),
-            new("config", () => ConfigCommand.Create(completion)),
-            new("context", ContextCommand.Create),
-            new("ls", ListCommand.Create),
-            new("cluster", ClusterCommand.Create),
-            new("status", StatusCommand.Create),
-            new("health", HealthCommand.Create),
-            new("member", MemberCommand.Create),
-            new("group", GroupCommand.Create),
-            new("upgrade", UpgradeCommand.Create),
-            new("auth", AuthCommand.Create),
-            new("policy", PolicyCommand.Create),
-            new("whoami", WhoAmICommand.Create),
-            new("recover", RecoverCommand.Create),
-            new("backup", BackupCommand.Create),
-            new("restore", RestoreCommand.Create),
-            new("verify", VerifyCommand.Create),
-            new("crawl", CrawlCommand.Create),
-            new("cancel", CrawlControls.HiddenCancel),
-            new("results", ResultsCommand.Create),
-            new("run", RunCommand.Create),
-            new("exec", ExecCommand.Create),
-            new("ps", ProcessesCommand.Create),
-            new("kill", KillCommand.Create),
-            new("registry", RegistryCommand.Create),
-            new("blob", BlobCommand.Create),
-            new("queue", QueuesCommand.Create),
-            new("kv", KeyCommand.Create),
-            new("pub", PublishCommand.Create),
-            new("sub", SubscribeCommand.Create),
-            new("anchor", AnchorCommand.Create),
-            new("channel", ChannelCommand.Create),
-            new("provide", ProvideCommand.Create),
-            new("find", FindCommand.Create),
-            new("capnp", Schemas.CapnpCommand.Create),
-            new("demo", DemoCommand.Create),
-            new(null, CompletionCommand.Create),
-            new(null, HelpCommand.Create),
+            new(Nodes, "start", StartCommand.Create),
+            new(Nodes, "demo", DemoCommand.Create),
+            new(Nodes, "config", () => ConfigCommand.Create(completion)),
+            new(Nodes, "context", ContextCommand.Create),
+            new(Observe, "ls", ListCommand.Create),
+            new(Observe, "status", StatusCommand.Create),
+            new(Observe, "health", HealthCommand.Create),
+            new(Observe, "cluster", ClusterCommand.Create),
+            new(Data, "queue", QueuesCommand.Create),
+            new(Data, "kv", KeyCommand.Create),
+            new(Data, "blob", BlobCommand.Create),
+            new(Data, "pub", PublishCommand.Create),
+            new(Data, "sub", SubscribeCommand.Create),
+            new(Coordinate, "anchor", AnchorCommand.Create),
+            new(Coordinate, "channel", ChannelCommand.Create),
+            new(Coordinate, "provide", ProvideCommand.Create),
+            new(Coordinate, "find", FindCommand.Create),
+            new(Programs, "run", RunCommand.Create),
+            new(Programs, "exec", ExecCommand.Create),
+            new(Programs, "ps", ProcessesCommand.Create),
+            new(Programs, "kill", KillCommand.Create),
+            new(Programs, "registry", RegistryCommand.Create),
+            new(Crawl, "crawl", CrawlCommand.Create),
+            new(Crawl, "cancel", CrawlControls.HiddenCancel),
+            new(Crawl, "results", ResultsCommand.Create),
+            new(Operate, "member", MemberCommand.Create),
+            new(Operate, "group", GroupCommand.Create),
+            new(Operate, "upgrade", UpgradeCommand.Create),
+            new(Operate, "backup", BackupCommand.Create),
+            new(Operate, "restore", RestoreCommand.Create),
+            new(Operate, "verify", VerifyCommand.Create),
+            new(Operate, "recover", RecoverCommand.Create),
+            new(Access, "auth", AuthCommand.Create),
+            new(Access, "policy", PolicyCommand.Create),
+            new(Access, "whoami", WhoAmICommand.Create),
+            new(Tools, "capnp", Schemas.CapnpCommand.Create),
+            new(Tools, "completion", CompletionCommand.Create, NeedsAll: true),
+            new(Tools, "help", () => HelpCommand.Create(Tasks), NeedsAll: true),
         ];
 
     public static int Complain(string line, int code)
     {
-        Console.Error.WriteLine(AnsiColors.Error("ww: ") + line.ReplaceLineEndings(" "));
+        Console.Error.WriteLine(AnsiColors.Error("ww: ") + Printable.Of(line.ReplaceLineEndings(" ")));
         return code;
     }
 
     /// <summary>A command that is not created yet.</summary>
-    /// <param name="Word">Its name; null if it describes the others, and so needs them all.</param>
+    /// <param name="Task">Its heading in the top help.</param>
+    /// <param name="Word">Its name, or a shorter alias.</param>
     /// <param name="Create">Creates it.</param>
-    private sealed record Entry(string? Word, Func<Command> Create);
+    /// <param name="NeedsAll">Whether it describes the others.</param>
+    private sealed record Entry(string Task, string Word, Func<Command> Create, bool NeedsAll = false);
 }

@@ -1,18 +1,18 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using Wetware.Host.Settings;
+using Wetware.Core.Text;
 
 namespace Wetware.Cli;
 
-/// <summary>Options for times: a number of seconds, or a number with a unit, such as <c>90s</c>, <c>15m</c> or <c>7d</c>.</summary>
+/// <summary>Options for times: a number of seconds, or what else <see cref="DurationText"/> and <see cref="DateText"/> read.</summary>
 internal static class Durations
 {
     /// <summary>An option whose default is zero.</summary>
     public static Option<TimeSpan> Option(string name, string description) =>
         new(name)
         {
-            Description = $"{description} Seconds, or a number with ms, s, m, h or d.",
+            Description = $"{description} Such as 90s or 1h30m.",
             HelpName = "time",
             CustomParser = result => Parse(name, result) ?? default,
         };
@@ -50,21 +50,9 @@ internal static class Durations
             Description = description,
             HelpName = "time",
             CustomParser = result =>
-            {
-                var text = result.Tokens[0].Value;
-                if (!text.Contains(':', StringComparison.Ordinal) && SettingText.ParseDuration(text) is { Ticks: >= 0 } age)
-                {
-                    return DateTimeOffset.UtcNow - age;
-                }
-
-                if (DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var date))
-                {
-                    return date;
-                }
-
-                result.AddError($"{name} must be a date such as 2026-12-24T18:00Z, or an age such as 5m, not '{text}'.");
-                return null;
-            },
+                SharedOptions.Read(name, result, static text =>
+                    DateText.ParseMoment(text, DateTimeOffset.UtcNow, DateTimeStyles.AssumeLocal)
+                ),
         };
 
     /// <summary>An option for a date with its year, so that a time of day or a duration is not taken for one.</summary>
@@ -73,32 +61,12 @@ internal static class Durations
         {
             Description = $"{description} A date such as 2026-12-24T18:00Z; without a zone, in that of this machine.",
             HelpName = "date",
-            CustomParser = result =>
-            {
-                var text = result.Tokens[0].Value;
-                if (
-                    text is [_, _, _, _, '-', _, _, '-', _, _, ..]
-                    && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var date)
-                )
-                {
-                    return date;
-                }
-
-                result.AddError($"{name} must be a date such as 2026-12-24T18:00Z, not '{text}'.");
-                return null;
-            },
+            CustomParser = result => SharedOptions.Read(name, result, static text => DateText.Parse(text, DateTimeStyles.AssumeLocal)),
         };
 
     /// <returns>Null after an error.</returns>
-    private static TimeSpan? Parse(string name, ArgumentResult result)
-    {
-        var text = result.Tokens[0].Value;
-        if (SettingText.ParseDuration(text) is { } time && time >= TimeSpan.Zero)
-        {
-            return time;
-        }
-
-        result.AddError($"{name} must be a number of seconds, or a number with ms, s, m, h or d, such as 90s or 7d, not '{text}'.");
-        return null;
-    }
+    private static TimeSpan? Parse(string name, ArgumentResult result) =>
+        SharedOptions.Read(name, result, static text =>
+            DurationText.Parse(text) is { Ticks: >= 0 } time ? time : throw new ValueException("a duration of 0 or more, such as 90s", text)
+        );
 }

@@ -4,23 +4,46 @@ namespace Wetware.Cli;
 
 /// <summary>
 /// Converts the first SIGINT or SIGTERM to a cancellation. It is active before the command starts, so that no signal is missed. A second
-/// signal ends the process at once. So does a command that does not stop within 30 seconds.
+/// signal ends the process at once. So does a command that is blocked in a read or write, or that does not stop in time.
 /// </summary>
 internal sealed class Interruption : IDisposable
 {
     private const int SignalExit = 128;
-    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time for a node to hand its work over.</summary>
+    private const int NodeSecondsMax = 30;
+
+    /// <summary>The time for a client to ack what it has printed, and to store its position.</summary>
+    private const int ClientSecondsMax = 10;
+
+    /// <summary>The number of blocking calls in progress, and of those that have ended.</summary>
+    private static int s_blocked;
+    private static int s_ended;
+
     private readonly CancellationTokenSource _cancellation = new();
     private readonly PosixSignalRegistration[] _registrations;
+    private readonly bool _runsNodes;
     private Timer? _late;
 
-    public Interruption() =>
-        _registrations = [
+    /// <param name="runsNodes">Whether the command must stop nodes in order.</param>
+    public Interruption(bool runsNodes)
+    {
+        _runsNodes = runsNodes;
+        _registrations =
+        [
             PosixSignalRegistration.Create(PosixSignal.SIGINT, Hear),
             PosixSignalRegistration.Create(PosixSignal.SIGTERM, Hear),
         ];
+    }
 
     public CancellationToken Token => _cancellation.Token;
+
+    /// <summary>Marks a call that no token can cancel. If it lasts a second after a signal, the process ends.</summary>
+    public static BlockingCall Blocking()
+    {
+        Interlocked.Increment(ref s_blocked);
+        return default;
+    }
 
     public void Dispose()
     {
@@ -35,12 +58,8 @@ internal sealed class Interruption : IDisposable
 
     private void Hear(PosixSignalContext context)
     {
-        var late = new Timer(
-            static code => Environment.Exit((int)code!),
-            SignalExit + (context.Signal == PosixSignal.SIGINT ? 2 : 15),
-            s_grace,
-            Timeout.InfiniteTimeSpan
-        );
+        var (seconds, ended, code) = (0, Volatile.Read(ref s_ended), SignalExit + (context.Signal == PosixSignal.SIGINT ? 2 : 15));
+        var late = new Timer(_ => Check(), null, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
         if (Interlocked.CompareExchange(ref _late, late, null) is not null)
         {
             late.Dispose();
@@ -49,5 +68,29 @@ internal sealed class Interruption : IDisposable
 
         context.Cancel = true;
         _cancellation.Cancel();
+
+        void Check()
+        {
+            var isStuck = Interlocked.Exchange(ref ended, Volatile.Read(ref s_ended)) == ended && Volatile.Read(ref s_blocked) > 0;
+            if (isStuck && !_runsNodes)
+            {
+                Environment.Exit(ExitCode.Interrupted);
+            }
+
+            if (Interlocked.Increment(ref seconds) >= (_runsNodes ? NodeSecondsMax : ClientSecondsMax))
+            {
+                Environment.Exit(code);
+            }
+        }
+    }
+
+    /// <summary>Disposed of when the call has returned.</summary>
+    internal readonly struct BlockingCall : IDisposable
+    {
+        public void Dispose()
+        {
+            Interlocked.Increment(ref s_ended);
+            Interlocked.Decrement(ref s_blocked);
+        }
     }
 }

@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Host.Membership.Boot;
-using Wetware.Host.Settings;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Cli;
@@ -16,12 +18,12 @@ internal static class SharedOptions
 
     public static Option<string[]> Join()
     {
-        var option = new Option<string[]>("--join", "-j")
+        var option = new ListOption("--join", "-j")
         {
             Description =
-                "Multiaddr of a node to connect to. If it ends in /p2p/PEER, no other node is accepted there; 'ww whoami' prints this "
-                + "form. Repeat to try several.",
-            HelpName = "multiaddr",
+                "Address of a node: host:port or a multiaddr. If it ends in /p2p/PEER, no other node is accepted there; 'ww whoami' "
+                + "prints this form. Repeat to try several.",
+            HelpName = "address",
             DefaultValueFactory = _ => [DefaultAddress],
         };
         RefuseBad(option, static text => Endpoints.ParseDial(text));
@@ -31,16 +33,18 @@ internal static class SharedOptions
     /// <summary>Where to search for peers. Without a value, the default place.</summary>
     public static Option<string[]> Discover(string description)
     {
-        var option = new Option<string[]>("--discover")
+        var option = new ListOption("--discover")
         {
             Description =
                 description
-                + " A multicast group (/ip4/228.8.8.8/udp/8822/multicast/lo), a network (/ip4/10.0.1.0/udp/8822/cidr/24), a port, "
+                + $" A multicast group (without a value, {BootTarget.Default}), a network (10.0.1.0/24), a port, "
                 + "0 for any (/ip4/127.0.0.1/udp/0), or a peer. Repeat for several.",
             HelpName = "multiaddr",
             Arity = ArgumentArity.ZeroOrMore,
             CustomParser = result => result.Tokens.Count > 0 ? [.. result.Tokens.Select(token => token.Value)] : [BootTarget.Default],
-            DefaultValueFactory = _ => [],
+            IsValue = static text =>
+                text.StartsWith("/ip", StringComparison.Ordinal)
+                || (!text.All(char.IsAsciiDigit) && BootTarget.TryParse(text, out _, out _)),
         };
         RefuseBad(option, static text => BootFinder.Parse(text));
         return option;
@@ -78,16 +82,50 @@ internal static class SharedOptions
             DefaultValueFactory = static _ => 15,
             CustomParser = static result =>
             {
-                var text = result.Tokens[0].Value;
-                if (SettingText.ParseDuration(text) is { TotalSeconds: > 0 and < 86_400 } time)
+                var time = Read("--timeout", result, static text => DurationText.Parse(text));
+                if (time is { TotalSeconds: <= 0 or >= 86_400 })
                 {
-                    return time.TotalSeconds;
+                    result.AddError($"--timeout must be between 0 and 86400 seconds, not '{result.Tokens[0].Value}'.");
                 }
 
-                result.AddError($"--timeout must be between 0 and 86400 seconds, not '{text}'.");
-                return 0;
+                return time?.TotalSeconds ?? 0;
             },
         };
+
+    /// <summary>The placement group of a command, under its name and under the hidden <c>--group</c>.</summary>
+    public static Option<ulong> PlacementGroup(string description = "The placement group. Each has its own keys.")
+    {
+        var option = new Option<ulong>("--placement-group")
+        {
+            Description = description,
+            HelpName = "number",
+            DefaultValueFactory = static _ => 1,
+        };
+        option.Validators.Add(static result =>
+        {
+            if (result.Tokens is [{ Value: "0" }])
+            {
+                result.AddError("--placement-group starts at 1.");
+            }
+        });
+        return OldNames.Hide(option, "--group");
+    }
+
+    /// <summary>Reads the value of an option in its parser.</summary>
+    /// <returns>Null after an error.</returns>
+    public static T? Read<T>(string name, ArgumentResult result, Func<string, T> read)
+        where T : struct
+    {
+        try
+        {
+            return read(result.Tokens[0].Value);
+        }
+        catch (ValueException failure)
+        {
+            result.AddError($"{name} {failure.Message}.");
+            return null;
+        }
+    }
 
     /// <summary>Checks each value of an option together with the command line, so that an error names the option and its source.</summary>
     /// <param name="option">The option.</param>
@@ -116,16 +154,14 @@ internal static class SharedOptions
             HelpName = unit,
             CustomParser = result =>
             {
-                var text = result.Tokens[0].Value;
-                var isSize = unit == "size";
-                if (SettingText.Parse(typeof(ulong), text) is ulong limit and > 0 && (isSize || char.IsDigit(text[^1])))
+                var limit = Read<ulong>(name, result, unit == "size" ? SizeText.Parse<ulong> : NumberText.Whole<ulong>);
+                if (limit == 0)
                 {
-                    return limit;
+                    var wanted = unit == "size" ? "a size" : "a whole number";
+                    result.AddError($"{name} must be {wanted} above 0, not '{result.Tokens[0].Value}'; leave it out for no limit.");
                 }
 
-                var wanted = isSize ? "a size above 0, such as 4096 or 64MiB" : "a whole number above 0";
-                result.AddError($"{name} must be {wanted}, not '{text}'; leave it out for no limit.");
-                return 0;
+                return limit ?? 0;
             },
         };
 }

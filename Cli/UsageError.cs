@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Wetware.Cli.Configuration;
+using Wetware.Cli.Parsing;
 using Wetware.Core;
 using Wetware.Host.Settings;
 
@@ -11,26 +12,24 @@ internal static class UsageError
 {
     private const string TypePrefix = " as expected type '";
 
-    /// <summary>The first error; null if the command line is valid.</summary>
+    /// <summary>Reports the first error of a line.</summary>
     /// <param name="parsed">The line.</param>
     /// <param name="completion">The sources of the options that are not on the command line.</param>
-    public static string? Find(ParseResult parsed, Completion? completion = null)
+    /// <exception cref="UsageException">The command line is invalid.</exception>
+    /// <exception cref="WetwareOptionsException">A variable or a file has an invalid value.</exception>
+    public static void Require(ParseResult parsed, Completion? completion = null)
     {
-        if (parsed.Errors.Count > 0 && completion?.OriginOf(parsed.Errors[0]) is { } origin)
+        if (parsed.Errors is [var error, ..])
         {
-            return $"{origin}: {WithoutType(parsed.Errors[0].Message)}";
+            throw completion?.OriginOf(error) is { } origin
+                ? new WetwareOptionsException($"{origin}: {WithoutType(error.Message)}")
+                : new UsageException(Describe(error));
         }
 
-        if (parsed.Errors.Count == 0 && parsed.CommandResult.Children.OfType<ArgumentResult>().FirstOrDefault(IsEmptyName) is { } empty)
+        if (parsed.CommandResult.Children.OfType<ArgumentResult>().FirstOrDefault(IsEmptyName) is { } empty)
         {
-            return $"the {empty.Argument.Name} must not be empty.";
+            throw new UsageException($"the {empty.Argument.Name} must not be empty.");
         }
-
-        var error =
-            Stray(parsed) is { } stray ? Unknown(stray, parsed.CommandResult.Command)
-            : parsed.Errors.Count > 0 ? Describe(parsed.Errors[0])
-            : null;
-        return error is null ? null : $"{error} Try '{PathOf(parsed.CommandResult)} --help'.";
     }
 
     /// <summary>The words that select a command, such as <c>ww queue dead ls</c>.</summary>
@@ -56,40 +55,16 @@ internal static class UsageError
         return origins.Count > 0 ? $"{string.Join(", ", origins)}: {message}" : message;
     }
 
-    private static string Unknown(string word, Command command)
-    {
-        var (what, known) =
-            word.StartsWith('-') ? ("unknown option", Names(command.Options))
-            : command.Subcommands.Count > 0 ? ("unknown command", Names(command.Subcommands))
-            : ("unexpected", []);
-        return $"{what} '{word}'{(known.Length > 0 && NearestName.Advice(word, known) is { Length: > 0 } advice ? advice : ".")}";
-    }
-
     private static string Describe(ParseError error) =>
         error.SymbolResult switch
         {
             CommandResult { Command: RootCommand } => "a command is missing.",
-            CommandResult { Command: { Action: null } group } => $"a command is missing: {string.Join(", ", Names(group.Subcommands))}.",
+            CommandResult { Command: { Action: null } group } =>
+                $"a command is missing: {string.Join(", ", Suggestions.Names(group.Subcommands))}.",
             ArgumentResult { Parent: CommandResult, Tokens: [], Argument: { Arity.MinimumNumberOfValues: > 0 } argument } =>
                 $"the argument <{argument.HelpName ?? argument.Name}> is missing.",
             _ => WithoutType(error.Message),
         };
-
-    private static string[] Names(IEnumerable<Symbol> symbols) =>
-        [.. symbols.Where(static symbol => !symbol.Hidden).Select(static symbol => symbol.Name)];
-
-    /// <summary>
-    /// A word that is not an argument, or an option that was taken as a value of an argument with several words. After "--", every word is
-    /// allowed. A single "-" is standard input or output.
-    /// </summary>
-    private static string? Stray(ParseResult parsed) =>
-        parsed.UnmatchedTokens.Count > 0 ? parsed.UnmatchedTokens[0]
-        : parsed.Tokens.Any(static token => token.Type == TokenType.DoubleDash) ? null
-        : parsed
-            .CommandResult.Children.OfType<ArgumentResult>()
-            .SelectMany(argument => argument.Tokens)
-            .FirstOrDefault(static token => token.Value is ['-', _, ..])
-            ?.Value;
 
     /// <summary>A shell variable that is not set becomes an empty argument.</summary>
     private static bool IsEmptyName(ArgumentResult result) =>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Wetware.Cli.Parsing;
 using Wetware.Core;
 using Wetware.Host.Settings;
 
@@ -49,44 +50,42 @@ internal sealed class Completion
         };
 
     /// <summary>Completes a command line.</summary>
-    /// <param name="arguments">The arguments from the user.</param>
-    /// <param name="parsed">The result of parsing them.</param>
+    /// <param name="line">What the user has typed. The other options are added to it.</param>
+    /// <param name="parsed">The result of parsing it.</param>
     /// <param name="configurable">Returns the options of all commands that can be configured elsewhere. Called only if needed.</param>
-    /// <exception cref="WetwareOptionsException">The file cannot be used.</exception>
-    public static Completion Of(string[] arguments, ParseResult parsed, Func<IEnumerable<Option>> configurable)
+    /// <exception cref="WetwareOptionsException">A file cannot be used, or a value is invalid.</exception>
+    /// <exception cref="UsageException">A variable is not valid text.</exception>
+    public static Completion Of(CommandLine line, ParseResult parsed, Func<IEnumerable<Option>> configurable)
     {
         var known = new Lazy<HashSet<string>>(() =>
             configurable().Where(static option => !option.Hidden).Select(Name).ToHashSet(StringComparer.Ordinal)
         );
-        var path = parsed.GetValue(FileOption) ?? Environment.GetEnvironmentVariable(Variable(Name(FileOption)));
+        var path = parsed.GetValue(FileOption) ?? ProcessText.Variable(Variable(Name(FileOption)));
         // A context on the command line must not lose against a forgotten variable, or the command goes to another cluster.
         var isChosen = parsed.GetResult(Contexts.Option) is not null;
         path = (isChosen || string.IsNullOrEmpty(path)) && ContextOf(parsed) is { } context ? Contexts.Find(context) : path;
         var file = string.IsNullOrEmpty(path) ? [] : ConfigurationFile.Read(path, known.Value);
-        var origins = new Dictionary<string, string>(StringComparer.Ordinal);
-        var added = new List<string>();
-        AddSpec(parsed, origins, added);
-        foreach (var option in parsed.CommandResult.Command.Options)
+        var (origins, typed) = (new Dictionary<string, string>(StringComparer.Ordinal), line.ArgumentCount);
+        AddSpec(line, parsed, origins);
+        Fill(option => isChosen && Name(option) != "timeout" ? null : FromEnvironment(option));
+        Fill(option => file.FirstOrDefault(value => value.Name == Name(option)));
+        return new Completion(origins.Count == 0 && line.ArgumentCount == typed ? parsed : line.Parse(), known, origins);
+
+        // Rivals from one source can stand together, because a node and its clients share a file.
+        void Fill(Func<Option, GivenValue?> source)
         {
-            var name = Name(option);
-            if (!origins.ContainsKey(name) && parsed.GetResult(option) is not { Implicit: false })
+            var open = line.Command.Options.Where(option =>
+                option is not JsonFlag && !line.Has(option) && !Conflicts.RivalsOf(line.Command, option).Any(line.Uses)
+            );
+            foreach (var option in open.ToList())
             {
-                var variable = isChosen && name != "timeout" ? null : FromEnvironment(option);
-                if (
-                    (variable ?? file.FirstOrDefault(value => value.Name == name)) is { Texts.Count: > 0 } value
-                    && known.Value.Contains(name)
-                )
+                if (source(option) is { Texts.Count: > 0 } value && known.Value.Contains(value.Name))
                 {
-                    origins[name] = value.Where;
-                    added.AddRange(value.Texts.Select(text => $"{option.Name}={text}"));
+                    origins[value.Name] = value.Where;
+                    Add(value, text => line.Add(option, text));
                 }
             }
         }
-
-        // The arguments after two dashes belong to another program.
-        var end = Array.IndexOf(arguments, "--") is >= 0 and var dashes ? dashes : arguments.Length;
-        parsed = added.Count == 0 ? parsed : parsed.RootCommandResult.Command.Parse([.. arguments[..end], .. added, .. arguments[end..]]);
-        return new Completion(parsed, known, origins);
     }
 
     /// <summary>
@@ -117,27 +116,46 @@ internal sealed class Completion
             ? parsed.GetValue(Contexts.Option) ?? FromEnvironment(Contexts.Option)?.Texts[0] ?? Contexts.Current
             : null;
 
-    private static void AddSpec(ParseResult parsed, Dictionary<string, string> origins, List<string> added)
+    private static void AddSpec(CommandLine line, ParseResult parsed, Dictionary<string, string> origins)
     {
-        var command = parsed.CommandResult.Command;
+        var command = line.Command;
         if (!command.Options.Contains(SpecOption) || parsed.GetValue(SpecOption) is not { } path)
         {
             return;
         }
 
         var options = command.Options.Except([SpecOption, Contexts.Option]).ToDictionary(Name, StringComparer.Ordinal);
-        var argument = command.Arguments[0];
-        foreach (var value in ConfigurationFile.Read(path, [.. options.Keys, argument.Name], SpecOption.Name))
+        var open = options.Values.Where(option => !line.Has(option) && !Conflicts.RivalsOf(command, option).Any(line.Uses)).ToList();
+        foreach (var value in ConfigurationFile.Read(path, [.. options.Keys, command.Arguments[0].Name], SpecOption.Name))
         {
-            if (!options.TryGetValue(value.Name, out var option))
+            if (!options.TryGetValue(value.Name, out var option) && line.ArgumentCount == 0)
             {
-                added.AddRange(parsed.GetResult(argument) is { Tokens.Count: > 0 } ? [] : value.Texts);
+                Add(value, line.AddArgument);
             }
-            else if (parsed.GetResult(option) is not { Implicit: false })
+            else if (option is not null && open.Contains(option))
             {
                 origins[value.Name] = value.Where;
-                added.AddRange(value.Texts.Select(text => $"{option.Name}={text}"));
+                Add(value, text =>
+                {
+                    line.Add(option, text);
+                    line.RefuseConflicts();
+                });
             }
+        }
+    }
+
+    private static void Add(GivenValue value, Action<string> add)
+    {
+        try
+        {
+            foreach (var text in value.Texts)
+            {
+                add(text);
+            }
+        }
+        catch (UsageException failure)
+        {
+            throw new WetwareOptionsException($"{value.Where}: {failure.Message}");
         }
     }
 
@@ -149,7 +167,7 @@ internal sealed class Completion
             variable = s_deprecated.GetValueOrDefault(Name(option), variable);
         }
 
-        return Environment.GetEnvironmentVariable(variable) is not { Length: > 0 } text
+        return ProcessText.Variable(variable) is not { Length: > 0 } text
             ? null
             : new GivenValue(Name(option), option.Arity.MaximumNumberOfValues > 1 ? Setting.Split(text) : [text], variable);
     }

@@ -1,6 +1,7 @@
 using Tomlyn;
 using Tomlyn.Serialization;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Host.Settings;
 
 namespace Wetware.Cli.Configuration;
@@ -31,9 +32,7 @@ internal sealed class ConfigurationFile
         var file = new ConfigurationFile(path, known);
         try
         {
-            var length = new FileInfo(path).Length;
-            file.Require(length <= BytesMax, 1, $"longer than {BytesMax} bytes");
-            var reader = TomlReader.Create(File.ReadAllText(path));
+            var reader = TomlReader.Create(TextFile.Read(path, BytesMax));
             while (reader.Read())
             {
                 if (reader.TokenType == TomlTokenType.PropertyName)
@@ -44,9 +43,9 @@ internal sealed class ConfigurationFile
 
             return file._values;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new WetwareOptionsException($"{option} {path}: {failure.Message}");
+            throw new WetwareOptionsException($"{option} {TextFile.Explain(path, failure)}");
         }
         catch (TomlException failure)
         {
@@ -58,6 +57,7 @@ internal sealed class ConfigurationFile
     private void ReadEntry(TomlReader reader, string above)
     {
         var (name, line) = (above + reader.PropertyName, reader.Line);
+        name = _known.Contains(name) ? name : _known.FirstOrDefault(known => Setting.IsSame(known, name), name);
         reader.Read();
         var isKnown = _known.Contains(name);
         if (reader.TokenType == TomlTokenType.StartTable && !isKnown)
@@ -71,7 +71,7 @@ internal sealed class ConfigurationFile
         }
 
         Require(isKnown, line, $"unknown key '{name}'{NearestName.Advice(name, _known)}");
-        Require(_values.TrueForAll(value => value.Name != name), line, $"'{name}' stands there twice");
+        Require(_values.TrueForAll(value => value.Name != name), line, $"'{name}' is set twice");
         _values.Add(new GivenValue(name, ReadTexts(reader, line), $"{_path}:{line}"));
     }
 

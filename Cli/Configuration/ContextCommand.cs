@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
 using Wetware.Client.Identity;
 
 namespace Wetware.Cli.Configuration;
@@ -31,6 +33,8 @@ internal static class ContextCommand
         var (name, identity, stored) = (Name(), SharedOptions.Identity(), Stored());
         var command = new Command("add", "Create or replace a context. 'ww context use' selects it.") { name, identity };
         Array.ForEach(stored, command.Add);
+        Conflicts.Refuse(command, stored[0], stored[1]);
+        var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
             var values = stored.Select(option => (Option: option.Name[2..], Values: Texts(option, parsed))).ToList();
@@ -41,6 +45,7 @@ internal static class ContextCommand
             }
 
             Contexts.Save(parsed.GetValue(name)!, values.Where(static one => one.Values.Length > 0));
+            result.Print(parsed, new { context = parsed.GetValue(name) });
         });
         return command;
     }
@@ -58,10 +63,12 @@ internal static class ContextCommand
         var name = Name();
         name.Arity = ArgumentArity.ZeroOrOne;
         var command = new Command("use", "Select the context for all later commands. Without a name, select none.") { name };
+        var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
             Contexts.Current = parsed.GetValue(name) is { } chosen ? Path.GetFileNameWithoutExtension(Contexts.Find(chosen)) : null;
-            Console.WriteLine(Contexts.Current is { } current ? $"commands use the context '{current}'" : "commands use no context");
+            var context = Contexts.Current;
+            result.Print(parsed, new { context }, context is null ? "commands use no context" : $"commands use the context '{context}'");
         });
         return command;
     }
@@ -76,7 +83,15 @@ internal static class ContextCommand
             foreach (var name in Contexts.Names)
             {
                 var values = ConfigurationFile.Read(Contexts.Find(name), known);
-                var (line, text) = (new JsonObject { ["name"] = name, ["current"] = name == Contexts.Current }, "");
+                var (line, text) = (
+                    new JsonObject
+                    {
+                        ["name"] = name,
+                        ["context"] = name,
+                        ["current"] = name == Contexts.Current,
+                    },
+                    ""
+                );
                 foreach (var value in values)
                 {
                     line[value.Name] = string.Join(',', value.Texts);
@@ -93,6 +108,7 @@ internal static class ContextCommand
     {
         var name = Name();
         var command = new Command("rm", "Forget a context. Its key file stays.") { name };
+        var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
             File.Delete(Contexts.Find(parsed.GetValue(name)!));
@@ -100,6 +116,8 @@ internal static class ContextCommand
             {
                 Contexts.Current = null;
             }
+
+            result.Print(parsed, new { context = parsed.GetValue(name), deleted = true });
         });
         return command;
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Core.Files;
 
 namespace Wetware.Cli.Configuration;
 
@@ -9,12 +10,16 @@ internal static class Contexts
 {
     /// <summary>Chooses a context for one command.</summary>
     public static Option<string?> Option { get; } =
-        new("--context") { Description = "Connect as this context says; see 'ww context'. [env: WW_CONTEXT]", HelpName = "name" };
+        new("--context")
+        {
+            Description = "Use the connection options of this context; see 'ww context'. [env: WW_CONTEXT]",
+            HelpName = "name",
+        };
 
     /// <summary>The name of the context that commands use by default; null for none.</summary>
     public static string? Current
     {
-        get => File.Exists(CurrentFile) && File.ReadAllText(CurrentFile).Trim() is { Length: > 0 } name ? name : null;
+        get => File.Exists(CurrentFile) && TextFile.Read(CurrentFile, bytesMax: 1 << 10).Trim() is { Length: > 0 } name ? name : null;
         set => Write(CurrentFile, value + "\n");
     }
 

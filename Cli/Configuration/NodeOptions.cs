@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Wetware.Cli.Parsing;
 using Wetware.Core;
 using Wetware.Host;
 using Wetware.Host.Settings;
@@ -38,6 +39,7 @@ internal sealed class NodeOptions
         if (only.Length == 0)
         {
             command.Add(options._noVote);
+            Conflicts.Refuse(command, options._noVote, options._options.Find(static one => one.Setting.Name == "votes").Option);
         }
 
         return options;
@@ -72,7 +74,8 @@ internal sealed class NodeOptions
         {
             SettingKind.Flag => new Option<bool>("--" + setting.Name, aliases),
             SettingKind.Single => new Option<string>("--" + setting.Name, aliases),
-            _ => new Option<string[]>("--" + setting.Name, aliases)
+            SettingKind.Map => new Option<string[]>("--" + setting.Name, aliases),
+            _ => new ListOption("--" + setting.Name, aliases)
             {
                 Arity = setting.Bare is null ? ArgumentArity.OneOrMore : ArgumentArity.ZeroOrMore,
             },
@@ -106,7 +109,10 @@ internal sealed class NodeOptions
         }
         catch (WetwareOptionsException failure)
         {
-            return $"--{setting.Name}: {failure.Message}.";
+            // The library names its properties.
+            return failure.Message.StartsWith(setting.Property + " ", StringComparison.Ordinal)
+                ? $"--{setting.Name}{failure.Message[setting.Property.Length..]}."
+                : $"--{setting.Name}: {failure.Message}.";
         }
     }
 

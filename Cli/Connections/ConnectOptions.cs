@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
 using Wetware.Cli.Configuration;
+using Wetware.Cli.Parsing;
 using Wetware.Client;
 
 namespace Wetware.Cli.Connections;
@@ -21,7 +22,7 @@ internal sealed class ConnectOptions
 
     private ConnectOptions() { }
 
-    private IEnumerable<Option> All => [_join, _discover, _namespace, _identity, _insecure, _timeout, Contexts.Option];
+    public IEnumerable<Option> All => [_join, _discover, _namespace, _identity, _insecure, _timeout, Contexts.Option];
 
     /// <summary>The options of a command; null if it connects to no node.</summary>
     public static ConnectOptions? Of(Command command) => s_added.TryGetValue(command, out var options) ? options : null;
@@ -35,6 +36,8 @@ internal sealed class ConnectOptions
             command.Add(option);
         }
 
+        Conflicts.Refuse(command, options._join, options._discover);
+        Conflicts.Refuse(command, Contexts.Option, Completion.FileOption);
         s_added.Add(command, options);
         return options;
     }

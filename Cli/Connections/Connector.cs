@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
@@ -30,9 +31,21 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
         }
         catch (WetwareException failure) when (failure is not (WetwareOptionsException or StorageException))
         {
-            throw new ConnectException(failure);
+            throw new ConnectException(
+                failure,
+                IsAbsent(failure) ? ". Is a node running? 'ww start' starts one, and --join names another" : ""
+            );
         }
     }
+
+    /// <summary>Whether nothing listens at the addresses, and no node has ever answered this command.</summary>
+    private bool IsAbsent(WetwareException failure) =>
+        _last is null
+        && (
+            (discover.Count > 0 && _found is null && failure.InnerException is OperationCanceledException)
+            || failure.GetBaseException()
+                is SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.AddressNotAvailable }
+        );
 
     private async Task<WetwareClient> DialAsync(CancellationToken cancellationToken)
     {

@@ -40,6 +40,9 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
     /// <summary>Prints a line. Returns false if the pipe has no reader any more.</summary>
     public static bool TryWriteLine(ReadOnlySpan<byte> line) => s_output.TryWrite([.. line, .. s_lineEnd]);
 
+    /// <summary>Prints bytes as they are. Returns false if the pipe has no reader any more.</summary>
+    public static bool TryWriteRaw(ReadOnlySpan<byte> bytes) => s_output.TryWrite(bytes);
+
     public override void Write(ReadOnlySpan<byte> buffer)
     {
         if (!TryWrite(buffer))
@@ -65,6 +68,7 @@ internal sealed partial class ProgramOutput(bool isError = false) : Stream
 
     private bool TryWrite(ReadOnlySpan<byte> buffer)
     {
+        using var blocking = Interruption.Blocking();
         while (!buffer.IsEmpty)
         {
             var written = OperatingSystem.IsWindows() ? 0 : (int)WriteFile(isError ? 2 : 1, buffer, buffer.Length);

@@ -1,22 +1,31 @@
 using System.CommandLine;
 using System.Text.Json;
+using Wetware.Cli.Parsing;
 
 namespace Wetware.Cli.ConsoleIO;
 
 /// <summary>Prints what a command has changed, for people or with <c>--json</c> for programs.</summary>
 internal sealed class ResultLine
 {
-    private readonly Option<bool> _json = SharedOptions.Json();
+    private readonly Option<bool> _json;
 
     /// <summary>Adds the option to a command.</summary>
-    public ResultLine(Command command) => command.Add(_json);
+    public ResultLine(Command command)
+        : this(command, SharedOptions.Json()) { }
+
+    private ResultLine(Command command, Option<bool> json) => command.Add(_json = json);
+
+    /// <summary>Adds an option that only the command line sets; see <see cref="JsonFlag"/>.</summary>
+    public static ResultLine ByFlag(Command command) => new(command, new JsonFlag());
+
+    public bool IsJson(ParseResult parsed) => parsed.GetValue(_json);
 
     /// <param name="parsed">The command line.</param>
     /// <param name="fields">The result as an object.</param>
     /// <param name="text">The result for people; null if success says enough.</param>
     public void Print(ParseResult parsed, object fields, string? text = null)
     {
-        if ((parsed.GetValue(_json) ? JsonSerializer.Serialize(fields) : text) is { } line)
+        if ((IsJson(parsed) ? JsonSerializer.Serialize(fields) : text) is { } line)
         {
             Console.WriteLine(line);
         }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using Wetware.Cli.Configuration;
+using Wetware.Cli.ConsoleIO;
 
 namespace Wetware.Cli.Help;
 
@@ -56,20 +57,20 @@ internal static class CompletionCommand
         shell.AcceptOnlyFromAmong("bash", "zsh", "fish", "powershell");
         var line = new Option<string?>("--line") { Hidden = true };
         var command = new Command("completion", "Print the script with which a shell completes commands and options.") { shell, line };
+        var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
             var kind = parsed.GetValue(shell);
             if (parsed.GetValue(line) is not { } typed)
             {
-                Console.WriteLine(
-                    kind switch
-                    {
-                        "bash" => Bash,
-                        "zsh" => Zsh,
-                        "fish" => Fish,
-                        _ => PowerShell,
-                    }
-                );
+                var script = kind switch
+                {
+                    "bash" => Bash,
+                    "zsh" => Zsh,
+                    "fish" => Fish,
+                    _ => PowerShell,
+                };
+                result.Print(parsed, new { shell = kind, script }, script);
                 return;
             }
 

@@ -1,18 +1,21 @@
 using System.CommandLine;
+using Wetware.Cli.Parsing;
 using Wetware.Core;
-using Wetware.Host.Settings;
 
 namespace Wetware.Cli.Help;
 
 /// <summary><c>ww help</c>: the help of a command, and the references that are made from it.</summary>
 internal static class HelpCommand
 {
-    public static Command Create()
+    /// <param name="tasks">Returns the headings of the top help, each with the names of its commands.</param>
+    public static Command Create(Func<ILookup<string, string>> tasks)
     {
         var words = new Argument<string[]>("command") { Description = "Such as 'queue pub'.", Arity = ArgumentArity.ZeroOrMore };
         var man = new Option<string?>("--man") { Description = "Write a man page for each command into this folder.", HelpName = "folder" };
         var markdown = new Option<bool>("--markdown") { Description = "Print the help of the command and all below it as Markdown." };
-        var command = new Command("help", "Show the help of a command, or write man pages.") { words, man, markdown };
+        var json = new JsonFlag { Description = "Print the help of the command and all below it as JSON, one object per line." };
+        var command = new Command("help", "Show the help of a command, or write man pages.") { words, man, markdown, json };
+        Conflicts.Refuse(command, man, markdown, json);
         command.SetAction(parsed =>
         {
             var root = parsed.RootCommandResult.Command;
@@ -27,32 +30,31 @@ internal static class HelpCommand
             {
                 pages.ForEach(static page => Console.WriteLine(page.ToMarkdown()));
             }
+            else if (parsed.GetValue(json))
+            {
+                pages.ForEach(static page => Console.WriteLine(page.ToJson()));
+            }
             else
             {
-                Show(root.Parse([.. parsed.GetValue(words)!, "--help"]));
+                Show(pages[0], tasks());
             }
         });
         return command;
     }
 
-    /// <summary>Prints the help that a command line asks for. A list of commands shows only the first sentence of each.</summary>
-    public static int Show(ParseResult parsed)
+    /// <summary>Prints the help of a command.</summary>
+    public static int Show(ManualPage page, ILookup<string, string> tasks)
     {
-        foreach (var command in parsed.CommandResult.Command.Subcommands)
-        {
-            command.Description = ManualPage.FirstSentence(command);
-        }
-
-        return parsed.Invoke();
+        Console.Write(new HelpText(HelpText.Width).Of(page, tasks));
+        return ExitCode.Success;
     }
 
-    private static ManualPage Find(ManualPage parent, string word)
-    {
-        var all = parent.Command.Subcommands;
-        return all.FirstOrDefault(command => command.Name == word || command.Aliases.Contains(word)) is { } found
+    private static ManualPage Find(ManualPage parent, string word) =>
+        CommandPath.Find(parent.Command, word) is { } found
             ? new ManualPage($"{parent.Path} {found.Name}", found)
             : throw new WetwareOptionsException(
-                $"'{parent.Path}' has no command '{word}'{NearestName.Advice(word, [.. all.Select(static command => command.Name)])}"
+                parent.Command.Subcommands.Count > 0
+                    ? Suggestions.ForCommand(word, parent.Command)
+                    : $"'{parent.Path}' has no command '{word}'"
             );
-    }
 }

@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.CommandLine.Completions;
 using System.Globalization;
+using System.Text.Json;
+using Wetware.Cli.Parsing;
 using Wetware.Host;
 
 namespace Wetware.Cli.Help;
@@ -9,17 +12,47 @@ namespace Wetware.Cli.Help;
 /// <param name="Command">The command.</param>
 internal sealed record ManualPage(string Path, Command Command)
 {
+    private static readonly string[] s_first =
+    [
+        "ww start                               # run a node",
+        "ww kv put greeting hello               # store a value",
+        "ww queue create jobs                   # create a queue",
+        "ww queue pub jobs 'resize 7.png'       # publish a message",
+        "ww --join 10.0.0.1:8822 status         # ask another node",
+    ];
+
     public string Name => Path.Replace(' ', '-');
 
     private IEnumerable<ManualPage> Children =>
         Command.Subcommands.Where(static child => !child.Hidden).Select(child => new ManualPage($"{Path} {child.Name}", child));
 
-    private string Usage => string.Join(' ', [Path + (Children.Any() ? " COMMAND" : ""), .. Command.Arguments.Select(Syntax), "[options]"]);
+    public string Usage =>
+        string.Join(
+            ' ',
+            [
+                Path
+                    + (
+                        !Children.Any() ? ""
+                        : Command.Action is null ? " COMMAND"
+                        : " [COMMAND]"
+                    ),
+                .. Command.Arguments.Select(Syntax),
+                "[options]",
+            ]
+        );
+
+    /// <summary>Command lines, and comments before some.</summary>
+    public IEnumerable<string> Examples => Command is RootCommand ? s_first : ExampleLines.Of(Path, Command);
+
+    /// <summary>The options of the command, and those that it inherits.</summary>
+    public IEnumerable<Option> Options => Command.Options.Concat(Inherited(Command)).Where(static option => !option.Hidden);
 
     private IEnumerable<(string Term, string Text)> Parameters =>
-        Command
-            .Arguments.Select(static argument => (Syntax(argument), argument.Description ?? ""))
-            .Concat(Command.Options.Where(static option => !option.Hidden).Select(static option => (Syntax(option), Explain(option))));
+        Command.Arguments.Select(Row).Concat(Command.Options.Where(static option => !option.Hidden).Select(Row));
+
+    public static (string Term, string Text) Row(Argument argument) => (Syntax(argument), argument.Description ?? "");
+
+    public static (string Term, string Text) Row(Option option) => (Syntax(option), Explain(option));
 
     public static string FirstSentence(Symbol symbol) => (symbol.Description ?? "").ReplaceLineEndings(" ").Split(". ")[0].TrimEnd('.');
 
@@ -29,6 +62,7 @@ internal sealed record ManualPage(string Path, Command Command)
     public string ToMan()
     {
         var commands = Children.Select(static child => ($"{child.Name}(1)", FirstSentence(child.Command)));
+        var examples = string.Join('\n', Examples);
         return $"""
             .TH {Name.ToUpperInvariant()} 1 {DateTime.UtcNow:yyyy-MM-dd} "Wetware {WetwareOptions.Version}"
             .SH NAME
@@ -37,7 +71,9 @@ internal sealed record ManualPage(string Path, Command Command)
             {Roff(Usage)}
             .SH DESCRIPTION
             {Roff(Command.Description ?? "")}
-            {Section("COMMANDS", [.. commands])}{Section("OPTIONS", [.. Parameters])}.SH SEE ALSO
+            {Section("COMMANDS", [.. commands])}{Section("OPTIONS", [.. Parameters])}{(
+                examples is "" ? "" : $".SH EXAMPLES\n.nf\n{Roff(examples)}\n.fi\n"
+            )}.SH SEE ALSO
             .BR ww (1)
 
             """;
@@ -51,7 +87,26 @@ internal sealed record ManualPage(string Path, Command Command)
     public string ToMarkdown() =>
         $"{new string('#', Path.Split(' ').Length)} {Path}\n\n{Markdown(Command.Description ?? "")}\n\n```text\n{Usage}\n```\n\n"
         + string.Concat(Children.Select(static child => $"- [{child.Path}](#{child.Name}): {Markdown(FirstSentence(child.Command))}\n"))
-        + string.Concat(Parameters.Select(static row => $"- `{row.Term}`: {Markdown(row.Text)}\n"));
+        + string.Concat(Parameters.Select(static row => $"- `{row.Term}`: {Markdown(row.Text)}\n"))
+        + (Examples.Any() ? $"\n```text\n{string.Join('\n', Examples)}\n```\n" : "");
+
+    public string ToJson() =>
+        JsonSerializer.Serialize(
+            new
+            {
+                command = Path,
+                description = Command.Description,
+                usage = Usage,
+                parameters = Parameters.Select(static row => new { syntax = row.Term, description = row.Text }).ToArray(),
+                examples = Examples.Where(static row => row[0] != '#').ToArray(),
+            }
+        );
+
+    private static IEnumerable<Option> Inherited(Command command) =>
+        command
+            .Parents.OfType<Command>()
+            .Take(1)
+            .SelectMany(static above => above.Options.Where(static option => option.Recursive).Concat(Inherited(above)));
 
     private static string Syntax(Argument argument)
     {
@@ -60,13 +115,25 @@ internal sealed record ManualPage(string Path, Command Command)
     }
 
     private static string Syntax(Option option) =>
-        string.Join(", ", option.Aliases.Where(static alias => alias[0] == '-').Prepend(option.Name))
-        + (option is Option<bool> || option.Arity.MaximumNumberOfValues == 0 ? "" : $" <{option.HelpName ?? "value"}>");
+        string.Join(", ", OldNames.Shown(option).Prepend(option.Name))
+        + (option is Option<bool> || option.Arity.MaximumNumberOfValues == 0 ? "" : $" <{option.HelpName ?? Choices(option)}>");
+
+    private static string Choices(Option option) =>
+        string.Join('|', option.GetCompletions(CompletionContext.Empty).Select(static choice => choice.Label.ToLowerInvariant()))
+            is { Length: > 0 } all
+            ? all
+            : "value";
 
     private static string Explain(Option option)
     {
-        var value = option.HasDefaultValue && option is not Option<bool> ? option.GetDefaultValue() : null;
+        var value =
+            option.HasDefaultValue
+            && option is not Option<bool>
+            && option.Description?.Contains("[default", StringComparison.Ordinal) != true
+                ? option.GetDefaultValue()
+                : null;
         var text = value is Array list ? string.Join(' ', list.Cast<object>()) : Convert.ToString(value, CultureInfo.InvariantCulture);
+        text = value is Enum ? text?.ToLowerInvariant() : text;
         return option.Description + (string.IsNullOrEmpty(text) ? "" : $" [default: {text}]");
     }
 

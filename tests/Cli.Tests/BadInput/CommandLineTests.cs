@@ -29,8 +29,7 @@ public class CommandLineTests
     [InlineData("queue dead ls a --jsno", "did you mean '--json'? Try 'ww queue dead ls --help'")]
     [InlineData("kv", "a command is missing: get, put")]
     [InlineData("queue pub", "<queue> is missing")]
-    [InlineData("ls --join localhost:1", "write /dns4/localhost/tcp/1")]
-    [InlineData("ls --join [::1]:1", "write /ip6/::1/tcp/1")]
+    [InlineData("ls --join localhost:http", "write host:port")]
     [InlineData("start --meta name=85bba10425", "'name' has another meaning in queries")]
     [InlineData("demo --json --site http://", "not a valid URL")]
     public async Task An_error_says_what_to_type(string line, string advice) => (await Ww.RunAsync(line.Split(' '))).Refused(2, advice);

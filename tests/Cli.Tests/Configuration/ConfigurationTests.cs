@@ -44,7 +44,7 @@ public sealed class ConfigurationTests : IDisposable
     )]
     [InlineData("listen = \"/ip4/0.0.0.0/tcp/1\"\n", ":1: every machine that can reach /ip4/0.0.0.0/tcp/1 could join")]
     [InlineData("timeout = 0\n", ":1: --timeout must be between 0 and 86400 seconds, not '0'")]
-    [InlineData("votes = true\nvotes = false\n", ":2: 'votes' stands there twice")]
+    [InlineData("votes = true\nvotes = false\n", ":2: 'votes' is set twice")]
     [InlineData("votes = \n", ":1: Missing value")]
     [InlineData("listen = [[1]]\n", ":1: a value inside a list")]
     public async Task An_error_in_a_file_is_reported_with_its_line(string text, string says)
@@ -63,7 +63,20 @@ public sealed class ConfigurationTests : IDisposable
 
     [Fact]
     public async Task An_invalid_address_in_a_variable_is_reported_with_the_variable() =>
-        (await Ww.RunAsync([("WW_JOIN", "9000")], "ls")).Refused(2, "WW_JOIN: --join: address '9000'");
+        (await Ww.RunAsync([("WW_JOIN", "90000")], "ls")).Refused(2, "WW_JOIN: --join: address '90000'");
+
+    [Fact]
+    public async Task A_variable_and_a_file_as_Windows_saves_it_are_read_as_they_are_meant()
+    {
+        File.WriteAllText(
+            _folder.File("ww.toml"),
+            "Votes = \"no\"\r\nreplace_dead_after = \"48:00:00\"\r\n\r\n",
+            System.Text.Encoding.Unicode
+        );
+        var shown = (await Ww.RunAsync([("WW_INSECURE", "0")], "--config", _folder.File("ww.toml"), "config", "show")).Succeeded();
+        Assert.Equal(["insecure", "false", "WW_INSECURE"], Line(shown, "insecure"));
+        Assert.Equal(("false", "2d"), (Line(shown, "votes")[1], Line(shown, "replace-dead-after")[1]));
+    }
 
     [Fact]
     public async Task A_node_and_its_clients_share_one_file()

@@ -1,0 +1,50 @@
+using System.CommandLine;
+
+namespace Wetware.Cli.Help;
+
+/// <summary>The examples of commands, from the files in the folder Examples: a command line in each row, and a comment before some.</summary>
+internal static class ExampleLines
+{
+    private const string Folder = "Examples/";
+
+    /// <summary>The examples of a group of commands.</summary>
+    private const int GroupCountMax = 4;
+
+    /// <summary>All examples, each with the comment before it, or an empty one.</summary>
+    public static IReadOnlyList<(string Comment, string Line)> All => field ??= [.. Read()];
+
+    /// <summary>The rows for the help of a command. A group shows the first example of its first commands.</summary>
+    public static IEnumerable<string> Of(string path, Command command)
+    {
+        var own = All.Where(example =>
+            Runs(example.Line, path) && !command.Subcommands.Any(below => Runs(example.Line, $"{path} {below.Name}"))
+        );
+        var others = command.Subcommands.SelectMany(below => All.Where(example => Runs(example.Line, $"{path} {below.Name}")).Take(1));
+        return (command.Action is null ? others.Take(GroupCountMax) : own).SelectMany(static example =>
+            example.Comment is "" ? new[] { example.Line } : [example.Comment, example.Line]
+        );
+    }
+
+    private static bool Runs(string line, string path) => $" {line} ".Contains($" {path} ", StringComparison.Ordinal);
+
+    private static IEnumerable<(string Comment, string Line)> Read()
+    {
+        var assembly = typeof(ExampleLines).Assembly;
+        foreach (
+            var name in assembly
+                .GetManifestResourceNames()
+                .Where(static name => name.StartsWith(Folder, StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal)
+        )
+        {
+            using var reader = new StreamReader(assembly.GetManifestResourceStream(name)!);
+            for (var comment = ""; reader.ReadLine() is { } row; comment = row is ['#', ..] ? row : "")
+            {
+                if (row is [not '#', ..])
+                {
+                    yield return (comment, row);
+                }
+            }
+        }
+    }
+}

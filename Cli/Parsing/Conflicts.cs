@@ -1,0 +1,17 @@
+using System.CommandLine;
+using System.Runtime.CompilerServices;
+
+namespace Wetware.Cli.Parsing;
+
+/// <summary>The options of a command that exclude each other. A flag also overrides a rival from the environment or a file.</summary>
+internal static class Conflicts
+{
+    private static readonly ConditionalWeakTable<Command, List<Option[]>> s_sets = [];
+
+    /// <summary>Lets a command line have at most one of some options.</summary>
+    public static void Refuse(Command command, params Option[] options) => s_sets.GetOrCreateValue(command).Add(options);
+
+    /// <summary>The options that exclude one.</summary>
+    public static IEnumerable<Option> RivalsOf(Command command, Option option) =>
+        s_sets.TryGetValue(command, out var sets) ? sets.Where(set => set.Contains(option)).SelectMany(set => set.Except([option])) : [];
+}

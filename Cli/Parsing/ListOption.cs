@@ -1,0 +1,18 @@
+using System.CommandLine;
+using Wetware.Core.Text;
+
+namespace Wetware.Cli.Parsing;
+
+/// <summary>An option that can be repeated, and also takes several values with commas between them.</summary>
+internal sealed class ListOption(string name, params string[] aliases) : Option<string[]>(name, aliases)
+{
+    /// <summary>Splits one value. The path of a Unix socket can contain commas.</summary>
+    public Func<string, string[]> Split { get; init; } =
+        static text =>
+            text.StartsWith("/unix/", StringComparison.Ordinal) && !text.Contains(",/", StringComparison.Ordinal)
+                ? [text]
+                : ListText.Split(text);
+
+    /// <summary>If the value can be left out: whether the next word is a value, and not an argument of the command.</summary>
+    public Func<string, bool> IsValue { get; init; } = static _ => true;
+}

@@ -1,0 +1,62 @@
+using System.CommandLine;
+using System.CommandLine.Completions;
+using Wetware.Core.Text;
+using Wetware.Host.Settings;
+
+namespace Wetware.Cli.Parsing;
+
+/// <summary>Reads the values of options and arguments with the shared readers, and writes them as the parser library expects them.</summary>
+internal static class SymbolValues
+{
+    public static bool IsFlag(Option option) => (Nullable.GetUnderlyingType(option.ValueType) ?? option.ValueType) == typeof(bool);
+
+    /// <returns>One value, or the entries of a list.</returns>
+    /// <exception cref="UsageException">The text is invalid.</exception>
+    public static IEnumerable<string> Read(Option option, string text)
+    {
+        var texts =
+            option is ListOption list ? list.Split(text)
+            : option.ValueType.GetElementType() is { IsValueType: true } ? ListText.Split(text)
+            : [text];
+        return texts.DefaultIfEmpty(text).Select(one => Read(option, option.ValueType, option.Name, option.HelpName, one));
+    }
+
+    /// <exception cref="UsageException">The text is invalid.</exception>
+    public static string Read(Argument argument, string text) =>
+        // Offsets 1,234 can be two or one.
+        argument.ValueType.GetElementType()
+            is { IsValueType: true }
+        && text.Contains(',', StringComparison.Ordinal)
+            ? throw new UsageException($"<{argument.Name}> takes numbers with spaces between them and without commas, not '{text}'.")
+            : Read(argument, argument.ValueType, $"<{argument.Name}>", null, text);
+
+    private static string Read(Symbol symbol, Type type, string name, string? placeholder, string text)
+    {
+        type = type.GetElementType() ?? Nullable.GetUnderlyingType(type) ?? type;
+        if (type == typeof(string))
+        {
+            // The placeholder or the completions list the choices, if there are any.
+            var choices = placeholder?.Split('|') is [_, _, ..] listed
+                ? listed
+                : symbol.GetCompletions(CompletionContext.Empty).Select(static choice => choice.Label);
+            return choices.FirstOrDefault(choice => choice.Equals(text, StringComparison.OrdinalIgnoreCase)) ?? text;
+        }
+
+        if (type != typeof(bool) && (!(type.IsPrimitive || type.IsEnum) || HasOwnParser(symbol)))
+        {
+            return text;
+        }
+
+        try
+        {
+            return SettingText.Format(SettingText.Read(type, text, isSize: placeholder is "bytes" or "size"), isSize: false);
+        }
+        catch (ValueException failure)
+        {
+            throw new UsageException($"{name} {failure.Message}.");
+        }
+    }
+
+    private static bool HasOwnParser(Symbol symbol) =>
+        symbol.GetType().GetProperty(nameof(Option<>.CustomParser))?.GetValue(symbol) is not null;
+}
