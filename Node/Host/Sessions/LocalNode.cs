@@ -1,3 +1,4 @@
+using System.Text;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Protocol.Wire;
@@ -12,10 +13,13 @@ namespace Wetware.Host.Sessions;
 /// <param name="Gate">The release of the node, and the level that other nodes must support.</param>
 internal sealed record LocalNode(PeerId Peer, ServerId Server, string Namespace, string HostName, LevelGate Gate)
 {
+    /// <summary>Whether the session has asked for peer ids in base58, because its library refuses raw bytes in a text.</summary>
+    public bool HasTextPeerIds { get; init; }
+
     /// <summary>Writes it into a session.</summary>
     public void Write(Session.Local.Builder wire)
     {
-        wire.SetPeer(Peer.Bytes);
+        wire.SetPeer(HasTextPeerIds ? Encoding.ASCII.GetBytes(Peer.ToString()) : Peer.Bytes);
         wire.Server = Server.Value;
         wire.SetHost(HostName);
         wire.SetVersion(Gate.Own.Version);

@@ -12,10 +12,11 @@ internal sealed class NodeServices(LocalNode node, IReadOnlyList<IService> servi
     public LocalNode Node => node;
 
     /// <summary>Opens a session. The caller must dispose it after passing it on.</summary>
-    public NodeSession Open(SessionRights rights)
+    public NodeSession Open(SessionRights rights, bool textPeerIds = false)
     {
+        var local = textPeerIds ? node with { HasTextPeerIds = true } : node;
         var parts = new List<IServiceSession>(services.Count);
-        var opening = new SessionOpening(node, rights, Describe, parts);
+        var opening = new SessionOpening(local, rights, Describe, parts);
         foreach (var service in services)
         {
             if (service.IsGranted(rights))
@@ -26,7 +27,7 @@ internal sealed class NodeServices(LocalNode node, IReadOnlyList<IService> servi
 
         // A login without any granted service is refused earlier.
         Invariant.Check(parts.Count > 0 && parts.Count <= services.Count);
-        return new NodeSession(node, Describe, parts);
+        return new NodeSession(local, Describe, parts);
 
         void Describe(Session.Account.Builder wire) => rights.Write(wire, services.SelectMany(static service => service.Names));
     }

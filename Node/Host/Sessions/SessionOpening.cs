@@ -18,6 +18,9 @@ internal sealed class SessionOpening(
     /// <summary>What the account of the session can do. The objects of the session are made with them.</summary>
     public SessionRights Rights => rights;
 
+    /// <inheritdoc cref="LocalNode.HasTextPeerIds"/>
+    public bool HasTextPeerIds => node.HasTextPeerIds;
+
     /// <summary>Completes when everything that the session started through the earlier services has ended.</summary>
     public Task Ended => Task.WhenAll(opened.Select(static part => part.Ended));
 

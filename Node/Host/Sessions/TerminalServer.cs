@@ -50,7 +50,7 @@ internal sealed class TerminalServer(
 
         loggedIn(call.Params.AsPeer && !isForClient);
         var grants = TextList.Read(call.Params.Grants, "the list of grants", ExceededLimit.Of(GrantsBytesMax));
-        using var session = services.Open(rights.Restrict(grants));
+        using var session = services.Open(rights.Restrict(grants), call.Params.TextPeerIds);
         session.Write(call.Results.InitSession());
         if (call.Params.AsPeer && !isForClient)
         {

@@ -31,14 +31,14 @@ public static class Relay
         public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
 
         /// <summary>
-        /// Connects to a peer of the cluster, given by the raw bytes of its id. Data from the peer is written to `back`; data written to `forth` is
-        /// sent to it. The connection ends when either side releases its reference.
+        /// Connects to a peer of the cluster, given by its id in base58 or raw bytes. Data from the peer is written to `back`; data written to
+        /// `forth` is sent to it. The connection ends when either side releases its reference.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Relay.ConnectParams.Builder, global::Wetware.Protocol.Wire.Relay.ConnectResults.Reader, global::Wetware.Protocol.Wire.Relay.ConnectResults.Pipeline> ConnectRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>
-        /// Connects to a peer of the cluster, given by the raw bytes of its id. Data from the peer is written to `back`; data written to `forth` is
-        /// sent to it. The connection ends when either side releases its reference.
+        /// Connects to a peer of the cluster, given by its id in base58 or raw bytes. Data from the peer is written to `back`; data written to
+        /// `forth` is sent to it. The connection ends when either side releases its reference.
         /// </summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Relay.ConnectResults.Reader, global::Wetware.Protocol.Wire.Relay.ConnectResults.Pipeline> Connect(global::System.ReadOnlySpan<char> peer, global::Wetware.Protocol.Wire.Relay.Bytes.Client back, global::System.Threading.CancellationToken cancellationToken = default)
         {
@@ -80,8 +80,8 @@ public static class Relay
     public interface IServer : global::Wetware.Rpc.ICapabilityServer
     {
         /// <summary>
-        /// Connects to a peer of the cluster, given by the raw bytes of its id. Data from the peer is written to `back`; data written to `forth` is
-        /// sent to it. The connection ends when either side releases its reference.
+        /// Connects to a peer of the cluster, given by its id in base58 or raw bytes. Data from the peer is written to `back`; data written to
+        /// `forth` is sent to it. The connection ends when either side releases its reference.
         /// </summary>
         global::System.Threading.Tasks.ValueTask ConnectAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Relay.ConnectParams.Reader, global::Wetware.Protocol.Wire.Relay.ConnectResults.Builder> call) => call.UnimplementedAsync();
 

@@ -37,6 +37,7 @@ public static class Terminal
         /// for one of its clients: `client` is the raw peer id, and `certificate` the client's membership certificate. Then the session has the
         /// rights of the client. `credentials` are the node's own membership certificate, and then the successions of the authority.
         /// `release` is the caller's build. A node that does not support the cluster's level is refused.
+        /// Set `textPeerIds` if your library checks that Text is UTF-8. Without it, the Text fields `peer` of this session hold raw bytes.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Terminal.LoginParams.Builder, global::Wetware.Protocol.Wire.Terminal.LoginResults.Reader, global::Wetware.Protocol.Wire.Terminal.LoginResults.Pipeline> LoginRequest() => new(Capability.NewRequest(TypeId, 0));
 
@@ -60,6 +61,7 @@ public static class Terminal
         /// for one of its clients: `client` is the raw peer id, and `certificate` the client's membership certificate. Then the session has the
         /// rights of the client. `credentials` are the node's own membership certificate, and then the successions of the authority.
         /// `release` is the caller's build. A node that does not support the cluster's level is refused.
+        /// Set `textPeerIds` if your library checks that Text is UTF-8. Without it, the Text fields `peer` of this session hold raw bytes.
         /// </summary>
         global::System.Threading.Tasks.ValueTask LoginAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Terminal.LoginParams.Reader, global::Wetware.Protocol.Wire.Terminal.LoginResults.Builder> call) => call.UnimplementedAsync();
 
@@ -126,6 +128,9 @@ public static class Terminal
 
             /// <summary>The field release.</summary>
             public global::Wetware.Protocol.Wire.Release.Reader Release => _raw.GetPointer(4).Get<global::Wetware.Protocol.Wire.Release.Reader>();
+
+            /// <summary>The field textPeerIds.</summary>
+            public bool TextPeerIds => _raw.GetBool(1);
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -230,6 +235,13 @@ public static class Terminal
 
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownRelease() => _raw.GetPointer(4).Disown();
+
+            /// <summary>The field textPeerIds.</summary>
+            public bool TextPeerIds
+            {
+                get => _raw.GetBool(1);
+                set => _raw.SetBool(1, value);
+            }
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Terminal.LoginParams.Reader AsReader() => new(_raw.AsReader());
@@ -1748,7 +1760,7 @@ public static class Session
             /// <summary>Whether peer is set.</summary>
             public bool HasPeer => _raw.HasPointer(0);
 
-            /// <summary>The raw bytes of its peer id.</summary>
+            /// <summary>Its peer id: in base58 after a login with `textPeerIds`, and otherwise the raw bytes.</summary>
             public global::Wetware.Capnp.TextReader Peer => _raw.GetPointer(0).GetText();
 
             /// <summary>The field server.</summary>
@@ -1791,7 +1803,7 @@ public static class Session
             /// <summary>Whether peer is set.</summary>
             public bool HasPeer => _raw.HasPointer(0);
 
-            /// <summary>The raw bytes of its peer id.</summary>
+            /// <summary>Its peer id: in base58 after a login with `textPeerIds`, and otherwise the raw bytes.</summary>
             public global::Wetware.Capnp.TextBuilder Peer => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
 
             /// <summary>Copies text into the field.</summary>

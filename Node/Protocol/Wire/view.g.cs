@@ -27,7 +27,7 @@ public static class Record
         /// <summary>Whether peer is set.</summary>
         public bool HasPeer => _raw.HasPointer(0);
 
-        /// <summary>The raw bytes of the peer id (a multihash), not its text.</summary>
+        /// <summary>The peer id: in base58 after a login with `textPeerIds`, and otherwise the raw bytes of the multihash.</summary>
         public global::Wetware.Capnp.TextReader Peer => _raw.GetPointer(0).GetText();
 
         /// <summary>Identifies a run of the peer's process. It changes with every restart.</summary>
@@ -82,7 +82,7 @@ public static class Record
         /// <summary>Whether peer is set.</summary>
         public bool HasPeer => _raw.HasPointer(0);
 
-        /// <summary>The raw bytes of the peer id (a multihash), not its text.</summary>
+        /// <summary>The peer id: in base58 after a login with `textPeerIds`, and otherwise the raw bytes of the multihash.</summary>
         public global::Wetware.Capnp.TextBuilder Peer => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
 
         /// <summary>Copies text into the field.</summary>

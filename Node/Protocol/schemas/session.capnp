@@ -20,13 +20,15 @@ using MachineService = import "machine.capnp".MachineService;
 interface Terminal {
   # The bootstrap capability of every connection.
 
-  login @0 (account :Signer, asPeer :Bool, grants :List(Text), client :Data, certificate :Data, release :Release)
+  login @0 (account :Signer, asPeer :Bool, grants :List(Text), client :Data, certificate :Data, release :Release,
+            textPeerIds :Bool)
       -> (session :Session, peering :Peering, guide :Guide, directions :Directions, credentials :List(Data));
   # A node logs in as a peer. If it belongs to the cluster, it also receives the peering. For all others, the peering is empty. `grants`
   # restricts the session to a part of what the account may do, such as "queues.publish=orders/*"; empty for no restriction. A node can log in
   # for one of its clients: `client` is the raw peer id, and `certificate` the client's membership certificate. Then the session has the
   # rights of the client. `credentials` are the node's own membership certificate, and then the successions of the authority.
   # `release` is the caller's build. A node that does not support the cluster's level is refused.
+  # Set `textPeerIds` if your library checks that Text is UTF-8. Without it, the Text fields `peer` of this session hold raw bytes.
 }
 
 interface Guide {
@@ -121,7 +123,7 @@ struct Session {
     # The node that serves the session.
 
     peer @0 :Text;
-    # The raw bytes of its peer id.
+    # Its peer id: in base58 after a login with `textPeerIds`, and otherwise the raw bytes.
 
     server @1 :UInt64;
     host @2 :Text;

@@ -5,7 +5,7 @@ struct Record {
   # The latest published data of a peer, as the queried node knows it.
 
   peer @0 :Text;
-  # The raw bytes of the peer id (a multihash), not its text.
+  # The peer id: in base58 after a login with `textPeerIds`, and otherwise the raw bytes of the multihash.
 
   server @1 :UInt64;
   # Identifies a run of the peer's process. It changes with every restart.

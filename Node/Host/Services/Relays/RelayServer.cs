@@ -20,7 +20,8 @@ internal sealed class RelayServer(
 {
     public async ValueTask ConnectAsync(CallContext<Relay.ConnectParams.Reader, Relay.ConnectResults.Builder> call)
     {
-        if (!PeerId.TryFromBytes(call.Params.Peer.Utf8, out var peer) || find(peer) is not { Count: > 0 } addresses)
+        var id = call.Params.Peer.Utf8;
+        if (!(PeerId.TryFromBytes(id, out var peer) || PeerId.TryParse(id, out peer)) || find(peer) is not { Count: > 0 } addresses)
         {
             throw new RpcException("there is no such peer in the cluster");
         }

@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Membership.Routing;
 using Wire = Wetware.Protocol.Wire;
 
@@ -6,10 +7,11 @@ namespace Wetware.Host.Services.View;
 /// <summary>Encodes records of the routing table.</summary>
 internal static class RecordWriter
 {
-    public static void Write(Wire.Record.Builder wire, in PeerRecord record)
+    public static void Write(Wire.Record.Builder wire, in PeerRecord record, bool textPeerIds)
     {
         var profile = record.Profile;
-        wire.SetPeer(profile.Peer.Bytes);
+        Span<byte> text = stackalloc byte[PeerId.TextMax];
+        wire.SetPeer(textPeerIds && profile.Peer.TryFormat(text, out var length, default, null) ? text[..length] : profile.Peer.Bytes);
         wire.Server = record.Server.Value;
         wire.Seq = record.Seq;
         wire.Ttl = record.TtlMs;
@@ -42,7 +44,7 @@ internal static class RecordWriter
         }
     }
 
-    public static void Write(Wire.Change.Builder wire, in AnswerChange change)
+    public static void Write(Wire.Change.Builder wire, in AnswerChange change, bool textPeerIds)
     {
         var record = change.Kind switch
         {
@@ -50,6 +52,6 @@ internal static class RecordWriter
             AnswerChangeKind.Updated => wire.InitUpdated(),
             _ => wire.InitLeft(),
         };
-        Write(record, change.Record);
+        Write(record, change.Record, textPeerIds);
     }
 }

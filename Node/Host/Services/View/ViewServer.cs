@@ -14,13 +14,16 @@ namespace Wetware.Host.Services.View;
 internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse = false, CancellationToken ended = default)
     : Wire.View.IServer
 {
+    /// <summary>Whether records have their peer id in base58, instead of its bytes.</summary>
+    public bool HasTextPeerIds { get; init; }
+
     public ValueTask LookupAsync(CallContext<Wire.View.LookupParams.Reader, Wire.View.LookupResults.Builder> call)
     {
         var query = Directed(QueryCodec.Read(call.Params.Selector, call.Params.Constraints));
         if (table.Snapshot.TryFirst(query, out var record))
         {
             call.Results.Found = true;
-            RecordWriter.Write(call.Results.InitRecord(), record);
+            RecordWriter.Write(call.Results.InitRecord(), record, HasTextPeerIds);
         }
 
         return ValueTask.CompletedTask;
@@ -56,7 +59,7 @@ internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse
 
     public ValueTask ReverseAsync(CallContext<Wire.View.ReverseParams.Reader, Wire.View.ReverseResults.Builder> call)
     {
-        using var reversed = Wire.View.Client.Serve(new ViewServer(table, slow, !isReverse, ended));
+        using var reversed = Wire.View.Client.Serve(new ViewServer(table, slow, !isReverse, ended) { HasTextPeerIds = HasTextPeerIds });
         call.Results.SetView(reversed);
         return ValueTask.CompletedTask;
     }
@@ -117,26 +120,26 @@ internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse
         }
     }
 
-    private static ValueTask Send(Wire.View.Handler.Client handler, in RecordBatch batch)
+    private ValueTask Send(Wire.View.Handler.Client handler, in RecordBatch batch)
     {
         var request = handler.RecvRequest();
         var records = request.Params.InitRecords(batch.Count);
         for (var i = 0; i < batch.Count; i++)
         {
-            RecordWriter.Write(records[i], in batch.Records[i]);
+            RecordWriter.Write(records[i], in batch.Records[i], HasTextPeerIds);
         }
 
         return request.SendAsync();
     }
 
-    private static ValueTask Send(Wire.View.Follower.Client follower, List<AnswerChange> changes, bool isCurrent)
+    private ValueTask Send(Wire.View.Follower.Client follower, List<AnswerChange> changes, bool isCurrent)
     {
         var request = follower.RecvRequest();
         request.Params.IsCurrent = isCurrent;
         var wire = request.Params.InitChanges(changes.Count);
         for (var i = 0; i < changes.Count; i++)
         {
-            RecordWriter.Write(wire[i], changes[i]);
+            RecordWriter.Write(wire[i], changes[i], HasTextPeerIds);
         }
 
         return request.SendAsync();

@@ -19,7 +19,9 @@ internal sealed class ViewService(TableView table) : IService
 
     public IServiceSession Open(SessionOpening session)
     {
-        var view = session.Rights.Serve<Wire.View.Client>(new ViewServer(table, _slow, isReverse: false, session.Rights.Changed));
+        var view = session.Rights.Serve<Wire.View.Client>(
+            new ViewServer(table, _slow, isReverse: false, session.Rights.Changed) { HasTextPeerIds = session.HasTextPeerIds }
+        );
         return new Lent(wire => wire.SetView(view), view);
     }
 
