@@ -1,0 +1,160 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Core.Threading;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>
+/// Runs a hosted service whenever this host holds its lock. Invariant: it releases the lock only after the service has ended.
+/// </summary>
+/// <param name="locks">The locks.</param>
+/// <param name="name">The name of the lock.</param>
+/// <param name="options">Its options.</param>
+/// <param name="scopes">Creates the scope of each run.</param>
+/// <param name="create">Creates the service in a scope, which owns it.</param>
+/// <param name="logger">The log.</param>
+internal sealed partial class SingletonRunner(
+    LockClient locks,
+    string name,
+    LockOptions? options,
+    IServiceScopeFactory scopes,
+    Func<IServiceProvider, LockHandle, IHostedService> create,
+    ILogger logger
+) : BackgroundService
+{
+    private static readonly TimeSpan s_delay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_delayMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>Cancelled when the host's shutdown is no longer graceful. Set before the stop begins.</summary>
+    private CancellationToken _shutdownTimeout;
+
+    public override Task StopAsync(CancellationToken cancellationToken)
+    {
+        _shutdownTimeout = cancellationToken;
+        return base.StopAsync(cancellationToken);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        var retry = new Retry(s_delay) { DelayMax = s_delayMax };
+        while (await TryAcquireAsync(stoppingToken).ConfigureAwait(false) is { } held)
+        {
+            var (started, hasFailed) = (TimeProvider.System.GetTimestamp(), false);
+            await using (held.ConfigureAwait(false))
+            {
+                hasFailed = !await TryRunAsync(held, stoppingToken).ConfigureAwait(false);
+            }
+
+            if (TimeProvider.System.GetElapsedTime(started) > s_delayMax)
+            {
+                retry.Reset();
+            }
+
+            if (hasFailed)
+            {
+                await retry.DelayAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    /// <summary>Returns null if the host stops, or its client is closed.</summary>
+    private async Task<LockHandle?> TryAcquireAsync(CancellationToken stop)
+    {
+        for (var retry = new Retry(s_delay) { DelayMax = s_delayMax }; !stop.IsCancellationRequested; )
+        {
+            try
+            {
+                return await locks.AcquireAsync(name, options, stop).ConfigureAwait(false);
+            }
+            catch (WetwareException failure)
+            {
+                NotAcquired(logger, name, failure.Message);
+                await retry.DelayAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+            catch (Exception failure) when (failure is ObjectDisposedException || stop.IsCancellationRequested)
+            {
+                break;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns false if the service has thrown.</summary>
+    private async Task<bool> TryRunAsync(LockHandle held, CancellationToken stop)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(held.Lost, stop);
+        try
+        {
+            end.Token.ThrowIfCancellationRequested();
+            Starts(logger, name, held.FencingToken);
+            var scope = scopes.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+            {
+                await RunAsync(create(scope.ServiceProvider, held), held, end.Token).ConfigureAwait(false);
+            }
+
+            return true;
+        }
+        catch (OperationCanceledException) when (end.IsCancellationRequested)
+        {
+            return true;
+        }
+        catch (Exception failure)
+        {
+            Failed(logger, name, failure);
+            return false;
+        }
+    }
+
+    private async Task RunAsync(IHostedService service, LockHandle held, CancellationToken end)
+    {
+        try
+        {
+            await service.StartAsync(end).ConfigureAwait(false);
+            await WorkOf(service).WaitAsync(end).ConfigureAwait(false);
+            await Task.Delay(Timeout.Infinite, end).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (end.IsCancellationRequested || held.Lost.IsCancellationRequested)
+        {
+            if (held.Lost.IsCancellationRequested)
+            {
+                Lost(logger, name, held.RenewalFailure?.Message ?? "it was released, or not renewed in time");
+            }
+        }
+        finally
+        {
+            try
+            {
+                using var abort = CancellationTokenSource.CreateLinkedTokenSource(held.Lost, _shutdownTimeout);
+                await service.StopAsync(abort.Token).ConfigureAwait(false);
+            }
+            finally
+            {
+                // StopAsync returns when its token is cancelled, even if the work continues.
+                await WorkOf(service).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+
+        if (WorkOf(service).IsFaulted)
+        {
+            await WorkOf(service).ConfigureAwait(false);
+        }
+    }
+
+    private static Task WorkOf(IHostedService service) => (service as BackgroundService)?.ExecuteTask ?? Task.CompletedTask;
+
+    [LoggerMessage(3120, LogLevel.Information, "singleton '{Name}' starts on this instance, with fencing token {FencingToken}")]
+    private static partial void Starts(ILogger logger, string name, ulong fencingToken);
+
+    [LoggerMessage(3121, LogLevel.Warning, "singleton '{Name}' has lost its lock, and stops on this instance: {Reason}")]
+    private static partial void Lost(ILogger logger, string name, string reason);
+
+    [LoggerMessage(3122, LogLevel.Error, "singleton '{Name}' has failed; it starts again here or on another instance")]
+    private static partial void Failed(ILogger logger, string name, Exception failure);
+
+    [LoggerMessage(3123, LogLevel.Warning, "singleton '{Name}' cannot acquire its lock, and tries again: {Reason}")]
+    private static partial void NotAcquired(ILogger logger, string name, string reason);
+}

@@ -1,0 +1,68 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>Adds hosted services that run on one instance of an application.</summary>
+public static class SingletonServiceCollectionExtensions
+{
+    /// <summary>
+    /// Runs a hosted service on the one instance that holds its lock. It moves when that instance stops, dies or loses the cluster, and
+    /// when the service throws. Each run gets a new scope and a new <typeparamref name="TService"/>, whose constructor can take the <see
+    /// cref="LockHandle"/>. A service that ends without an exception keeps the lock, so it is not started again while its host runs.
+    /// </summary>
+    /// <typeparam name="TService">The service, usually a <see cref="BackgroundService"/>.</typeparam>
+    /// <param name="services">The host's services, with a node or a client. If they have a <see cref="LockClient"/>, that is used.</param>
+    /// <param name="name">The name of the lock; by default, the full name of the type.</param>
+    /// <param name="options">The time to live of the lock, and the number of instances; the defaults if null.</param>
+    /// <exception cref="WetwareException">The name or an option is invalid.</exception>
+    /// <exception cref="InvalidOperationException">The host already has a singleton with this name.</exception>
+    public static IServiceCollection AddWetwareSingleton<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService
+    >(this IServiceCollection services, string? name = null, LockOptions? options = null)
+        where TService : class, IHostedService
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        // The full name of a generic type contains versions, which differ during a rolling deployment.
+        var key = new Key(name ?? typeof(TService).ToString());
+        _ = Ticket.PrefixOf(key.Name);
+        options?.Validate();
+        if (services.Any(service => key.Equals(service.ServiceKey)))
+        {
+            throw new InvalidOperationException(
+                $"AddWetwareSingleton was already called for '{key.Name}'; give each singleton its own name"
+            );
+        }
+
+        services.AddKeyedScoped<TService>(key);
+        services.TryAddScoped(static _ => new CurrentLock());
+        services.TryAddScoped(static scope =>
+            scope.GetRequiredService<CurrentLock>().Handle
+            ?? throw new InvalidOperationException("only the services of AddWetwareSingleton can take a LockHandle")
+        );
+        return services.AddSingleton<IHostedService>(provider => new SingletonRunner(
+            provider.GetService<LockClient>() ?? provider.GetRequiredService<WetwareSession>().Locks,
+            key.Name,
+            options,
+            provider.GetRequiredService<IServiceScopeFactory>(),
+            (scope, held) =>
+            {
+                scope.GetRequiredService<CurrentLock>().Handle = held;
+                return scope.GetRequiredKeyedService<TService>(key);
+            },
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware")
+        ));
+    }
+
+    private sealed record Key(string Name);
+
+    /// <summary>Passes the lock of a run to the services of its scope.</summary>
+    private sealed class CurrentLock
+    {
+        public LockHandle? Handle { get; set; }
+    }
+}
