@@ -14,6 +14,7 @@ using Wetware.Cli.Discovery;
 using Wetware.Cli.Health;
 using Wetware.Cli.Help;
 using Wetware.Cli.Keys;
+using Wetware.Cli.Locks;
 using Wetware.Cli.Parsing;
 using Wetware.Cli.Programs;
 using Wetware.Cli.Queues;
@@ -195,6 +196,7 @@ internal static class Commands
             new(Data, "blob", BlobCommand.Create),
             new(Data, "pub", PublishCommand.Create),
             new(Data, "sub", SubscribeCommand.Create),
+            new(Coordinate, "lock", LockCommand.Create),
             new(Coordinate, "anchor", AnchorCommand.Create),
             new(Coordinate, "channel", ChannelCommand.Create),
             new(Coordinate, "provide", ProvideCommand.Create),

@@ -1,0 +1,86 @@
+using System.CommandLine;
+using Wetware.Cli.Connections;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.Cli.Locks;
+
+/// <summary><c>ww lock</c>: runs a command while it holds a lock.</summary>
+internal sealed class LockCommand
+{
+    private readonly Argument<string> _name = new("name") { Description = "The lock: 1 to 512 bytes of UTF-8." };
+
+    private readonly Argument<string[]> _program = new("command")
+    {
+        Description = "The program and its arguments, after --. It finds the fencing token in the variable WETWARE_FENCING_TOKEN.",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    private readonly Option<double?> _timeToLive = Durations.Seconds("--ttl", "How long the lock outlives a dead holder. [default: 15s]");
+
+    private readonly Option<double?> _wait = Durations.Seconds(
+        "--wait",
+        "Fail if others keep the lock for this time; 0 to fail at once. [default: no limit]"
+    );
+
+    private readonly Option<int> _permits = new("--permits")
+    {
+        Description = "How many can hold the lock at a time.",
+        HelpName = "count",
+        DefaultValueFactory = static _ => 1,
+    };
+
+    private readonly Option<ulong> _group = SharedOptions.PlacementGroup("The placement group. Each has its own locks.");
+
+    public static Command Create()
+    {
+        var self = new LockCommand();
+        var command = new Command(
+            "lock",
+            "Run a command while holding a lock, and exit with its code. If the lock is lost, stop the command and fail."
+        )
+        {
+            self._name,
+            self._program,
+            self._timeToLive,
+            self._wait,
+            self._permits,
+            self._group,
+        };
+        var connect = ConnectOptions.AddTo(command);
+        command.SetAction((parsed, stop) => self.RunAsync(parsed, connect.Read(parsed), stop));
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed, Connector connector, CancellationToken stop)
+    {
+        var (name, options) = (parsed.GetValue(_name)!, LockOptions.Default with { Permits = parsed.GetValue(_permits) });
+        options = parsed.GetValue(_timeToLive) is { } life ? options with { TimeToLive = TimeSpan.FromSeconds(life) } : options;
+        var wait = parsed.GetValue(_wait) is { } seconds ? TimeSpan.FromSeconds(seconds) : Timeout.InfiniteTimeSpan;
+        try
+        {
+            options.Validate();
+        }
+        catch (WetwareException invalid)
+        {
+            return Commands.Complain(invalid.Message, ExitCode.Usage);
+        }
+
+        if (name.Length == 0 || parsed.GetValue(_program) is not [{ Length: > 0 }, ..] program)
+        {
+            return Commands.Complain("the name of the lock and the command must not be empty", ExitCode.Usage);
+        }
+
+        await using var client = await connector.ConnectAsync(stop).ConfigureAwait(false);
+        var locks = client.Session.Locks.In(new GroupId(parsed.GetValue(_group)));
+        await using var held = await locks.TryAcquireAsync(name, wait, options, stop).ConfigureAwait(false);
+        if (held is null)
+        {
+            var holders = await locks.GetHoldersAsync(name, stop).ConfigureAwait(false);
+            var owners = holders.Count == 0 ? "another client" : string.Join(", ", holders.Select(static holder => holder.Owner));
+            return Commands.Complain($"lock '{name}' is held by {owners}", ExitCode.Failure);
+        }
+
+        return await GuardedProcess.RunAsync(program, held, stop).ConfigureAwait(false);
+    }
+}
