@@ -16,6 +16,7 @@ internal static class Layers
         ["Wetware.Protocol"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Rpc"],
         ["Wetware.Client"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Rpc", "Wetware.Protocol"],
         ["Wetware.Client.Hosting"] = ["Wetware.Core", "Wetware.Protocol", "Wetware.Client"],
+        ["Wetware.Extensions"] = ["Wetware.Core", "Wetware.Protocol", "Wetware.Client"],
         ["Wetware.Membership"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Protocol"],
         ["Wetware.Raft"] = ["Wetware.Core"],
         ["Wetware.Queue"] = ["Wetware.Core", "Wetware.Capnp", "Wetware.Protocol"],

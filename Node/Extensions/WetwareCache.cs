@@ -1,0 +1,116 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Extensions.Caching.Distributed;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Extensions;
+
+/// <summary>
+/// A distributed cache in replicated keys. Each entry is one key with a time to live. Its value starts with two little-endian 64-bit
+/// numbers of milliseconds, which are 0 if absent: the absolute expiration since 1970, and the sliding one. Safe for concurrent use.
+/// </summary>
+/// <param name="keys">The keys.</param>
+/// <param name="prefix">The start of the keys of the entries.</param>
+/// <param name="time">The clock for absolute expirations.</param>
+internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider time) : IDistributedCache
+{
+    private const int HeaderBytes = 2 * sizeof(long);
+
+    /// <summary>The bytes of an entry: those of a key's value, without the header.</summary>
+    private const int EntryBytesMax = QueueLimits.ValueBytesMax - HeaderBytes;
+
+    private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();
+
+    public async Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
+        (await ReadAsync(key, token).ConfigureAwait(false))?.Value[HeaderBytes..].ToArray();
+
+    public void Set(string key, byte[] value, DistributedCacheEntryOptions options) =>
+        SetAsync(key, value, options).GetAwaiter().GetResult();
+
+    public async Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        ArgumentNullException.ThrowIfNull(options);
+        if (value.Length > EntryBytesMax)
+        {
+            throw WetwareException.TooLarge("the size of a cache entry", value.Length, new(nameof(EntryBytesMax), EntryBytesMax));
+        }
+
+        if (options.AbsoluteExpiration <= time.GetUtcNow())
+        {
+            throw new ArgumentOutOfRangeException(nameof(options), options.AbsoluteExpiration, "the absolute expiration has passed");
+        }
+
+        var now = Now;
+        var absolute = (now + Milliseconds(options.AbsoluteExpirationRelativeToNow))
+            ?? options.AbsoluteExpiration?.ToUnixTimeMilliseconds();
+        var stored = new byte[HeaderBytes + value.Length];
+        BinaryPrimitives.WriteInt64LittleEndian(stored, absolute ?? 0);
+        BinaryPrimitives.WriteInt64LittleEndian(stored.AsSpan(sizeof(long)), Milliseconds(options.SlidingExpiration) ?? 0);
+        value.CopyTo(stored, HeaderBytes);
+        await keys.PutAsync(KeyOf(key), stored, new() { TimeToLive = TimeToLive(stored, now) }, token).ConfigureAwait(false);
+    }
+
+    public void Refresh(string key) => RefreshAsync(key).GetAwaiter().GetResult();
+
+    public Task RefreshAsync(string key, CancellationToken token = default) => ReadAsync(key, token);
+
+    public void Remove(string key) => RemoveAsync(key).GetAwaiter().GetResult();
+
+    public Task RemoveAsync(string key, CancellationToken token = default) => keys.DeleteAsync(KeyOf(key), expectedRevision: null, token);
+
+    private static long? Milliseconds(TimeSpan? time) => time is { } some ? (long)Math.Ceiling(some.TotalMilliseconds) : null;
+
+    private static long Sliding(ReadOnlySpan<byte> stored) => BinaryPrimitives.ReadInt64LittleEndian(stored[sizeof(long)..]);
+
+    /// <summary>The time until the earlier expiration; zero if there is none, or if it is beyond the longest time to live.</summary>
+    private static TimeSpan TimeToLive(ReadOnlySpan<byte> stored, long now)
+    {
+        var (absolute, sliding) = (BinaryPrimitives.ReadInt64LittleEndian(stored), Sliding(stored));
+        var left = Math.Min(absolute > 0 ? absolute - now : long.MaxValue, sliding > 0 ? sliding : long.MaxValue);
+        return left > (long)QueueLimits.TimeToLiveMillisecondsMax ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Max(1, left));
+    }
+
+    /// <summary>Reads an entry, and starts its sliding expiration again.</summary>
+    private async Task<KeyEntry?> ReadAsync(string key, CancellationToken token)
+    {
+        var entry = await keys.GetAsync(KeyOf(key), token).ConfigureAwait(false);
+        if (entry is { Value.Length: < HeaderBytes })
+        {
+            throw new WetwareException(
+                FailureReason.Invalid,
+                $"key '{entry.Key}' is not a cache entry; give the cache a prefix of its own"
+            );
+        }
+
+        if (entry is not null && Sliding(entry.Value.Span) > 0)
+        {
+            try
+            {
+                var refresh = new PutOptions { ExpectedRevision = entry.Revision, TimeToLive = TimeToLive(entry.Value.Span, Now) };
+                await keys.PutAsync(entry.Key, entry.Value, refresh, token).ConfigureAwait(false);
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.Conflict)
+            {
+                // Another caller has refreshed, replaced or removed the entry since the read.
+            }
+        }
+
+        return entry;
+    }
+
+    /// <summary>A key that is too long is replaced by '#' and its hash. So is one that starts with '#', so that none collide.</summary>
+    private string KeyOf(string key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        var plain = prefix + key;
+        return key.StartsWith('#') || Encoding.UTF8.GetByteCount(plain) > QueueLimits.KeyNameBytesMax
+            ? $"{prefix}#{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))}"
+            : plain;
+    }
+}
