@@ -8,11 +8,31 @@ namespace Wetware.Core;
 /// <param name="Value">The value, in the unit that the name states.</param>
 public readonly record struct ExceededLimit(string Name, long Value)
 {
+    // A name, or an expression that ends with one. Limits are checked on hot paths, so the name is cut out only when it is read.
+    private readonly string _text = Name;
+    private readonly int _start;
+
+    private ExceededLimit(string expression, int start, long value)
+        : this(expression, value) => _start = start;
+
+    /// <summary>The name in the code and the documentation, such as "PayloadBytesMax".</summary>
+    public string Name
+    {
+        get => _start == 0 ? _text : _text[_start..];
+        init => (_text, _start) = (value, 0);
+    }
+
     /// <summary>The limit that a constant or an option holds.</summary>
     /// <param name="value">The constant or the option itself, whose name is taken.</param>
     /// <param name="expression">Filled in by the compiler.</param>
     public static ExceededLimit Of(long value, [CallerArgumentExpression(nameof(value))] string expression = "") =>
-        new(expression[(expression.LastIndexOf('.') + 1)..], value);
+        new(expression, expression.LastIndexOf('.') + 1, value);
+
+    /// <summary>Whether both have the same name and value.</summary>
+    public bool Equals(ExceededLimit other) => Value == other.Value && string.Equals(Name, other.Name, StringComparison.Ordinal);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Value.GetHashCode();
 
     /// <summary>The form that messages use: "PayloadBytesMax = 262144".</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Name} = {Value}");

@@ -21,6 +21,9 @@ public struct Message
     /// </summary>
     public byte Trouble { get; set; }
 
+    /// <summary>Of a follower's answer: what its host tells the leader's, in its own bits. The core neither sets nor reads it.</summary>
+    public byte Hints { get; set; }
+
     /// <summary>The recipient.</summary>
     public NodeId To { get; set; }
 

@@ -46,7 +46,7 @@ internal sealed class GroupStack : IAsyncDisposable
         var proposer = NewProposer(first, () => consensus.Note);
         var peers = new GroupPeers(loop, first, pool, node => membership.Find(node, first.Directory));
         var sites = new GroupSites(first.Directory, () => desk.DescribeAsync(first.Id), options.ReplaceDeadAfter);
-        (_consensus, Commands) = (consensus, new CommandSender(proposer.ProposeAsync, TimeProvider.System));
+        (_consensus, Commands) = (consensus, new CommandSender(proposer, first.Id));
         var keys = new ReservedKeys(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: true));
         _directory = new GroupDirectory(keys, new(GroupDirectory.Service, Commands, query => ReadAsync(query, isLinear: false)));
         Router = new GroupRouter(_directory, peers, options.ProposalTimeout);

@@ -27,10 +27,15 @@ internal static class OutcomeCodec
     }
 
     /// <summary>Decodes an outcome. An unknown kind means that the outcome is unknown.</summary>
-    public static Outcome Read(Wire.Outcome.Reader wire) =>
+    /// <param name="wire">The outcome.</param>
+    /// <param name="reply">Receives the reply; null for an array of its own.</param>
+    public static Outcome Read(Wire.Outcome.Reader wire, PooledBuffer? reply = null) =>
         wire.Which switch
         {
-            Wire.Outcome.Which.Committed => Outcome.Committed(new LogIndex(wire.Committed.Index), wire.Committed.Reply.ToArray()),
+            Wire.Outcome.Which.Committed => Outcome.Committed(
+                new LogIndex(wire.Committed.Index),
+                reply is null ? wire.Committed.Reply.ToArray() : reply.Set(wire.Committed.Reply.Span)
+            ),
             Wire.Outcome.Which.Dropped => Outcome.Dropped(wire.Dropped.ToString()),
             Wire.Outcome.Which.Refused => Outcome.Refused(wire.Refused.ToString()),
             Wire.Outcome.Which.Unknown => Outcome.Unknown(wire.Unknown.ToString()),

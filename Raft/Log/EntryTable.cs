@@ -35,6 +35,9 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     /// <summary>The size of all entries in the log, in bytes.</summary>
     public long Bytes { get; private set; }
 
+    /// <inheritdoc cref="GroupLog.FirstCached"/>
+    public LogIndex FirstCached => _cache.End > _cache.First ? new(_cache.First) : StoredLast.Next;
+
     /// <summary>Whether an entry cannot be read.</summary>
     public bool HasUnknown => _firstUnknown != ulong.MaxValue;
 

@@ -48,6 +48,9 @@ public sealed class GroupLog : IRaftStorage
     /// <summary>The last index that is known to be on disk.</summary>
     public LogIndex DurableIndex => _entries.Durable;
 
+    /// <summary>The first entry whose payload the log may still keep by reference. It reads earlier ones from the disk.</summary>
+    public LogIndex FirstCached => _entries.FirstCached;
+
     /// <summary>The snapshot that replaces the start of the log; null if there is none.</summary>
     public Snapshot? LatestSnapshot { get; internal set; }
 

@@ -59,6 +59,12 @@ public abstract class CallContext
         }
     }
 
+    /// <summary>
+    /// Whether the call has come over a connection. Then the end of its handler only sends the results. Otherwise, it can run the caller's
+    /// code on the same thread.
+    /// </summary>
+    public bool IsRemote => this is IncomingCall;
+
     /// <summary>Whether the caller no longer wants the results. Cheaper than <see cref="Cancellation"/>.</summary>
     public bool IsCanceled => Volatile.Read(ref _canceled);
 

@@ -17,7 +17,7 @@ public class PurityTests
     ];
 
     /// <summary>The pool of messages. Its lock protects a list of spare objects and does not change any result.</summary>
-    private const string Exempt = "Wetware.Rpc.ObjectPool`1";
+    private const string Exempt = "Wetware.Core.Threading.ObjectPool`1";
 
     /// <summary>Each pure namespace, with the inner namespaces that may do I/O.</summary>
     public static TheoryData<string, string[]> Pure() =>

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -80,6 +82,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <returns>False if the lease is lost. The message may then be delivered again.</returns>
     /// <exception cref="WetwareException">No quorum answered.</exception>
     /// <exception cref="InvalidOperationException">The lease was already acked, nacked or disposed.</exception>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<bool> TryAckAsync(CancellationToken cancellationToken = default)
     {
         try
@@ -204,14 +207,17 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         }
     }
 
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask SettleAsync(QueueOperation operation, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         BeginSettling();
         try
         {
-            var reply = await Binding.Commands.ExecuteAsync(QueueCommand.Transact(operation), cancellationToken).ConfigureAwait(false);
-            QueueFailures.ThrowUnlessOk(reply.Status, Queue.Name);
+            var command = PooledCommand.Of(operation);
+            var status = await Binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+            command.Return();
+            QueueFailures.ThrowUnlessOk(status, Queue.Name);
         }
         catch (WetwareException failure) when (failure.Reason is not (FailureReason.OutcomeUnknown or FailureReason.Conflict))
         {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -54,27 +55,48 @@ public sealed class MessageQueue
     /// <exception cref="WetwareException">
     /// The message exceeds a limit, which is named; the queue is full; or no quorum answered.
     /// </exception>
-    public async ValueTask<PublishResult> PublishAsync(
+    public ValueTask<PublishResult> PublishAsync(
         ReadOnlyMemory<byte> payload,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    ) => Publishing.SendAsync(this, payload, owner: null, options, cancellationToken);
+
+    /// <summary>Publishes a copy of some bytes, such as those on the stack. The caller can reuse them at once.</summary>
+    /// <param name="payload">At most 8 MiB.</param>
+    /// <param name="options">Its key, delay, time to live, priority and headers.</param>
+    /// <param name="cancellationToken">Stops waiting. The message may have been published.</param>
+    /// <exception cref="WetwareException">A limit is exceeded, which is named; the queue is full; or no quorum answered.</exception>
+    [OverloadResolutionPriority(-1)]
+    public ValueTask<PublishResult> PublishAsync(
+        ReadOnlySpan<byte> payload,
         PublishOptions options = default,
         CancellationToken cancellationToken = default
     )
     {
-        while (true)
-        {
-            var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
-            var command = QueueCommand.Transact(QueueFailures.Publish(binding, payload, options));
-            try
-            {
-                var reply = await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-                QueueFailures.ThrowUnlessOk(reply.Status, Name, Options);
-                return PublishResult.Of(reply.Outcomes[0]);
-            }
-            catch (IncarnationException)
-            {
-                // The command had no effect.
-            }
-        }
+        var copy = PooledBuffer.Rent();
+        return Publishing.SendAsync(this, copy.Set(payload), copy, options, cancellationToken);
+    }
+
+    /// <summary>Publishes several messages in their order, with one command. Either all are published or none.</summary>
+    /// <param name="payloads">At most 8,192, with 8 MiB in all. They must not change until the task ends.</param>
+    /// <param name="results">Receives the result of each message; empty if they are not needed.</param>
+    /// <param name="options">The options of all messages. Messages with keys need a <see cref="QueueTransaction"/>.</param>
+    /// <param name="cancellationToken">Stops waiting. The messages may have been published.</param>
+    /// <exception cref="WetwareException">A limit is exceeded, which is named; the queue is full; or no quorum answered.</exception>
+    /// <exception cref="ArgumentException">There is too little room for the results, or the options have a key.</exception>
+    public ValueTask PublishBatchAsync(
+        IReadOnlyList<ReadOnlyMemory<byte>> payloads,
+        Memory<PublishResult> results = default,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(payloads);
+        return !results.IsEmpty && results.Length < payloads.Count
+                ? throw new ArgumentException("there are fewer results than payloads", nameof(results))
+            : options.Key is not null
+                ? throw new ArgumentException("the messages would be duplicates of the first; use a transaction", nameof(options))
+            : Publishing.SendAsync(this, payloads, results, options, cancellationToken);
     }
 
     /// <summary>The queue's counts.</summary>

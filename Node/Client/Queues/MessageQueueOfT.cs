@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Protocol;
 
 namespace Wetware.Client;
 
@@ -15,12 +16,13 @@ public sealed class MessageQueue<T>
     public MessageQueue Messages { get; }
 
     /// <summary>Publishes a value.</summary>
-    /// <inheritdoc cref="MessageQueue.PublishAsync"/>
-    public ValueTask<PublishResult> PublishAsync(
-        T value,
-        PublishOptions options = default,
-        CancellationToken cancellationToken = default
-    ) => Messages.PublishAsync(Serialize(value), options, cancellationToken);
+    /// <inheritdoc cref="MessageQueue.PublishAsync(ReadOnlyMemory{byte}, PublishOptions, CancellationToken)"/>
+    public ValueTask<PublishResult> PublishAsync(T value, PublishOptions options = default, CancellationToken cancellationToken = default)
+    {
+        var payload = PooledBuffer.Rent();
+        _serializer.Serialize(value, payload);
+        return Publishing.SendAsync(Messages, payload.Written, payload, options, cancellationToken);
+    }
 
     /// <summary>Calls a handler for each value. A payload that is not a valid value fails as if the handler had thrown.</summary>
     /// <inheritdoc cref="MessageQueue.ProcessAsync"/>

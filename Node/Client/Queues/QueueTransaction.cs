@@ -223,7 +223,7 @@ public sealed class QueueTransaction
         : QueueFailures.Explain(status, key);
     }
 
-    private static WetwareException Conflict(string key, ulong expected) =>
+    internal static WetwareException Conflict(string key, ulong expected) =>
         new(
             FailureReason.Conflict,
             expected == 0 ? $"key '{key}' exists already" : $"key '{key}' has another revision than expected, or does not exist"

@@ -23,31 +23,34 @@ internal static class IdempotentCalls
             {
                 return await UntilCanceledAsync(ask(services), cancellationToken).ConfigureAwait(false);
             }
-            catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
+            catch (RpcException failure)
             {
-                if (!await source.RenewAsync(services, cancellationToken).ConfigureAwait(false))
-                {
-                    throw;
-                }
-            }
-            catch (RpcException unknown)
-                when (unknown.Type == RpcErrorType.Unimplemented && ReleaseOf(services) != Protocol.Release.Current)
-            {
-                throw new RpcException(
-                    unknown.Type,
-                    $"the node runs Wetware {ReleaseOf(services)}, and does not support this call of {Protocol.Release.Current}: {unknown.Message}",
-                    inner: unknown
-                );
-            }
-            catch (RpcException refused) when (refused.Reason == Core.FailureReason.Unavailable)
-            {
-                if (!await source.LeavesAsync(services, cancellationToken).ConfigureAwait(false))
+                if (!await source.RecoverAsync(services, failure, cancellationToken).ConfigureAwait(false))
                 {
                     throw;
                 }
             }
         }
     }
+
+    /// <summary>Waits for the next node after a call has failed.</summary>
+    /// <returns>False if no other node would answer it.</returns>
+    /// <exception cref="Core.WetwareException">The node does not know the call, or no node answered in time.</exception>
+    public static async Task<bool> RecoverAsync(
+        this ISessionSource source,
+        GrantedServices services,
+        RpcException failure,
+        CancellationToken cancellationToken
+    ) =>
+        failure.Type == RpcErrorType.Disconnected ? await source.RenewAsync(services, cancellationToken).ConfigureAwait(false)
+        : failure.Type == RpcErrorType.Unimplemented && ReleaseOf(services) != Protocol.Release.Current
+            ? throw new RpcException(
+                failure.Type,
+                $"the node runs Wetware {ReleaseOf(services)}, and does not support this call of {Protocol.Release.Current}: "
+                    + failure.Message,
+                inner: failure
+            )
+        : failure.Reason == Core.FailureReason.Unavailable && await source.LeavesAsync(services, cancellationToken).ConfigureAwait(false);
 
     /// <summary>The build of the node that serves a session.</summary>
     public static Protocol.Release ReleaseOf(GrantedServices services) => Protocol.Release.Read(services.Session.Wire.Local.Release);

@@ -21,6 +21,9 @@ internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMillis
     /// <summary>What the system's clock showed when the loop's was zero, in Unix milliseconds.</summary>
     public ulong TimeAtZero { get; init; }
 
+    /// <summary>The election timeout in milliseconds. A read is requested again after the same time.</summary>
+    public long ElectionMilliseconds => ReadRetryMilliseconds;
+
     /// <summary>The rules for replacing members.</summary>
     public MemberPolicy Members { get; init; } = MemberPolicy.Default;
 

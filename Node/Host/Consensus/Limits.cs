@@ -28,6 +28,12 @@ internal static class Limits
     /// </summary>
     public const int TransferTicks = 600;
 
+    /// <summary>
+    /// How long a leader's thread pool must have run no work before the leader hands over, if the election timeout is shorter. After half
+    /// of it, a follower says that it should not lead.
+    /// </summary>
+    public static readonly TimeSpan StarvationMin = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Bytes of one replicated command. Store large values outside the log.</summary>
     public const int CommandBytesMax = 9 << 20;
 

@@ -186,6 +186,14 @@ internal static partial class Log
     [LoggerMessage(241, LogLevel.Information, "group {Group}: the leader has all committed entries of this node, which serves again")]
     public static partial void AgreesAgain(ILogger logger, ulong group);
 
+    [LoggerMessage(
+        2150,
+        LogLevel.Warning,
+        "group {Group}: the thread pool of this process has run no work for {Seconds:0.0} s, so another voter takes over the leadership; "
+            + "look for code that blocks its threads"
+    )]
+    public static partial void Starved(ILogger logger, ulong group, double seconds);
+
     [LoggerMessage(245, LogLevel.Information, "group {Group}: {Comes} votes instead of {Leaves}, because its zone has fewer voters")]
     public static partial void VoteMoves(ILogger logger, ulong group, string comes, string leaves);
 }

@@ -27,6 +27,7 @@ internal sealed class RaftGroup
     private readonly IPeerLinks _links;
     private readonly ILogWriter _log;
     private readonly GroupSettings _settings;
+    private readonly ILogger _logger;
     private readonly PendingProposals _pending = new();
     private readonly ProposalBatch _arrived;
     private readonly PendingReads _reads;
@@ -39,6 +40,8 @@ internal sealed class RaftGroup
     private readonly StatusBoard _board;
     private readonly Heartbeats _heartbeats;
     private readonly DiskReserve _reserve;
+    private readonly EntryMemory _memory = new();
+    private readonly CommitNotices _notices;
     private volatile string? _superseded;
     private volatile DigestMismatch _mismatch = DigestMismatch.None;
     private LogIndex _applied;
@@ -66,11 +69,12 @@ internal sealed class RaftGroup
         _machine = machine;
         _links = links;
         _log = log;
-        _settings = settings;
+        (_settings, _logger) = (settings, logger);
         _reads = new PendingReads(node, settings.ReadRetryMilliseconds, settings.ReadsFrom);
         _members = new Members(id, node, directory, settings.Members, logger) { IsPlaced = settings.IsPlaced };
         _reserve = new DiskReserve(node.Id, machine, log, _members);
-        _arrived = new ProposalBatch(node, _pending, _reserve);
+        _arrived = new ProposalBatch(node, _pending, _reserve, _memory);
+        _notices = new CommitNotices(id, links);
         _succession = new LeadershipTransfer(node, log, _members);
         _snapshots = new GroupSnapshots(id, node, machine, directory, log, settings, logger);
         _board = new StatusBoard(id, node, machine, logger);
@@ -102,6 +106,15 @@ internal sealed class RaftGroup
 
     /// <summary>The status after the last step of the loop. Safe for concurrent use.</summary>
     public GroupStatus Status => _board.Status;
+
+    /// <inheritdoc cref="StatusBoard.Topology"/>
+    public GroupStatus Topology => _board.Topology;
+
+    /// <summary>The requests that wait for this replica's state. Safe for concurrent use.</summary>
+    public StateWaiters Waiters { get; } = new();
+
+    /// <summary>For how long the thread pool has run no work; zero if that does not count yet. Must be used on the loop.</summary>
+    public TimeSpan Starvation { get; set; }
 
     /// <summary>Completes when <see cref="Status"/> changes. Safe for concurrent use.</summary>
     public Task Changed => _board.Changed;
@@ -156,11 +169,11 @@ internal sealed class RaftGroup
                 break;
             case RaftEventKind.Read when IsWitness || Refusal.Length > 0:
                 var why = IsWitness ? "this member is a witness and holds no state" : Refusal;
-                ((LinearizableRead)happened.Subject!).Fail(new WetwareException(FailureReason.Unavailable, why));
+                ((PendingRead)happened.Subject!).Fail(new WetwareException(FailureReason.Unavailable, why));
                 break;
             case RaftEventKind.Read:
                 _idleTicks = 0;
-                _reads.Ask((LinearizableRead)happened.Subject!, now);
+                _reads.Ask((PendingRead)happened.Subject!, now);
                 break;
             case RaftEventKind.Join:
                 _members.Admit((MemberInfo)happened.Subject!);
@@ -192,6 +205,13 @@ internal sealed class RaftGroup
         _heartbeats.Tick(now);
         _snapshots.Tick(_applied);
         _succession.Tick();
+        _notices.Tick();
+        Waiters.Tick();
+        if (Starvation > TimeSpan.Zero)
+        {
+            HandOverIfStarved();
+        }
+
         Fork.Tick();
         if (_settings.QuiesceTicks > 0 && Hindrance.Length == 0 && ++_idleTicks >= _settings.QuiesceTicks)
         {
@@ -208,6 +228,7 @@ internal sealed class RaftGroup
     /// <exception cref="LogDamagedException">The log cannot read a stored entry.</exception>
     public void Pump(ref long effort, long now)
     {
+        _node.HoldsApply = _machine.IsBacklogged;
         if (!_arrived.IsEmpty)
         {
             _arrived.Propose(_heartbeats.Time(now), Refusal);
@@ -221,7 +242,7 @@ internal sealed class RaftGroup
             ReadyCheck.RequireProgress(Id, _node, ready);
             foreach (ref readonly var message in ready.Messages)
             {
-                _links.Send(Id, _heartbeats.Fill(message, _applied, _appliedTerm, now));
+                _notices.Send(WithHints(_heartbeats.Fill(message, _applied, _appliedTerm, now)));
             }
 
             _reads.Confirm(ready.ReadStates);
@@ -238,6 +259,13 @@ internal sealed class RaftGroup
         }
 
         _reads.Applied(_applied);
+        if (_memory.HasFullChunks && !_node.HasReady)
+        {
+            // The core has no message left to send, and keeps no applied entry. So only the log can refer to those.
+            var cached = _log.FirstCached(Id);
+            _memory.FreeBelow(cached < _applied ? cached : _applied);
+        }
+
         // While a log is replayed, every state would be outdated before it is stored.
         if (!_isInstalling && effort > 0)
         {
@@ -299,6 +327,7 @@ internal sealed class RaftGroup
             return;
         }
 
+        _memory.Keep(envelope.Entries);
         if (envelope.Message is { Type: MessageType.MsgSnap, Snapshot.Data.IsEmpty: true })
         {
             _snapshots.StoreBare(envelope.Message);
@@ -306,9 +335,39 @@ internal sealed class RaftGroup
         else if (Fork.Step(envelope.Message))
         {
             _heartbeats.Hear(envelope.Message, now);
+            if (IsAnswer(envelope.Message))
+            {
+                _notices.Hear(envelope.Message.From, (MemberHints)envelope.Message.Hints);
+                _members.HearStarved(envelope.Message.From, ((MemberHints)envelope.Message.Hints & MemberHints.Starved) != 0);
+            }
         }
 
         envelope.Return();
+    }
+
+    private static bool IsAnswer(in Message message) => message.Type is MessageType.MsgAppResp or MessageType.MsgHeartbeatResp;
+
+    private Message WithHints(in Message message)
+    {
+        var hints = (Waiters.IsEmpty ? MemberHints.CommitCanWait : 0) | (Starvation > TimeSpan.Zero ? MemberHints.Starved : 0);
+        return IsAnswer(message) ? message with { Hints = (byte)hints } : message;
+    }
+
+    /// <summary>Writes over open connections need no thread pool, but new connections, timers and snapshots do.</summary>
+    private void HandOverIfStarved()
+    {
+        if (_node.SoftState.Role != Role.Leader)
+        {
+            return;
+        }
+
+        // The followers must say whether they are better off.
+        _idleTicks = 0;
+        _node.Wake();
+        if (Starvation >= Limits.StarvationMin && Starvation.TotalMilliseconds >= _settings.ElectionMilliseconds && _succession.TryLeave())
+        {
+            Log.Starved(_logger, Id.Value, Starvation.TotalSeconds);
+        }
     }
 
     private long Apply(Ready ready)
@@ -366,7 +425,7 @@ internal sealed class RaftGroup
         _machine.Apply(entry.Index, EntryHeader.TimeOf(entry.Data.Span), entry.Data.Span[EntryHeader.Bytes..], _reply);
         if (_pending.Applied(entry.Index, header) is { } proposal)
         {
-            proposal.Complete(Outcome.Committed(entry.Index, _reply.WrittenSpan.ToArray()));
+            proposal.Commit(entry.Index, _reply.WrittenSpan);
             proposal.Release();
         }
     }
@@ -418,7 +477,7 @@ internal sealed class RaftGroup
             }
             else
             {
-                _links.Send(Id, _heartbeats.FillVote(message));
+                _links.Send(Id, WithHints(_heartbeats.FillVote(message)));
             }
         }
 

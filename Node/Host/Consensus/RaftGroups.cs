@@ -26,6 +26,7 @@ internal sealed class RaftGroups
     // Invariant: each contains exactly the slots with its flag.
     private readonly List<Slot> _ticked = [];
     private readonly List<Slot> _pumped = [];
+    private bool _isStarved;
 
     /// <summary>The groups in the order of their numbers. Safe for concurrent use.</summary>
     public ImmutableArray<RaftGroup> All { get; private set; } = [];
@@ -95,6 +96,20 @@ internal sealed class RaftGroups
         return effort <= 0;
     }
 
+    /// <summary>Tells the groups for how long the thread pool has run no work. Called before each turn with a tick.</summary>
+    public void ReportStarvation(TimeSpan starved)
+    {
+        var counts = starved >= Limits.StarvationMin / 2;
+        for (var i = 0; (counts || _isStarved) && i < All.Length; i++)
+        {
+            // Sleeping leaders must give up their groups too.
+            All[i].Starvation = counts ? starved : TimeSpan.Zero;
+            Touch(_groups[All[i].Id]);
+        }
+
+        _isStarved = counts;
+    }
+
     /// <summary>Ends everything that waits.</summary>
     public void Stop(string reason)
     {
@@ -150,7 +165,7 @@ internal sealed class RaftGroups
                 proposal.Complete(Outcome.Dropped(Absence(happened.Group)));
                 proposal.Release();
                 break;
-            case LinearizableRead read:
+            case PendingRead read:
                 read.Fail(new WetwareException(FailureReason.Unavailable, Absence(happened.Group)));
                 break;
             case Action call:

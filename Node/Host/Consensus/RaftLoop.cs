@@ -1,7 +1,9 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Reads;
@@ -25,7 +27,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     private readonly EventLoop<RaftEvent> _loop;
     private readonly RaftGroups _groups = new();
     private readonly Completions _completions = new();
+    private readonly ThreadPoolMonitor _pool = new();
     private readonly ServerId _process;
+    private readonly TimeSpan _tick;
     private readonly ILogger _logger;
     private readonly ClockMonitor _clock;
     private ILogWriter _log = null!;
@@ -33,7 +37,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     public RaftLoop(ServerId process, TimeSpan tick, ILogger logger)
     {
-        _process = process;
+        (_process, _tick) = (process, tick);
         _logger = logger;
         _loop = new EventLoop<RaftEvent>("raft", this, tick, callerTurnsMax: Turns.Max);
         _clock = new ClockMonitor(TimeProvider.System, logger);
@@ -101,52 +105,33 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     /// <summary>Replicates a command through this node, which must lead the group.</summary>
     /// <param name="group">The group.</param>
-    /// <param name="command">The command, which is copied.</param>
+    /// <param name="command">The command. Must not change until the outcome is known.</param>
     /// <param name="timeout">The time after which the outcome is unknown.</param>
-    public ValueTask<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, TimeSpan timeout)
+    /// <param name="recipient">Gets the reply.</param>
+    public ValueTask<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, TimeSpan timeout, Recipient recipient = default)
     {
-        var outcome = Prepare(group, command, timeout, out var arrived);
-        if (arrived is { } happened && !Post(happened))
+        var outcome = Prepare(group, command, timeout, recipient, out var arrived);
+        if (arrived is { } happened)
         {
-            Refuse(happened);
+            Propose([happened]);
         }
 
         return outcome;
     }
 
-    /// <summary>Replicates several commands through this node. They enter the log together, in their order.</summary>
-    /// <returns>The outcome of each. Each can be awaited once.</returns>
-    /// <inheritdoc cref="ProposeAsync"/>
-    public ValueTask<Outcome>[] Propose(GroupId group, ReadOnlySpan<ReadOnlyMemory<byte>> commands, TimeSpan timeout)
+    /// <summary>Posts proposals from <see cref="Prepare"/>. They enter the log together, in their order.</summary>
+    public void Propose(ReadOnlySpan<RaftEvent> prepared)
     {
-        var outcomes = new ValueTask<Outcome>[commands.Length];
-        var arrived = new List<RaftEvent>(commands.Length);
-        for (var i = 0; i < commands.Length; i++)
+        if (!Post(prepared))
         {
-#pragma warning disable CA2012 // The caller awaits each once.
-            outcomes[i] = Prepare(group, commands[i], timeout, out var happened);
-#pragma warning restore CA2012
-            if (happened is { } proposal)
+            foreach (ref readonly var happened in prepared)
             {
-                arrived.Add(proposal);
+                ((Proposal)happened.Subject!).Abort(Outcome.Dropped("the node is stopping"));
             }
         }
-
-        if (!Post(CollectionsMarshal.AsSpan(arrived)))
-        {
-            arrived.ForEach(Refuse);
-        }
-
-        return outcomes;
     }
 
-    private static void Refuse(RaftEvent happened)
-    {
-        var proposal = (Proposal)happened.Subject!;
-        proposal.Complete(Outcome.Dropped("the node is stopping"));
-        proposal.Release();
-    }
-
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private static async ValueTask<Outcome> WatchAsync(GroupId group, int bytes, ValueTask<Outcome> outcome)
     {
         using var watch = ProposalTelemetry.Begin(group, bytes);
@@ -157,8 +142,15 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <param name="group">The group.</param>
     /// <param name="command">The command.</param>
     /// <param name="timeout">The time after which the outcome is unknown.</param>
-    /// <param name="arrived">The event to post; null if the command is refused.</param>
-    private ValueTask<Outcome> Prepare(GroupId group, ReadOnlyMemory<byte> command, TimeSpan timeout, out RaftEvent? arrived)
+    /// <param name="recipient">Gets the reply.</param>
+    /// <param name="arrived">The event for <see cref="Propose"/>; null if the command is refused.</param>
+    public ValueTask<Outcome> Prepare(
+        GroupId group,
+        ReadOnlyMemory<byte> command,
+        TimeSpan timeout,
+        Recipient recipient,
+        out RaftEvent? arrived
+    )
     {
         ValueTask<Outcome> outcome;
         // The loop itself may be waiting for a disk that hangs.
@@ -175,12 +167,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         else
         {
             var header = new EntryHeader(_process.Value, number);
-            var payload = PayloadChunk.Take(EntryHeader.Bytes + command.Length);
-            header.Write(payload.Span);
-            command.Span.CopyTo(payload.Span[EntryHeader.Bytes..]);
-            var proposal = Proposal.Rent(_completions, payload, header, Now + (long)timeout.TotalMilliseconds);
+            var proposal = Proposal.Rent(_completions, command, header, Now + (long)timeout.TotalMilliseconds, recipient);
             arrived = new RaftEvent(RaftEventKind.Proposal, group) { Subject = proposal };
-            outcome = proposal.WaitAsync();
+            outcome = proposal.Task;
         }
 
         return ProposalTelemetry.IsWanted ? WatchAsync(group, command.Length, outcome) : outcome;
@@ -201,13 +190,19 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <exception cref="WetwareException">No leader confirmed it in time.</exception>
     public Task<LogIndex> ReadAsync(GroupId group, TimeSpan timeout, Action? onLoop)
     {
-        var read = new LinearizableRead(Now + (long)timeout.TotalMilliseconds) { OnLoop = onLoop };
+        var read = new LinearizableRead(deadline: 0) { OnLoop = onLoop };
+        Read(group, read, timeout);
+        return read.Done;
+    }
+
+    /// <summary>Starts a read, which fails unless a leader confirms it in time.</summary>
+    public void Read(GroupId group, PendingRead read, TimeSpan timeout)
+    {
+        read.Deadline = Now + (long)timeout.TotalMilliseconds;
         if (!Post(new RaftEvent(RaftEventKind.Read, group) { Subject = read }))
         {
             read.Fail(new WetwareException(FailureReason.Unavailable, "the node is stopping"));
         }
-
-        return read.Done;
     }
 
     /// <summary>Runs a function on the loop, which can use the loop's objects.</summary>
@@ -296,6 +291,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         {
             _clock.Look(Now);
             _clock.Compare(TimeAtZero);
+            _groups.ReportStarvation(_pool.Tick() * _tick);
         }
 
         if (_groups.Turn(_log, _queues, arrived, isTick, Now))
@@ -321,7 +317,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         foreach (ref readonly var happened in CollectionsMarshal.AsSpan(rest))
         {
             (happened.Subject as Proposal)?.Complete(Outcome.Dropped(reason));
-            (happened.Subject as LinearizableRead)?.Fail(new WetwareException(FailureReason.Unavailable, reason));
+            (happened.Subject as PendingRead)?.Fail(new WetwareException(FailureReason.Unavailable, reason));
         }
 
         _completions.Flush();

@@ -23,8 +23,28 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     // What the leader had applied at its first heartbeat; null before that.
     private (Term Term, LogIndex Applied)? _goal;
 
+    // Every command changes these, so a status with them is made only when it is asked for. Guarded by the lock.
+    private readonly Lock _gate = new();
+    private (LogIndex Commit, LogIndex Applied, ulong Digest) _progress = (node.HardState.Commit, LogIndex.Zero, machine.Digest);
+    private GroupStatus? _status;
+
+    /// <summary>
+    /// The status at the last change of anything but its indexes and its digest, which can be old. It allocates nothing. Safe for
+    /// concurrent use.
+    /// </summary>
+    public GroupStatus Topology { get; private set; } = Make(id, node, machine, LogIndex.Zero, isReady: false, DigestState.Agreed);
+
     /// <summary>The status after the last step of the loop.</summary>
-    public GroupStatus Status { get; private set; } = Make(id, node, machine, LogIndex.Zero, isReady: false, DigestState.Agreed);
+    public GroupStatus Status
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _status ??= Topology with { Commit = _progress.Commit, Applied = _progress.Applied, Digest = _progress.Digest };
+            }
+        }
+    }
 
     /// <summary>Completes when <see cref="Status"/> next changes, which every command does.</summary>
     public Task Changed => _changed.Next;
@@ -43,33 +63,33 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     /// <summary>Publishes whatever is different.</summary>
     public void Publish(LogIndex applied, Term appliedTerm, bool serves, DigestState digests)
     {
-        var before = Status;
+        var before = Topology;
         var soft = node.SoftState;
         _goal = soft.Leader == NodeId.None ? null : _goal;
         // Only an entry of the leader's own term proves that all earlier ones are known.
         var isCurrent = applied >= _start && appliedTerm == node.HardState.Term && !node.IsRepairing;
         var isReady = serves && isCurrent && (soft.Role == Role.Leader || applied >= _goal?.Applied);
-        if (
+        var isSame =
             before.IsReady == isReady
             && before.DigestState == digests
-            && before.Applied == applied
             && before.Leader == soft.Leader
             && before.IsLeader == (soft.Role == Role.Leader)
             && before.Term == node.HardState.Term
-            && before.Commit == node.HardState.Commit
-            && before.RepairsUpTo == node.RepairsUpTo
-        )
+            && before.RepairsUpTo == node.RepairsUpTo;
+        if (isSame && _progress.Applied == applied && _progress.Commit == node.HardState.Commit)
         {
             return;
         }
 
-        Status = Make(id, node, machine, applied, isReady, digests);
-        if (Status.IsReady && !before.IsReady)
+        isSame &= before.Level == machine.Level && before.Voters == node.ConfState.Voters && before.Learners == node.ConfState.Learners;
+        var now = isSame ? before : Make(id, node, machine, applied, isReady, digests);
+        Set(now, (node.HardState.Commit, applied, machine.Digest));
+        if (now.IsReady && !before.IsReady)
         {
             Log.Ready(logger, id.Value, soft.Leader.ToString(), applied.Value);
         }
 
-        if (before.Leader != soft.Leader || before.Term != Status.Term)
+        if (before.Leader != soft.Leader || before.Term != now.Term)
         {
             // Its callbacks run on the thread pool, not on the loop.
             var over = _leadership;
@@ -79,7 +99,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
 
         if (before.Leader != soft.Leader)
         {
-            Log.LeaderChanged(logger, id.Value, soft.Leader == NodeId.None ? "unknown" : soft.Leader.ToString(), Status.Term.Value);
+            Log.LeaderChanged(logger, id.Value, soft.Leader == NodeId.None ? "unknown" : soft.Leader.ToString(), now.Term.Value);
             if (soft.Leader != NodeId.None)
             {
                 Metrics.LeaderChanges.Add(1);
@@ -89,12 +109,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
         TellOfRepair();
         // Callers that read the status from here on see the new one.
         _changed.Raise();
-        if (
-            before.Leader != soft.Leader
-            || before.Term != Status.Term
-            || before.Voters != Status.Voters
-            || before.Learners != Status.Learners
-        )
+        if (before.Leader != soft.Leader || before.Term != now.Term || before.Voters != now.Voters || before.Learners != now.Learners)
         {
             _membersChanged.Raise();
         }
@@ -103,9 +118,17 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     /// <summary>Called when the group has ended on this node. It may have a leader elsewhere.</summary>
     public void End()
     {
-        Status = Status with { Leader = NodeId.None, IsLeader = false, IsReady = false };
+        Set(Topology with { Leader = NodeId.None, IsLeader = false, IsReady = false }, _progress);
         _changed.Raise();
         _membersChanged.Raise();
+    }
+
+    private void Set(GroupStatus topology, (LogIndex Commit, LogIndex Applied, ulong Digest) progress)
+    {
+        lock (_gate)
+        {
+            (Topology, _progress, _status) = (topology, progress, null);
+        }
     }
 
     private void TellOfRepair()

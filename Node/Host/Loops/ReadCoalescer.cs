@@ -1,3 +1,5 @@
+using Wetware.Core.Threading;
+
 namespace Wetware.Host.Loops;
 
 /// <summary>

@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
+using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Sessions;
@@ -10,8 +12,11 @@ namespace Wetware.Host.Sessions;
 /// </summary>
 /// <param name="server">The object; owned.</param>
 /// <param name="life">How long it can be used.</param>
-internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapabilityServer, IDisposable
+internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapabilityServer, IServerWrapper, IDisposable
 {
+    /// <summary>The object, for callers in this process. One that offers them methods checks the rights itself.</summary>
+    public ICapabilityServer Inner => server;
+
     public ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
     {
         if (life.Over.IsCancellationRequested)
@@ -35,7 +40,7 @@ internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapa
         (server as IDisposable)?.Dispose();
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask EndAsync(ValueTask work, CallContext call)
     {
         await using var end = life.Over.UnsafeRegister(static call => ((CallContext)call!).Cancel(), call).ConfigureAwait(false);

@@ -24,6 +24,19 @@ public static class QueueCodec
         return message.ToArray();
     }
 
+    /// <summary>The same with the copy in a buffer, which it clears first.</summary>
+    internal static ReadOnlyMemory<byte> ForAccount(ReadOnlyMemory<byte> command, uint account, PooledBuffer copy)
+    {
+        using var reader = new ScratchReader(command);
+        using var message = ScratchBuilder.Begin();
+        var wire = message.InitRoot<Generated.Command.Builder>();
+        wire.Raw.CopyFrom(reader.GetRoot<Generated.Command.Reader>().Raw);
+        wire.Account = account;
+        copy.Clear();
+        message.WriteTo(copy);
+        return copy.Written;
+    }
+
     /// <summary>Encodes a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="session">The command session; 0 for none.</param>
@@ -35,7 +48,20 @@ public static class QueueCodec
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(output);
         using var message = new MessageBuilder();
-        var wire = message.InitRoot<Generated.Command.Builder>();
+        Encode(message.InitRoot<Generated.Command.Builder>(), command, session, sequence);
+        message.WriteTo(output);
+    }
+
+    /// <summary>Encodes a command without an allocation. Its division into segments depends on earlier messages of the thread.</summary>
+    internal static void EncodePooled(QueueCommand command, ulong session, ulong sequence, PooledBuffer output)
+    {
+        using var message = ScratchBuilder.Begin();
+        Encode(message.InitRoot<Generated.Command.Builder>(), command, session, sequence);
+        message.WriteTo(output);
+    }
+
+    private static void Encode(Generated.Command.Builder wire, QueueCommand command, ulong session, ulong sequence)
+    {
         wire.Session = session;
         wire.Sequence = sequence;
         switch (command.Kind)
@@ -83,8 +109,6 @@ public static class QueueCodec
                 Encode(wire.InitLease(), command);
                 break;
         }
-
-        message.WriteTo(output);
     }
 
     /// <summary>Encodes a query.</summary>
@@ -344,23 +368,20 @@ public static class QueueCodec
         var messages = new LeasedMessage[Bounded(list.Count, QueueLimits.LeaseCountMax)];
         for (var i = 0; i < messages.Length; i++)
         {
-            var wire = list[i];
-            messages[i] = new LeasedMessage(
-                new LeaseToken(wire.Offset, wire.Lease),
-                wire.Attempts,
-                wire.Deadline,
-                wire.Payload.ToArray(),
-                wire.Headers.ToArray(),
-                wire.Priority
-            )
-            {
-                IsLeftOut = wire.Large,
-                IsAlone = wire.Alone,
-            };
+            var message = Borrow(list[i]);
+            messages[i] = message with { Payload = message.Payload.ToArray(), Headers = message.Headers.ToArray() };
         }
 
         return messages;
     }
+
+    /// <summary>Decodes a leased message whose bytes stay in the reply.</summary>
+    internal static LeasedMessage Borrow(Generated.Reply.Message.Reader wire) =>
+        new(new LeaseToken(wire.Offset, wire.Lease), wire.Attempts, wire.Deadline, wire.Payload.Memory, wire.Headers.Memory, wire.Priority)
+        {
+            IsLeftOut = wire.Large,
+            IsAlone = wire.Alone,
+        };
 
     private static ScannedMessage[] Decode(StructListReader<Generated.Answer.Entry.Reader> list)
     {

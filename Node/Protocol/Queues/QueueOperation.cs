@@ -61,14 +61,14 @@ public readonly record struct QueueOperation
     /// <summary>Returns the operation for a key that moves with a queue.</summary>
     internal QueueOperation Beside(QueueId queue) => this with { Queue = queue };
 
-    /// <summary>Returns the operation with copies of its payload and key.</summary>
-    internal QueueOperation Copy() =>
+    /// <summary>Returns the operation with copies of its bytes, which it adds to a buffer that has room for them.</summary>
+    internal QueueOperation CopyTo(PooledBuffer buffer) =>
         // Null converts to an empty memory, not to no key.
         this with
         {
-            Key = Key is { } key ? (ReadOnlyMemory<byte>?)key.ToArray() : default,
-            Payload = Payload.ToArray(),
-            Headers = Headers.ToArray(),
+            Key = Key is { } key ? (ReadOnlyMemory<byte>?)buffer.Append(key.Span) : default,
+            Payload = buffer.Append(Payload.Span),
+            Headers = buffer.Append(Headers.Span),
         };
 
     /// <summary>Enqueues a message in a queue without keys.</summary>

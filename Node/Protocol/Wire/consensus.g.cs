@@ -3474,6 +3474,12 @@ public static class Message
         /// <summary>Of an answer to a heartbeat: why the member cannot write commands to its disk. Zero if it can, 1 if the disk is full, 2 if it hangs.</summary>
         public byte Trouble => _raw.GetUInt8(2);
 
+        /// <summary>
+        /// Of a follower's answer. Bit 0: no request waits at it, so a new commit index can come with the next message.
+        /// Bit 1: its thread pool is starved, so it should not lead.
+        /// </summary>
+        public byte Hints => _raw.GetUInt8(3);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3615,6 +3621,16 @@ public static class Message
         {
             get => _raw.GetUInt8(2);
             set => _raw.SetUInt8(2, value);
+        }
+
+        /// <summary>
+        /// Of a follower's answer. Bit 0: no request waits at it, so a new commit index can come with the next message.
+        /// Bit 1: its thread pool is starved, so it should not lead.
+        /// </summary>
+        public byte Hints
+        {
+            get => _raw.GetUInt8(3);
+            set => _raw.SetUInt8(3, value);
         }
 
         /// <summary>A reader of the current content.</summary>

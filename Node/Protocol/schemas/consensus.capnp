@@ -105,6 +105,10 @@ struct Message {
   snapshot @13 :SnapshotMetadata;
   trouble @14 :UInt8;
   # Of an answer to a heartbeat: why the member cannot write commands to its disk. Zero if it can, 1 if the disk is full, 2 if it hangs.
+
+  hints @15 :UInt8;
+  # Of a follower's answer. Bit 0: no request waits at it, so a new commit index can come with the next message.
+  # Bit 1: its thread pool is starved, so it should not lead.
 }
 
 struct Entry {

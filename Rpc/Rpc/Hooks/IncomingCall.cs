@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Tracing;
 
 namespace Wetware.Rpc.Hooks;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Flow;
 using Wetware.Rpc.Tracing;
 

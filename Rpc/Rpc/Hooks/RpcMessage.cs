@@ -1,5 +1,6 @@
 using Wetware.Capnp;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Tracing;
 using Wetware.Rpc.Transport;
 

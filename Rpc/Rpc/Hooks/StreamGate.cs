@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Threading.Tasks.Sources;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Flow;
 
 namespace Wetware.Rpc.Hooks;

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Wetware.Capnp;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc.Transport;
 

@@ -99,7 +99,7 @@ public sealed class ResultsCrashTests
             PeerId.None,
             TestContext.Current.CancellationToken
         );
-        var queues = new CommandSender((command, stop) => ProposeAsync(remote, command, stop), TimeProvider.System);
+        var queues = new CommandSender(new Leader(remote), new GroupId(1));
         var queue = (
             await queues.ExecuteAsync(
                 QueueCommand.CreateQueue(CrawlNames.Results(1), new() { IsPacked = true, IsCompressed = true }),
@@ -128,15 +128,6 @@ public sealed class ResultsCrashTests
         await client.Session.Crawls.CancelAsync(id, TestContext.Current.CancellationToken);
     }
 
-    private static async Task<Outcome> ProposeAsync(RemoteNode leader, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
-    {
-        var request = leader.Consensus.ProposeRequest();
-        request.Params.Group = 1;
-        request.Params.InitCommands(1).SetData(0, command.Span);
-        using var answer = request.Send(cancellationToken);
-        return OutcomeCodec.Read((await answer).Outcomes[0]);
-    }
-
     private static byte[] Encode(int number) =>
         PageItemCodec.Encode(
             new PageItem
@@ -159,5 +150,23 @@ public sealed class ResultsCrashTests
     {
         await process.WaitForExitAsync(TestContext.Current.CancellationToken);
         return process.ExitCode;
+    }
+
+    /// <summary>Proposes as a member does, without the checks for clients.</summary>
+    private sealed class Leader(RemoteNode node) : ICommandTarget
+    {
+        public async ValueTask<Outcome> ProposeAsync(
+            GroupId group,
+            ReadOnlyMemory<byte> command,
+            PooledBuffer reply,
+            CancellationToken cancellationToken
+        )
+        {
+            var request = node.Consensus.ProposeRequest();
+            request.Params.Group = group.Value;
+            request.Params.InitCommands(1).SetData(0, command.Span);
+            using var answer = request.Send(cancellationToken);
+            return OutcomeCodec.Read((await answer).Outcomes[0], reply);
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Wetware.Core.Threading;
 using Wetware.Host.Loops;
 
 namespace Wetware.Host.Tests.Loops;

@@ -1,4 +1,3 @@
-using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
@@ -12,12 +11,10 @@ public class CommandSenderTests
     public async Task A_failed_attempt_after_one_in_doubt_does_not_prove_that_nothing_happened()
     {
         var attempts = 0;
-        var sender = new CommandSender(
-            (_, _) =>
-                attempts++ == 0
-                    ? Task.FromResult(Outcome.Unknown("the node is lost"))
-                    : throw new WetwareException(FailureReason.Unavailable, "there is no other node"),
-            TimeProvider.System
+        var sender = ScriptedTarget.Sender(_ =>
+            attempts++ == 0
+                ? Task.FromResult(Outcome.Unknown("the node is lost"))
+                : throw new WetwareException(FailureReason.Unavailable, "there is no other node")
         );
         var failure = await Assert.ThrowsAsync<WetwareException>(async () =>
             await sender.ExecuteAsync(QueueCommand.OpenSession, TestContext.Current.CancellationToken)
@@ -29,10 +26,7 @@ public class CommandSenderTests
     [Fact]
     public async Task An_attempt_without_an_answer_does_not_outlive_the_deadline()
     {
-        var sender = new CommandSender(static (_, _) => new TaskCompletionSource<Outcome>().Task, TimeProvider.System)
-        {
-            OutageMax = TimeSpan.FromMilliseconds(10),
-        };
+        var sender = ScriptedTarget.Sender(static _ => new TaskCompletionSource<Outcome>().Task, TimeSpan.FromMilliseconds(10));
         var cancellation = TestContext.Current.CancellationToken;
         var call = sender.ExecuteAsync(QueueCommand.OpenSession, cancellation).AsTask().WaitAsync(TimeSpan.FromMinutes(1), cancellation);
         Assert.Equal(FailureReason.OutcomeUnknown, (await Assert.ThrowsAsync<WetwareException>(() => call)).Reason);
@@ -43,14 +37,11 @@ public class CommandSenderTests
     public async Task A_command_that_a_full_disk_refuses_is_sent_again_for_a_moment()
     {
         var attempts = 0;
-        var sender = new CommandSender(
-            (_, _) =>
-            {
-                attempts++;
-                return Task.FromResult(Outcome.Refused("no space is left"));
-            },
-            TimeProvider.System
-        );
+        var sender = ScriptedTarget.Sender(_ =>
+        {
+            attempts++;
+            return Task.FromResult(Outcome.Refused("no space is left"));
+        });
         var failure = await Assert.ThrowsAsync<WetwareException>(async () =>
             await sender.ExecuteAsync(QueueCommand.OpenSession, TestContext.Current.CancellationToken)
         );

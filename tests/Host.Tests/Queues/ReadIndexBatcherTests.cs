@@ -1,6 +1,7 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.Time.Testing;
 using Wetware.Core;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.Reads;
 using Wetware.Host.Services.Queues.Replication;
 
 namespace Wetware.Host.Tests.Queues;
@@ -8,44 +9,34 @@ namespace Wetware.Host.Tests.Queues;
 /// <summary>Queries that share confirmations stay linearizable.</summary>
 public sealed class ReadIndexBatcherTests
 {
+    private readonly List<PendingRead> _rounds = [];
+    private readonly FakeTimeProvider _time = new();
+    private readonly ReadIndexBatcher _reads;
+
+    public ReadIndexBatcherTests() => _reads = new((round, _) => _rounds.Add(round), TimeSpan.FromMinutes(1), _time);
+
     [Fact]
     public async Task A_query_never_uses_a_confirmation_from_before_it()
     {
-        var (rounds, stop) = (Channel.CreateUnbounded<(Action Answer, TaskCompletionSource Done)>(), TestContext.Current.CancellationToken);
-        var reads = new ReadIndexBatcher(Read, TimeSpan.FromMinutes(1), new FakeTimeProvider());
-        var (early, late) = (reads.RunAsync(static () => { }), reads.RunAsync(static () => Assert.Fail("it was not confirmed")));
-        var (answer, done) = await rounds.Reader.ReadAsync(stop);
-        answer();
-        done.SetResult();
+        var (early, late) = (RunAsync(static () => { }), RunAsync(static () => Assert.Fail("it was not confirmed")));
+        Assert.Single(_rounds).Complete();
         await early;
-        (await rounds.Reader.ReadAsync(stop)).Done.SetException(new WetwareException("no majority"));
+        _rounds[1].Fail(new WetwareException("no majority"));
         await Assert.ThrowsAsync<WetwareException>(() => late);
-
-        Task Read(TimeSpan time, Action action)
-        {
-            var round = new TaskCompletionSource();
-            rounds.Writer.TryWrite((action, round));
-            return round.Task;
-        }
     }
 
     [Fact]
     public void Queries_do_not_wait_for_an_overdue_confirmation()
     {
-        var (time, rounds, answered) = (new FakeTimeProvider(), new List<Action>(), "");
-        var reads = new ReadIndexBatcher(Read, TimeSpan.FromMinutes(1), time);
-        _ = reads.RunAsync(() => answered += "a");
-        _ = reads.RunAsync(() => answered += "b");
-        Assert.Single(rounds);
-        time.Advance(TimeSpan.FromMilliseconds(10));
-        _ = reads.RunAsync(() => answered += "c");
-        rounds[1]();
-        Assert.Equal((2, "bc"), (rounds.Count, answered));
-
-        Task Read(TimeSpan left, Action action)
-        {
-            rounds.Add(action);
-            return new TaskCompletionSource().Task;
-        }
+        var answered = "";
+        _ = RunAsync(() => answered += "a");
+        _ = RunAsync(() => answered += "b");
+        Assert.Single(_rounds);
+        _time.Advance(TimeSpan.FromMilliseconds(10));
+        _ = RunAsync(() => answered += "c");
+        _rounds[1].Complete();
+        Assert.Equal((2, "bc"), (_rounds.Count, answered));
     }
+
+    private Task RunAsync(Action answer) => _reads.RunAsync(answer, Resumption.Alone).AsTask();
 }

@@ -1,7 +1,6 @@
-using System.Buffers;
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using System.Threading.Channels;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
@@ -10,21 +9,11 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Sends commands to the replicated queues, each with effect exactly once. A command contains a command session and a number. So a command
-/// whose outcome is unknown can be sent again, through the same node or another one. The machine keeps <see
-/// cref="QueueLimits.SessionWindow"/> replies per command session, so many concurrent callers need several sessions. Safe for concurrent
-/// use.
+/// Sends commands to one placement group, each with effect exactly once. A command contains a command session and a number. So a command
+/// whose outcome is unknown can be sent again, through the same node or another one. Safe for concurrent use.
 /// </summary>
-/// <param name="propose">Replicates a command.</param>
-/// <param name="time">The clock for waits.</param>
-internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken, Task<Outcome>> propose, TimeProvider time)
-    : IQueueCommands
+internal sealed class CommandSender : IQueueCommands
 {
-    /// <summary>The number of concurrent commands. Further callers wait.</summary>
-    public const int WindowMax = 1_024;
-
-    private const int SessionsMax = WindowMax / QueueLimits.SessionWindow;
-
     /// <summary>How long another node can take over from one that refuses commands, because its disk is full or has failed.</summary>
     private static readonly TimeSpan s_refusedMax = TimeSpan.FromSeconds(1.5);
 
@@ -33,215 +22,179 @@ internal sealed class CommandSender(Func<ReadOnlyMemory<byte>, CancellationToken
     /// </summary>
     private static readonly TimeSpan s_lastAnswerMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
-    private readonly Lock _gate = new();
+
+    private readonly ICommandTarget _target;
+    private readonly GroupId _group;
+    private readonly CommandSessions _sessions;
+    private readonly CommandBatcher _messages;
+    private readonly CommandBatcher _puts;
     private readonly QueueTelemetry _telemetry = new();
-    private readonly Channel<Place> _free = Channel.CreateUnbounded<Place>();
-    private Func<QueueCommand, CancellationToken, ValueTask<QueueReply>>? _carryOut;
-    private Func<QueueCommand, CancellationToken, ValueTask<QueueReply>>? _put;
-    private Task _opening = Task.CompletedTask;
-    private int _sessions;
+
+    /// <param name="target">Takes the commands to the leader.</param>
+    /// <param name="group">The placement group.</param>
+    /// <param name="allInFlight">Counts the batches of the client's senders; null if this is the only one.</param>
+    public CommandSender(ICommandTarget target, GroupId group, StrongBox<int>? allInFlight = null)
+    {
+        (_target, _group) = (target, group);
+        _sessions = new CommandSessions(OpenSessionAsync);
+        _messages = new CommandBatcher(this, allInFlight ?? new());
+        _puts = new CommandBatcher(this, new());
+    }
 
     /// <summary>After this time, a command is not sent again.</summary>
     public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
-    /// <inheritdoc cref="CommandJoiner.AllInProgress"/>
-    public StrongBox<int> AllInProgress { get; init; } = new();
+    public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
+    {
+        var pending = PooledCommand.Of(command);
+        await ExecuteAsync(pending, cancellationToken).ConfigureAwait(false);
+        var reply = pending.CopyReply();
+        pending.Return();
+        _telemetry.Learn(command, reply);
+        return reply;
+    }
 
-    public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
-        _telemetry.WatchAsync(
-            command,
-            CommandJoiner.IsPut(command)
-                ? _put ??= new CommandJoiner(CarryOutAsync).ExecuteAsync
-                : _carryOut ??= new CommandJoiner(CarryOutAsync) { AllInProgress = AllInProgress }.ExecuteAsync,
-            cancellationToken
-        );
+    /// <summary>Carries out a command, which then has its reply. It allocates nothing unless an attempt fails.</summary>
+    public ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken) =>
+        QueueTelemetry.NameIfWatched(command) is { } name
+            ? _telemetry.WatchAsync(name, command, this, cancellationToken)
+            : SubmitAsync(command, cancellationToken);
 
-    private async ValueTask<QueueReply> CarryOutAsync(QueueCommand command, CancellationToken cancellationToken)
+    /// <summary>Sends a command, in a batch if it can share one. A recorded trace shows the way of a single message.</summary>
+    public ValueTask<QueueStatus> SubmitAsync(PooledCommand command, CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested || !CommandBatcher.CanJoin(command) || Activity.Current is { Recorded: true }
+            ? SendAsync(command, cancellationToken)
+            : (CommandBatcher.IsPut(command) ? _puts : _messages).SendAsync(command, cancellationToken);
+
+    /// <summary>Sends a command until it is committed, or the deadline has passed. This is the retry loop of the write path.</summary>
+    /// <param name="command">The command, which gets the reply.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <param name="secret">For the command that opens a session, its random number; otherwise null.</param>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<QueueStatus> SendAsync(PooledCommand command, CancellationToken cancellationToken, ulong? secret = null)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        while (true)
-        {
-            var place = await TakeAsync(cancellationToken).ConfigureAwait(false);
-            Sent sent;
-            try
-            {
-                sent = await SendAsync(command, place.Session.Id, place.Number, cancellationToken).ConfigureAwait(false);
-            }
-            finally
-            {
-                _free.Writer.TryWrite(place with { Number = place.Number + QueueLimits.SessionWindow });
-            }
-
-            if (sent.Reply.Status != QueueStatus.SessionUnknown)
-            {
-                return sent.Reply;
-            }
-
-            // The cluster closes sessions that were idle for long. A command that was sent once and rejected had no effect, and can be sent
-            // again in a new session.
-            Forget(place.Session);
-            if (sent.IsInDoubt)
-            {
-                throw new WetwareException(
-                    FailureReason.OutcomeUnknown,
-                    "the cluster has forgotten the session; whether the command took effect is not known"
-                );
-            }
-        }
-    }
-
-    /// <summary>Takes a number that no command in progress uses. Opens another session if there is none.</summary>
-    private async ValueTask<Place> TakeAsync(CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            while (_free.Reader.TryRead(out var place))
-            {
-                if (!place.Session.IsForgotten)
-                {
-                    return place;
-                }
-            }
-
-            // Without a quorum, no session can be opened. The caller receives the error.
-            var free = _free.Reader.WaitToReadAsync(cancellationToken).AsTask();
-            var first = await Task.WhenAny(free, OpenMore(free)).ConfigureAwait(false);
-            await first.ConfigureAwait(false);
-        }
-    }
-
-    private void Forget(Opened session)
-    {
-        lock (_gate)
-        {
-            _sessions -= session.IsForgotten ? 0 : 1;
-            session.IsForgotten = true;
-        }
-    }
-
-    /// <summary>Opens one session at a time. If there are enough, it only waits for <paramref name="free"/>.</summary>
-    private Task OpenMore(Task free)
-    {
-        lock (_gate)
-        {
-            if (_opening.IsCompleted)
-            {
-                if (_sessions == SessionsMax)
-                {
-                    return free;
-                }
-
-                _opening = OpenAsync();
-            }
-
-            return _opening;
-        }
-    }
-
-    private async Task OpenAsync()
-    {
-        // If the outcome is unknown, a session may be opened twice. The unused one expires.
-        await Task.Yield();
-        // The number of the session contains a part of this one, so that other clients cannot guess it and use the session.
-        var secret = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        var sent = await SendAsync(QueueCommand.OpenSession, 0, secret, CancellationToken.None).ConfigureAwait(false);
-        var opened = new Opened(sent.Reply.Session);
-        lock (_gate)
-        {
-            _sessions++;
-        }
-
-        for (var number = 1UL; number <= QueueLimits.SessionWindow; number++)
-        {
-            _free.Writer.TryWrite(new Place(opened, number));
-        }
-    }
-
-    private async Task<Sent> SendAsync(QueueCommand command, ulong session, ulong number, CancellationToken cancellationToken)
-    {
-        var bytes = new ArrayBufferWriter<byte>();
-        QueueCodec.Encode(command, session, number, bytes);
-        PeerText.Require("a command", bytes.WrittenCount, ExceededLimit.Of(QueueLimits.CommandBytesMax));
-        var started = time.GetTimestamp();
-        var (isInDoubt, refused) = (false, 0L);
-        while (true)
-        {
-            Outcome outcome;
-            try
-            {
-                outcome = await AttemptAsync(bytes.WrittenMemory, started, cancellationToken).ConfigureAwait(false);
-            }
-            catch (WetwareException failure) when (isInDoubt && failure.Reason != FailureReason.OutcomeUnknown)
-            {
-                // This attempt had no effect, but an earlier one may have had.
-                throw new WetwareException(FailureReason.OutcomeUnknown, failure.Message, failure);
-            }
-
-            if (outcome.Kind == OutcomeKind.Committed)
-            {
-                return new Sent(QueueCodec.DecodeReply(outcome.Reply), isInDoubt);
-            }
-
-            isInDoubt |= outcome.Kind == OutcomeKind.Unknown;
-            if (outcome.Kind == OutcomeKind.Refused)
-            {
-                refused = refused == 0 ? time.GetTimestamp() : refused;
-                if (time.GetElapsedTime(refused) > s_refusedMax)
-                {
-                    throw new WetwareException(
-                        isInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Storage,
-                        outcome.Reason,
-                        new StorageException(outcome.Reason)
-                    );
-                }
-            }
-
-            // Jitter would reorder commands.
-            var retry = new Retry(s_pause, time)
-            {
-                Started = started,
-                Timeout = OutageMax,
-                HasJitter = false,
-            };
-            if (retry.HasExpired)
-            {
-                throw new WetwareException(
-                    isInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Unavailable,
-                    $"waited {retry.Elapsed.TotalSeconds:0} s for a quorum to take the command: {outcome.Reason}"
-                );
-            }
-
-            await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    private async ValueTask<Outcome> AttemptAsync(ReadOnlyMemory<byte> command, long started, CancellationToken cancellationToken)
-    {
-        var left = (OutageMax - time.GetElapsedTime(started)).TotalMilliseconds;
-        var patience = TimeSpan.FromMilliseconds(Math.Clamp(left, 0, int.MaxValue)) + s_lastAnswerMax;
+        CommandSessions.Place? place = null;
+        var (bytes, attempts) = (ReadOnlyMemory<byte>.Empty, default(Attempts));
         try
         {
-            return await propose(command, cancellationToken).WaitAsync(patience, time, CancellationToken.None).ConfigureAwait(false);
+            while (true)
+            {
+                if (bytes.IsEmpty)
+                {
+                    place = secret is null ? await _sessions.TakeAsync(cancellationToken).ConfigureAwait(false) : null;
+                    bytes = command.Encode(place?.Session.Id ?? 0, place?.Number ?? secret.GetValueOrDefault());
+                    attempts = new Attempts(OutageMax);
+                }
+
+                var outcome = await AttemptAsync(bytes, command.ReplyBuffer, attempts, cancellationToken).ConfigureAwait(false);
+                if (outcome.Kind != OutcomeKind.Committed)
+                {
+                    attempts.CountFailure(outcome);
+                    // Jitter would reorder commands.
+                    await Task.Delay(s_pause, cancellationToken).ConfigureAwait(false);
+                    continue;
+                }
+
+                command.ReadReply(outcome.Reply);
+                if (command.Status != QueueStatus.SessionUnknown || place is null)
+                {
+                    return command.Status;
+                }
+
+                // The cluster closes sessions that were idle for long. A command that was sent once and rejected had no effect, and can be
+                // sent again in a new session.
+                _sessions.Forget(place.Value.Session);
+                (place, bytes) = attempts.IsInDoubt
+                    ? throw attempts.Fail("the cluster has forgotten the session; whether the command took effect is not known")
+                    : (default(CommandSessions.Place?), ReadOnlyMemory<byte>.Empty);
+            }
         }
-        catch (TimeoutException)
+        finally
         {
-            return Outcome.Unknown("no node has answered");
+            if (place is { } taken)
+            {
+                _sessions.Release(taken);
+            }
         }
     }
 
-    /// <summary>A session of the queue machine. It may have expired there.</summary>
-    private sealed class Opened(ulong id)
+    /// <summary>Sends a command once. If it throws, the target may still be using the command and the buffer.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<Outcome> AttemptAsync(
+        ReadOnlyMemory<byte> command,
+        PooledBuffer reply,
+        Attempts attempts,
+        CancellationToken stop
+    )
     {
-        public ulong Id => id;
-
-        public bool IsForgotten { get; set; }
+        using var deadline = new Deadline(attempts.Left + s_lastAnswerMax, stop);
+        try
+        {
+            return await _target.ProposeAsync(_group, command, reply, deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (deadline.IsOver && failure is OperationCanceledException or WetwareException)
+        {
+            stop.ThrowIfCancellationRequested();
+            attempts.IsInDoubt = true;
+            throw attempts.Expire("no node has answered");
+        }
+        catch (WetwareException failure) when (attempts.IsInDoubt && failure.Reason != FailureReason.OutcomeUnknown)
+        {
+            // This attempt had no effect, but an earlier one may have had.
+            throw new WetwareException(FailureReason.OutcomeUnknown, failure.Message, failure);
+        }
     }
 
-    /// <summary>A place in the machine's window, and the number of its next command. One command at a time uses a place.</summary>
-    private readonly record struct Place(Opened Session, ulong Number);
+    private async Task<ulong> OpenSessionAsync()
+    {
+        // The number of the session contains a part of this one, so that other clients cannot guess it and use the session. If the outcome
+        // is unknown, a session may be opened twice. The unused one expires.
+        var secret = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+        var command = PooledCommand.Of(QueueCommand.OpenSession);
+        await SendAsync(command, CancellationToken.None, secret).ConfigureAwait(false);
+        var session = command.CopyReply().Session;
+        command.Return();
+        return session;
+    }
 
-    /// <summary>The machine's reply to a command.</summary>
-    /// <param name="Reply">The answer.</param>
-    /// <param name="IsInDoubt">Whether an earlier attempt with an unknown outcome may have taken effect.</param>
-    private readonly record struct Sent(QueueReply Reply, bool IsInDoubt);
+    /// <summary>What the attempts of one command have shown, and when they end.</summary>
+    private struct Attempts(TimeSpan outageMax)
+    {
+        private readonly long _started = Stopwatch.GetTimestamp();
+        private long _refusedAt;
+
+        /// <summary>Whether an attempt with an unknown outcome may have taken effect.</summary>
+        public bool IsInDoubt { get; set; }
+
+        public readonly TimeSpan Left => TimeSpan.FromMilliseconds(Math.Clamp((outageMax - Elapsed).TotalMilliseconds, 0, int.MaxValue));
+
+        private readonly TimeSpan Elapsed => Stopwatch.GetElapsedTime(_started);
+
+        /// <exception cref="WetwareException">There will be no further attempt.</exception>
+        public void CountFailure(in Outcome outcome)
+        {
+            IsInDoubt |= outcome.Kind == OutcomeKind.Unknown;
+            if (outcome.Kind == OutcomeKind.Refused)
+            {
+                _refusedAt = _refusedAt == 0 ? Stopwatch.GetTimestamp() : _refusedAt;
+                if (Stopwatch.GetElapsedTime(_refusedAt) > s_refusedMax)
+                {
+                    var reason = IsInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Storage;
+                    throw new WetwareException(reason, outcome.Reason, new StorageException(outcome.Reason));
+                }
+            }
+
+            if (Elapsed > outageMax)
+            {
+                throw Expire(outcome.Reason);
+            }
+        }
+
+        public readonly WetwareException Expire(string reason) =>
+            Fail($"waited {Elapsed.TotalSeconds:0} s for a quorum to take the command: {reason}");
+
+        public readonly WetwareException Fail(string message) =>
+            new(IsInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Unavailable, message);
+    }
 }

@@ -2,11 +2,11 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 using Wetware.Rpc;
-using Outcome = Wetware.Protocol.Outcome;
 
 namespace Wetware.Client;
 
@@ -22,17 +22,33 @@ internal sealed class PinnedCommands : IQueueCommands
     private readonly ConcurrentDictionary<GroupId, CommandSender> _senders = new();
     private readonly StrongBox<int> _inProgress = new();
 
-    public PinnedCommands(PinnedSession source) => (_source, Moves) = (source, new(source));
+    public PinnedCommands(PinnedSession source) => (_source, Moves, Calls) = (source, new(source), new(source));
 
     public PinnedSession Session => _source;
 
     public QueueMoves Moves { get; }
+
+    public QueueCalls Calls { get; }
 
     /// <inheritdoc cref="QueueCommands.ExecuteAsync"/>
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
         return command.Kind == CommandKind.Lease ? LeaseAsync(command, cancellationToken) : SendAsync(command, cancellationToken);
+    }
+
+    /// <summary>Carries out a command for one queue or for keys, which then has its reply. It allocates only after a move.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken)
+    {
+        for (var since = TimeProvider.System.GetTimestamp(); ; command.Follow(Moves))
+        {
+            var status = await SenderOf(command.Command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+            if (!await IsRedirectedAsync(status, command.Command, since, cancellationToken).ConfigureAwait(false))
+            {
+                return status;
+            }
+        }
     }
 
     /// <inheritdoc cref="QueueCommands.QueryAsync"/>
@@ -44,9 +60,12 @@ internal sealed class PinnedCommands : IQueueCommands
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
             var queue = Moves.Follow(query.Queue);
-            var answer = await RpcFailures
-                .TranslateAsync(() => QueryAsync(queue.Group, query.IsStale, bytes.WrittenMemory, cancellationToken), cancellationToken)
+            var buffer = PooledBuffer.Rent();
+            var encoded = await Calls
+                .QueryAsync(queue.Group, query.IsStale, bytes.WrittenMemory, buffer, cancellationToken)
                 .ConfigureAwait(false);
+            var answer = In(queue.Group, QueueCodec.DecodeAnswer(encoded.ToArray()));
+            buffer.Return();
             if (
                 answer.Status is not (QueueStatus.QueueMoving or QueueStatus.QueueUnknown)
                 || !await Moves.LearnAsync(answer.Status, [queue], since, cancellationToken).ConfigureAwait(false)
@@ -206,12 +225,15 @@ internal sealed class PinnedCommands : IQueueCommands
 
     private CommandSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
 
-    private CommandSender NewSender(GroupId group) =>
-        new((command, stop) => ProposeAsync(group, command, stop), TimeProvider.System)
-        {
-            OutageMax = _source.OutageMax,
-            AllInProgress = _inProgress,
-        };
+    private CommandSender NewSender(GroupId group) => new(Calls, group, _inProgress) { OutageMax = _source.OutageMax };
+
+    /// <summary>Whether a command had no effect because a split has moved a queue, and should be sent to the new place.</summary>
+    private ValueTask<bool> IsRedirectedAsync(QueueStatus status, QueueCommand command, long since, CancellationToken cancellationToken) =>
+        status is QueueStatus.QueueMoving or QueueStatus.QueueUnknown
+            ? new(
+                Moves.LearnAsync(status, [command.Queue, .. command.Operations.Select(static one => one.Queue)], since, cancellationToken)
+            )
+            : default;
 
     private async ValueTask<QueueReply> SendAsync(QueueCommand given, CancellationToken cancellationToken)
     {
@@ -220,27 +242,20 @@ internal sealed class PinnedCommands : IQueueCommands
             var command = Moves.Follow(given);
             command = command.IsAcross ? await Moves.GatherAsync(given, cancellationToken).ConfigureAwait(false) : command;
             var reply = await SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-            if (
-                reply.Status is not (QueueStatus.QueueMoving or QueueStatus.QueueUnknown)
-                || !await Moves
-                    .LearnAsync(
-                        reply.Status,
-                        [command.Queue, .. command.Operations.Select(static one => one.Queue)],
-                        since,
-                        cancellationToken
-                    )
-                    .ConfigureAwait(false)
-            )
+            if (!await IsRedirectedAsync(reply.Status, command, since, cancellationToken).ConfigureAwait(false))
             {
                 return command.IsAcross ? reply with { Across = command } : reply;
             }
         }
     }
 
-    /// <summary>Leases messages, and reads those that are too large for the reply, or damaged on the leader.</summary>
-    private async ValueTask<QueueReply> LeaseAsync(QueueCommand command, CancellationToken cancellationToken)
+    private async ValueTask<QueueReply> LeaseAsync(QueueCommand command, CancellationToken cancellationToken) =>
+        await FetchLeftOutAsync(command, await SendAsync(command, cancellationToken).ConfigureAwait(false), cancellationToken)
+            .ConfigureAwait(false);
+
+    /// <summary>Reads the leased messages that are too large for their reply, or damaged on the leader.</summary>
+    public async ValueTask<QueueReply> FetchLeftOutAsync(QueueCommand command, QueueReply reply, CancellationToken cancellationToken)
     {
-        var reply = await SendAsync(command, cancellationToken).ConfigureAwait(false);
         if (!reply.Messages.Any(static message => message.IsLeftOut))
         {
             return reply;
@@ -279,47 +294,5 @@ internal sealed class PinnedCommands : IQueueCommands
             Messages = messages,
             Damaged = damaged,
         };
-    }
-
-    private Task<QueueAnswer> QueryAsync(GroupId group, bool isStale, ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>
-        _source.AskAsync(
-            async services =>
-            {
-                using var answer = services.Queue.Query(query.Span, group.Value, isStale, cancellationToken);
-                return In(group, QueueCodec.DecodeAnswer((await answer.ConfigureAwait(false)).Reply.ToArray()));
-            },
-            cancellationToken
-        );
-
-    private Task<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
-        RpcFailures.TranslateAsync(() => TryProposeAsync(group, command, cancellationToken), cancellationToken);
-
-    /// <summary>
-    /// Sends a command once. If its node is lost, the outcome is unknown, and the caller sends the command again to the next node.
-    /// </summary>
-    private async Task<Outcome> TryProposeAsync(GroupId group, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
-    {
-        var services = _source.Current;
-        var wasLost = services.IsLost;
-        try
-        {
-            using var answer = services.Queue.Propose(command.Span, group.Value, cancellationToken);
-            return OutcomeCodec.Read((await answer.ConfigureAwait(false)).Outcome);
-        }
-        catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
-        {
-            try
-            {
-                return !await _source.RenewAsync(services, cancellationToken).ConfigureAwait(false)
-                        ? throw new WetwareException(FailureReason.OutcomeUnknown, lost.Message, lost)
-                    : wasLost && _source.HasEnded ? Outcome.Dropped(lost.Message)
-                    : Outcome.Unknown(lost.Message);
-            }
-            catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
-            {
-                // There is no other node, but the lost one may have carried out the command.
-                throw new WetwareException(FailureReason.OutcomeUnknown, failure.Message, failure);
-            }
-        }
     }
 }

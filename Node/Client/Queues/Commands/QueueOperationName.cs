@@ -27,8 +27,9 @@ internal readonly record struct QueueOperationName(string Name, string Type, Que
     private static QueueOperationName Of(IReadOnlyList<QueueOperation> operations)
     {
         var (kind, queue, isOneKind, sent) = (operations[0].Kind, operations[0].Queue, true, 0);
-        foreach (var operation in operations)
+        for (var i = 0; i < operations.Count; i++)
         {
+            var operation = operations[i];
             isOneKind &= operation.Kind == kind;
             queue = operation.Queue == queue ? queue : default;
             sent += operation.Kind == OperationKind.Enqueue ? 1 : 0;

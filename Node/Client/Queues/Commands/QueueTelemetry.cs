@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -35,35 +37,24 @@ internal sealed class QueueTelemetry
 
     private static bool IsWatched => WetwareTelemetry.Activities.HasListeners() || Duration.Enabled || Sent.Enabled || Consumed.Enabled;
 
-    /// <summary>Executes a command, and measures it if telemetry has a listener.</summary>
-    public ValueTask<QueueReply> WatchAsync(
-        QueueCommand command,
-        Func<QueueCommand, CancellationToken, ValueTask<QueueReply>> execute,
-        CancellationToken cancellationToken
-    ) =>
-        command.Kind == CommandKind.CreateQueue ? NameAsync(command, execute, cancellationToken)
-        : IsWatched && QueueOperationName.Of(command) is { } operation ? WatchAsync(operation, command, execute, cancellationToken)
-        : execute(command, cancellationToken);
+    /// <summary>Names a command; null if it is not measured, or telemetry has no listener.</summary>
+    public static QueueOperationName? NameIfWatched(PooledCommand command) => IsWatched ? QueueOperationName.Of(command.Command) : null;
 
-    private async ValueTask<QueueReply> NameAsync(
-        QueueCommand command,
-        Func<QueueCommand, CancellationToken, ValueTask<QueueReply>> execute,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Remembers the name of a queue that a command has opened.</summary>
+    public void Learn(QueueCommand command, QueueReply reply)
     {
-        var reply = await execute(command, cancellationToken).ConfigureAwait(false);
-        if (reply.Status == QueueStatus.Ok && _names.Count < NamesMax)
+        if (command.Kind == CommandKind.CreateQueue && reply.Status == QueueStatus.Ok && _names.Count < NamesMax)
         {
             _names[reply.Queue] = command.Name;
         }
-
-        return reply;
     }
 
-    private async ValueTask<QueueReply> WatchAsync(
+    /// <summary>Sends a command, and measures it.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<QueueStatus> WatchAsync(
         QueueOperationName operation,
-        QueueCommand command,
-        Func<QueueCommand, CancellationToken, ValueTask<QueueReply>> execute,
+        PooledCommand command,
+        CommandSender sender,
         CancellationToken cancellationToken
     )
     {
@@ -72,17 +63,17 @@ internal sealed class QueueTelemetry
         string? error = null;
         try
         {
-            var reply = await execute(command, cancellationToken).ConfigureAwait(false);
-            Describe(span, operation, reply);
-            if (reply.Status != QueueStatus.Ok)
+            var status = await sender.SubmitAsync(command, cancellationToken).ConfigureAwait(false);
+            Describe(span, operation, command);
+            if (status != QueueStatus.Ok)
             {
-                error = SpanErrors.Word(reply.Status);
+                error = SpanErrors.Word(status);
                 span.Fail(error);
             }
 
             Count(Sent, operation, operation.Sent, error);
-            Count(Consumed, operation, reply.Messages.Count, error);
-            return reply;
+            Count(Consumed, operation, command.Messages, error);
+            return status;
         }
         catch (Exception failure)
         {
@@ -99,6 +90,11 @@ internal sealed class QueueTelemetry
 
     private Activity? Begin(in QueueOperationName operation)
     {
+        if (!WetwareTelemetry.Activities.HasListeners())
+        {
+            return null;
+        }
+
         var queue = _names.GetValueOrDefault(operation.Queue);
         var span = WetwareTelemetry.Activities.StartActivity(queue is null ? operation.Name : $"{operation.Name} {queue}", operation.Kind);
         if (span is { IsAllDataRequested: true })
@@ -112,20 +108,20 @@ internal sealed class QueueTelemetry
         return span;
     }
 
-    private static void Describe(Activity? span, in QueueOperationName operation, QueueReply reply)
+    private static void Describe(Activity? span, in QueueOperationName operation, PooledCommand command)
     {
         if (span is not { IsAllDataRequested: true })
         {
             return;
         }
 
-        if (operation is { Name: "publish", Sent: 1 } && reply.Outcomes is [{ Outcome: OperationOutcome.Done } only])
+        if (operation is { Name: "publish", Sent: 1 } && command.Outcomes is [{ Outcome: OperationOutcome.Done } only])
         {
             span.SetTag("messaging.message.id", only.Offset.ToString(CultureInfo.InvariantCulture));
         }
         else if (operation.Sent > 1 || operation.Type == "receive")
         {
-            span.SetTag("messaging.batch.message_count", Math.Max(operation.Sent, reply.Messages.Count));
+            span.SetTag("messaging.batch.message_count", Math.Max(operation.Sent, command.Messages));
         }
     }
 

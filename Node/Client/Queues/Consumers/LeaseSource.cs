@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -6,6 +8,12 @@ namespace Wetware.Client;
 /// <summary>Leases the messages of one queue for one consumer. Not safe for concurrent use.</summary>
 internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : IDisposable
 {
+    private readonly LeasedBatch _batch = new();
+
+    // Commands are immutable, so each is made once. They are for the queue with this number.
+    private readonly Dictionary<(int Count, LeaseSharing Sharing), QueueCommand> _commands = [];
+    private QueueId _commandsFor;
+
     /// <summary>The queue in the incarnation that has granted the last leases.</summary>
     public QueueBinding Binding { get; private set; } = null!;
 
@@ -16,12 +24,16 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
     public void Dispose() => Renewer?.Complete();
 
     /// <summary>Leases the messages that are ready now, if there are some, and reports those that are damaged.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask FillAsync(Queue<Lease> waiting, CancellationToken cancellationToken)
     {
         var reply = await LeaseAsync(options.NextCount, options.Sharing, cancellationToken).ConfigureAwait(false);
         for (var i = 0; i < reply.Messages.Count; i++)
         {
-            waiting.Enqueue(new Lease(Binding, Renewer, reply.Messages[i]));
+            var message = reply.Messages[i];
+            waiting.Enqueue(
+                new Lease(Binding, Renewer, message with { Payload = message.Payload.ToArray(), Headers = message.Headers.ToArray() })
+            );
         }
 
         for (var i = 0; i < reply.Damaged.Count; i++)
@@ -31,24 +43,51 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
     }
 
     /// <summary>Leases the messages that are ready now. The caller must give each to a <see cref="Lease"/>, which renews it.</summary>
-    public async ValueTask<QueueReply> LeaseAsync(int count, LeaseSharing sharing, CancellationToken cancellationToken)
+    /// <returns>Valid until the next call, like the bytes of its messages.</returns>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<LeasedBatch> LeaseAsync(int count, LeaseSharing sharing, CancellationToken cancellationToken)
     {
-        var visibility = QueueFailures.Milliseconds(options.Visibility, "a lease's visibility");
         while (true)
         {
             Use(await queue.BindAsync(cancellationToken).ConfigureAwait(false));
             try
             {
-                var command = QueueCommand.Lease(Binding.Id, count, visibility) with { Sharing = sharing };
-                var reply = await Binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-                QueueFailures.ThrowUnlessOk(reply.Status, queue.Name, queue.Options);
-                return reply;
+                _batch.Clear();
+                var lease = CommandFor(count, sharing);
+                var command = PooledCommand.Of(lease);
+                var status = await Binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+                QueueFailures.ThrowUnlessOk(status, queue.Name, queue.Options);
+                if (!_batch.Read(command))
+                {
+                    _batch.Replace(
+                        await Binding.Commands.FetchLeftOutAsync(lease, command.CopyReply(), cancellationToken).ConfigureAwait(false)
+                    );
+                }
+
+                return _batch;
             }
             catch (WetwareException failure) when (IncarnationException.HasCaused(failure))
             {
                 // Whatever it has leased is void.
             }
         }
+    }
+
+    private QueueCommand CommandFor(int count, LeaseSharing sharing)
+    {
+        if (Binding.Id is var id && id != _commandsFor)
+        {
+            _commands.Clear();
+            _commandsFor = id;
+        }
+
+        if (!_commands.TryGetValue((count, sharing), out var command))
+        {
+            var visibility = QueueFailures.Milliseconds(options.Visibility, "a lease's visibility");
+            _commands[(count, sharing)] = command = QueueCommand.Lease(id, count, visibility) with { Sharing = sharing };
+        }
+
+        return command;
     }
 
     private void Use(QueueBinding binding)

@@ -132,7 +132,7 @@ internal static class QueueProcessor
         }
     }
 
-    private static void Dispatch(LeaseSource source, QueueReply reply, HandlerPool pool)
+    private static void Dispatch(LeaseSource source, LeasedBatch reply, HandlerPool pool)
     {
         for (var i = 0; i < reply.Messages.Count; i++)
         {

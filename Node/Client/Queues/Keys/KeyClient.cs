@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -25,6 +27,8 @@ public sealed class KeyClient
     /// </summary>
     public KeyClient Stale => new(_commands, _group, isStale: true);
 
+    private KeyCalls Calls => new(_commands, _group, _isStale);
+
     /// <summary>The keys of a placement group. Each group has its own keys and revisions. The default is the first group.</summary>
     public KeyClient In(GroupId group) => new(_commands, group, _isStale);
 
@@ -32,11 +36,20 @@ public sealed class KeyClient
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="WetwareException">No quorum answered.</exception>
-    public async Task<KeyEntry?> GetAsync(string key, CancellationToken cancellationToken = default)
+    public Task<KeyEntry?> GetAsync(string key, CancellationToken cancellationToken = default) =>
+        Calls.GetAsync(key, cancellationToken).AsTask();
+
+    /// <summary>Writes the value of a key to a buffer, without an allocation.</summary>
+    /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
+    /// <param name="value">Receives the value, on any thread, before the task ends.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The revision of its last change; 0 if the key does not exist.</returns>
+    /// <exception cref="WetwareException">No quorum answered.</exception>
+    [OverloadResolutionPriority(-1)]
+    public ValueTask<ulong> GetAsync(string key, IBufferWriter<byte> value, CancellationToken cancellationToken = default)
     {
-        var query = QueueQuery.Get(KeyNames.Encode(key));
-        var answer = await _commands.RetryAsync(commands => AskAsync(commands, query, cancellationToken)).ConfigureAwait(false);
-        return answer.Keys.Count == 0 ? null : Entry(answer.Keys[0]);
+        ArgumentNullException.ThrowIfNull(value);
+        return Calls.GetAsync(key, value, cancellationToken);
     }
 
     /// <summary>Sets the value of a key.</summary>
@@ -48,20 +61,32 @@ public sealed class KeyClient
     /// <exception cref="WetwareException">
     /// The key has another revision than expected (a conflict), a limit is exceeded, or no quorum answered.
     /// </exception>
-    public async Task<ulong> PutAsync(
+    public Task<ulong> PutAsync(
         string key,
         ReadOnlyMemory<byte> value,
         PutOptions options = default,
         CancellationToken cancellationToken = default
+    ) => Calls.PutAsync(key, value, owner: null, options, cancellationToken).AsTask();
+
+    /// <summary>Sets the value of a key to a copy of some bytes, without an allocation. The caller can reuse them at once.</summary>
+    /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
+    /// <param name="value">At most 256 KiB.</param>
+    /// <param name="options">Its lifetime, and a condition.</param>
+    /// <param name="cancellationToken">Stops waiting. The value may have been set.</param>
+    /// <returns>The revision of the change.</returns>
+    /// <exception cref="WetwareException">
+    /// The key has another revision than expected (a conflict), a limit is exceeded, or no quorum answered.
+    /// </exception>
+    [OverloadResolutionPriority(-1)]
+    public ValueTask<ulong> PutAsync(
+        string key,
+        ReadOnlySpan<byte> value,
+        PutOptions options = default,
+        CancellationToken cancellationToken = default
     )
     {
-        var change = new QueueTransaction(_commands, _group);
-        if (options.ExpectedRevision is { } revision)
-        {
-            change.Expect(key, revision);
-        }
-
-        return await change.Put(key, value, options.TimeToLive).CommitKeyAsync(cancellationToken).ConfigureAwait(false);
+        var copy = PooledBuffer.Rent();
+        return Calls.PutAsync(key, copy.Set(value), copy, options, cancellationToken);
     }
 
     /// <summary>Deletes a key.</summary>
@@ -92,7 +117,7 @@ public sealed class KeyClient
         {
             foreach (var key in page.Keys)
             {
-                yield return Entry(key);
+                yield return Entry(KeyNames.Decode(key.Key), key);
             }
         }
     }
@@ -216,13 +241,8 @@ public sealed class KeyClient
         return answer;
     }
 
-    private static KeyEntry Entry(in KeyValue key) =>
-        new(
-            KeyNames.Decode(key.Key),
-            key.Value,
-            key.Revision,
-            key.Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)key.Expires)
-        );
+    internal static KeyEntry Entry(string name, in KeyValue key) =>
+        new(name, key.Value, key.Revision, key.Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)key.Expires));
 
     private static KeyChange Change(in KeyValue key) =>
         new(key.IsDeleted ? KeyChangeKind.Deleted : KeyChangeKind.Put, KeyNames.Decode(key.Key), key.Value, key.Revision);

@@ -17,5 +17,17 @@ internal static class KeyNames
         return bytes;
     }
 
+    /// <summary>Encodes a key into a buffer that the caller returns.</summary>
+    /// <exception cref="WetwareException">The key is too long.</exception>
+    public static PooledBuffer EncodePooled(string key)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        var length = Encoding.UTF8.GetByteCount(key);
+        PeerText.Require("a key", length, ExceededLimit.Of(QueueLimits.KeyNameBytesMax));
+        var bytes = PooledBuffer.Rent();
+        bytes.Advance(Encoding.UTF8.GetBytes(key, bytes.GetSpan(length)));
+        return bytes;
+    }
+
     public static string Decode(ReadOnlyMemory<byte> key) => Encoding.UTF8.GetString(key.Span);
 }

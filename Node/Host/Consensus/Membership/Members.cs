@@ -46,6 +46,12 @@ internal sealed class Members
     /// <inheritdoc cref="QuorumMonitor.Hear"/>
     public void Hear(NodeId member, DiskFault trouble) => _quorum.Hear(member, trouble);
 
+    /// <inheritdoc cref="QuorumMonitor.HearStarved"/>
+    public void HearStarved(NodeId member, bool isStarved) => _quorum.HearStarved(member, isStarved);
+
+    /// <inheritdoc cref="QuorumMonitor.CanLead"/>
+    public bool CanLead(NodeId voter) => _quorum.CanLead(voter);
+
     /// <summary>Handles a request to become a member. Only the leader uses it, and proposes it at the next tick.</summary>
     public void Admit(MemberInfo member)
     {

@@ -18,6 +18,7 @@ namespace Wetware.Host.Consensus.Membership;
 internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness watch, int goneTicks, ILogger logger)
 {
     private readonly Dictionary<NodeId, DiskFault> _troubles = [];
+    private readonly HashSet<NodeId> _starved = [];
     private volatile string _hindrance = "";
 
     /// <summary>Why no majority of the voters can store commands; empty if one can, or on a follower. Safe for concurrent use.</summary>
@@ -39,12 +40,20 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
         }
     }
 
+    /// <summary>Handles what a member says about its thread pool.</summary>
+    public void HearStarved(NodeId member, bool isStarved) =>
+        _ = isStarved && node.ConfState.Contains(member) ? _starved.Add(member) : _starved.Remove(member);
+
+    /// <summary>Whether a voter can store commands, and its thread pool works.</summary>
+    public bool CanLead(NodeId voter) => CanStore(voter) && !_starved.Contains(voter);
+
     /// <summary>Judges the voters.</summary>
     public void Tick()
     {
         if (node.SoftState.Role != Role.Leader)
         {
             _troubles.Clear();
+            _starved.Clear();
         }
 
         var config = node.ConfState;
@@ -75,7 +84,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
         _troubles.GetValueOrDefault(voter) is DiskFault.None or DiskFault.Full && watch.SilentTicks(voter) < goneTicks;
 
     /// <summary>Whether a voter answers, and its disk works.</summary>
-    public bool CanStore(NodeId voter) => !_troubles.ContainsKey(voter) && watch.SilentTicks(voter) < goneTicks;
+    private bool CanStore(NodeId voter) => !_troubles.ContainsKey(voter) && watch.SilentTicks(voter) < goneTicks;
 
     private string Describe(NodeId voter) =>
         $"member {voter}: {(_troubles.TryGetValue(voter, out var trouble) ? DiskMonitor.Describe(trouble) : "it does not answer")}";

@@ -1,21 +1,20 @@
-using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using Wetware.Core.Threading;
 using Wetware.Host.Loops;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
-/// The completed proposals of one turn. Their waiters continue on the thread pool in batches, because a thousand single work items would
-/// cost more than the proposals. Filled by the loop.
+/// The completed proposals of one turn. Their waiters continue as their <see cref="Resumption"/> says. Batches are for the case in which a
+/// thousand single work items would cost more than the proposals. Filled by the loop.
 /// </summary>
 internal sealed class Completions
 {
     /// <summary>The size of a batch: small enough that a slow waiter delays few others.</summary>
     private const int BatchMax = 32;
 
-    private static readonly ConcurrentQueue<Batch> s_idle = new();
-
+    private readonly List<Proposal> _inline = [];
     private Batch? _open;
     private long _endedInTurn;
     private int _queued;
@@ -45,10 +44,17 @@ internal sealed class Completions
     /// </summary>
     public void Ended() => _endedInTurn++;
 
-    public void Add(Proposal proposal)
+    public void Add(Proposal proposal, Resumption resumption)
     {
-        _open ??= s_idle.TryDequeue(out var idle) ? idle : new Batch();
-        if (_open.Add(proposal))
+        if (resumption == Resumption.Inline)
+        {
+            _inline.Add(proposal);
+        }
+        else if (resumption == Resumption.Alone)
+        {
+            proposal.ResumeOnPool();
+        }
+        else if ((_open ??= Pool<Batch>.Rent()).Add(proposal))
         {
             Resume();
         }
@@ -64,6 +70,13 @@ internal sealed class Completions
         }
 
         Resume();
+        if (_inline.Count > 0)
+        {
+            // The answers to one client leave together.
+            using var answers = AnswerBatch.Begin();
+            _inline.ForEach(static proposal => proposal.Resume());
+            _inline.Clear();
+        }
     }
 
     private void Resume()
@@ -117,7 +130,7 @@ internal sealed class Completions
             Turns.Return();
             Array.Clear(_proposals);
             _count = 0;
-            s_idle.Enqueue(this);
+            Pool<Batch>.Return(this);
         }
     }
 }

@@ -1,5 +1,5 @@
-using System.Threading.Tasks.Sources;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Consensus.Proposals;
@@ -8,29 +8,23 @@ namespace Wetware.Host.Consensus.Proposals;
 /// A proposal that waits for its outcome. The loop that took it completes it exactly once, and its caller awaits it at most once. It is
 /// reused when both have released it.
 /// </summary>
-internal sealed class Proposal : IValueTaskSource<Outcome>
+internal sealed class Proposal : Completion<Outcome>
 {
-    /// <summary>Proposals that each thread keeps for reuse. Each takes 200 bytes.</summary>
-    private const int KeptMax = 1024;
-
-    [ThreadStatic]
-    private static Stack<Proposal>? t_idle;
-
-    private readonly Completions? _completions;
-    private ManualResetValueTaskSourceCore<Outcome> _core;
-    private Outcome _outcome;
+    private Completions? _completions;
+    private Recipient _recipient;
     private int _holders;
-    private volatile bool _isAwaited;
 
-    /// <param name="payload">The header and the command. The log keeps them.</param>
-    /// <param name="header">The header at the start of the payload.</param>
+    /// <summary>For the pool.</summary>
+    public Proposal() { }
+
+    /// <param name="payload">Room for the header, and the command.</param>
+    /// <param name="header">The header of its entry.</param>
     /// <param name="deadline">When to stop waiting, in milliseconds of the loop's clock.</param>
-    public Proposal(Memory<byte> payload, EntryHeader header, long deadline)
-        : this(null) => Fill(payload, header, deadline);
+    public Proposal(Memory<byte> payload, EntryHeader header, long deadline) =>
+        Fill(payload[Math.Min(payload.Length, EntryHeader.Bytes)..], header, deadline);
 
-    private Proposal(Completions? completions) => _completions = completions;
-
-    public Memory<byte> Payload { get; private set; }
+    /// <summary>The caller's bytes. The loop copies them into the entry, and must not read them after the outcome.</summary>
+    public ReadOnlyMemory<byte> Command { get; private set; }
 
     public EntryHeader Header { get; private set; }
 
@@ -42,24 +36,32 @@ internal sealed class Proposal : IValueTaskSource<Outcome>
     public bool IsDone { get; private set; }
 
     /// <summary>The outcome, once <see cref="IsDone"/> is true. Must be read on the loop.</summary>
-    public Outcome Outcome => _outcome;
+    public Outcome Outcome { get; private set; }
 
-    /// <summary>Returns an unused object, or creates one.</summary>
-    public static Proposal Rent(Completions completions, Memory<byte> payload, EntryHeader header, long deadline)
+    public static Proposal Rent(
+        Completions completions,
+        ReadOnlyMemory<byte> command,
+        EntryHeader header,
+        long deadline,
+        Recipient recipient
+    )
     {
-        if (t_idle is not { } idle || !idle.TryPop(out var proposal) || proposal._completions != completions)
-        {
-            proposal = new Proposal(completions);
-        }
-
-        proposal.Fill(payload, header, deadline);
+        var proposal = Pool<Proposal>.Rent();
+        (proposal._completions, proposal._recipient) = (completions, recipient);
+        proposal.Fill(command, header, deadline);
         return proposal;
     }
 
-    /// <summary>Waits for the outcome. Can be called once.</summary>
-    public ValueTask<Outcome> WaitAsync() => new(this, _core.Version);
+    /// <summary>Completes the proposal with the machine's reply, unless its caller has given up and taken its buffer back.</summary>
+    public void Commit(LogIndex index, ReadOnlySpan<byte> reply)
+    {
+        if (!IsDone)
+        {
+            Complete(Outcome.Committed(index, _recipient.Keep(reply)));
+        }
+    }
 
-    /// <summary>Sets the outcome. Further calls have no effect.</summary>
+    /// <summary>Sets the outcome. Further calls have no effect. Must be called on the loop.</summary>
     public void Complete(in Outcome outcome)
     {
         if (IsDone)
@@ -67,66 +69,44 @@ internal sealed class Proposal : IValueTaskSource<Outcome>
             return;
         }
 
-        (_outcome, IsDone) = (outcome, true);
+        Decide(outcome);
         _completions?.Ended();
-        if (_isAwaited && _completions is not null)
+        if (IsAwaited && _completions is not null)
         {
-            // The waiter continues on another thread, because the loop does not run foreign code.
-            _completions.Add(this);
-            return;
+            _completions.Add(this, _recipient.Resumption);
         }
-
-        _core.RunContinuationsAsynchronously = true;
-        _core.SetResult(outcome);
+        else
+        {
+            ResumeOnPool();
+        }
     }
 
-    /// <summary>Continues the waiter on this thread.</summary>
-    public void Resume()
+    /// <summary>Completes and releases a proposal that no loop has taken.</summary>
+    public void Abort(in Outcome outcome)
     {
-        _core.RunContinuationsAsynchronously = false;
-        _core.SetResult(_outcome);
+        Decide(outcome);
+        ResumeOnPool();
+        Release();
     }
 
     /// <summary>Releases the proposal. The loop and the waiter each call this once.</summary>
     public void Release()
     {
-        if (Interlocked.Decrement(ref _holders) != 0 || _completions is null)
+        if (Interlocked.Decrement(ref _holders) == 0 && _completions is not null)
         {
-            return;
-        }
-
-        _core.Reset();
-        (Payload, _outcome, IsDone, _isAwaited) = (default, default, false, false);
-        var idle = t_idle ??= new();
-        if (idle.Count < KeptMax)
-        {
-            idle.Push(this);
+            (_completions, _recipient, Outcome, IsDone) = (null, default, default, false);
+            Pool<Proposal>.Return(this);
         }
     }
 
-    Outcome IValueTaskSource<Outcome>.GetResult(short token)
+    protected override void Consumed() => Release();
+
+    private void Decide(in Outcome outcome)
     {
-        var outcome = _core.GetResult(token);
-        Release();
-        return outcome;
+        (Outcome, IsDone, Command) = (outcome, true, default);
+        SetResult(outcome);
     }
 
-    ValueTaskSourceStatus IValueTaskSource<Outcome>.GetStatus(short token) => _core.GetStatus(token);
-
-    void IValueTaskSource<Outcome>.OnCompleted(
-        Action<object?> continuation,
-        object? state,
-        short token,
-        ValueTaskSourceOnCompletedFlags flags
-    )
-    {
-        _isAwaited = true;
-        _core.OnCompleted(continuation, state, token, flags);
-    }
-
-    private void Fill(Memory<byte> payload, EntryHeader header, long deadline)
-    {
-        (Payload, Header, Deadline, Index) = (payload, header, deadline, LogIndex.Zero);
-        _holders = 2;
-    }
+    private void Fill(ReadOnlyMemory<byte> command, EntryHeader header, long deadline) =>
+        (Command, Header, Deadline, Index, _holders) = (command, header, deadline, LogIndex.Zero, 2);
 }

@@ -1,10 +1,11 @@
+using Wetware.Host.Consensus.Storage;
 using Wetware.Protocol;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>The proposals that arrived in one iteration of the loop. They are appended to the log together, or not at all.</summary>
-internal sealed class ProposalBatch(RawNode node, PendingProposals pending, DiskReserve reserve)
+internal sealed class ProposalBatch(RawNode node, PendingProposals pending, DiskReserve reserve, EntryMemory memory)
 {
     private readonly List<Proposal> _arrived = [];
     private Entry[] _batch = [];
@@ -34,8 +35,8 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
 
         // The group may have lost its leader while it slept.
         node.Wake();
-        var batch = Fill(time);
-        var isTaken = node.SoftState.Role == Role.Leader && node.Propose(batch) == StepResult.Ok;
+        var batch = node.SoftState.Role == Role.Leader ? Fill(time) : default;
+        var isTaken = !batch.IsEmpty && node.Propose(batch) == StepResult.Ok;
         var index = new Core.LogIndex(node.LastIndex.Value - (ulong)_arrived.Count);
         foreach (var proposal in _arrived)
         {
@@ -73,9 +74,10 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
         var bytes = 0L;
         _arrived.RemoveAll(proposal =>
         {
-            if (reserve.WhyNot(proposal.Payload[EntryHeader.Bytes..], bytes + proposal.Payload.Length) is not { } why)
+            var size = EntryHeader.Bytes + proposal.Command.Length;
+            if (reserve.WhyNot(proposal.Command, bytes + size) is not { } why)
             {
-                bytes += proposal.Payload.Length;
+                bytes += size;
                 return false;
             }
 
@@ -94,8 +96,12 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
 
         for (var i = 0; i < _arrived.Count; i++)
         {
-            EntryHeader.Stamp(_arrived[i].Payload.Span, time);
-            _batch[i] = new Entry(_arrived[i].Payload);
+            var proposal = _arrived[i];
+            var payload = memory.Take(node.LastIndex.Next + (ulong)i, EntryHeader.Bytes + proposal.Command.Length);
+            proposal.Header.Write(payload.Span);
+            EntryHeader.Stamp(payload.Span, time);
+            proposal.Command.CopyTo(payload[EntryHeader.Bytes..]);
+            _batch[i] = new Entry(payload);
         }
 
         return _batch.AsMemory(0, _arrived.Count);

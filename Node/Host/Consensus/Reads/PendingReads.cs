@@ -11,10 +11,10 @@ namespace Wetware.Host.Consensus.Reads;
 /// </param>
 internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong from)
 {
-    private readonly List<LinearizableRead> _waiting = [];
+    private readonly List<PendingRead> _waiting = [];
     private ulong _number = from;
 
-    public void Ask(LinearizableRead read, long now)
+    public void Ask(PendingRead read, long now)
     {
         _waiting.Add(read);
         read.Number = NextNumber();

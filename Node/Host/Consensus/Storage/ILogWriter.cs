@@ -33,6 +33,9 @@ internal interface ILogWriter : IDiskState
     /// <summary>The size of a group's entries in the log, in bytes.</summary>
     long BytesOf(GroupId group);
 
+    /// <summary>The first entry of a group whose payload the log may still refer to. By default, it keeps all.</summary>
+    LogIndex FirstCached(GroupId group) => LogIndex.Zero;
+
     /// <summary>Reads a stored snapshot, before the loop has started.</summary>
     /// <param name="group">The group.</param>
     /// <param name="snapshot">The snapshot.</param>

@@ -147,6 +147,8 @@ internal sealed class LogWriter : ILogWriter
 
     public long BytesOf(GroupId group) => _log.Group(group).Bytes;
 
+    public LogIndex FirstCached(GroupId group) => _log.Group(group).FirstCached;
+
     public void ReadSnapshot(GroupId group, Snapshot snapshot, Action<IStoredBytes> load)
     {
         var state = new StoredState(_log.Snapshots.Open(group, snapshot), _logger);

@@ -1,50 +1,72 @@
-using System.Collections.Concurrent;
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Transport;
 
-/// <summary>A message on its way to a loop, with copies of its entries. Reused: the loop returns it after handling the message.</summary>
+/// <summary>
+/// A message on its way to or from a loop, with copies of its entries and of the payloads that are in reused memory. Reused: its receiver
+/// returns it after handling the message.
+/// </summary>
 internal sealed class Envelope
 {
-    /// <summary>The number of unused envelopes that are kept. A loop that is further behind allocates new ones.</summary>
-    private const int KeptMax = 256;
-
-    // The garbage collector frees larger copies.
-    private const int KeptEntriesMax = 16_384;
-
-    private static readonly ConcurrentQueue<Envelope> s_idle = new();
-
     private Entry[] _entries = [];
+    private byte[] _payloads = [];
     private Message _message;
 
-    private Envelope() { }
-
     public ref readonly Message Message => ref _message;
+
+    /// <summary>The entries of the message. Their payloads are valid until <see cref="Return"/>.</summary>
+    public Span<Entry> Entries => _entries.AsSpan(0, _message.Entries.Length);
 
     /// <summary>Copies a message. Its entries can change afterwards.</summary>
     public static Envelope Of(in Message message)
     {
-        var envelope = s_idle.TryDequeue(out var idle) ? idle : new Envelope();
-        var count = message.Entries.Length;
-        if (envelope._entries.Length < count)
+        var envelope = Rent(message, message.Entries.Length);
+        message.Entries.Span.CopyTo(envelope.Entries);
+        envelope.CopyPayloads();
+        return envelope;
+    }
+
+    /// <summary>An envelope with room for entries. The caller fills them in, and calls <see cref="CopyPayloads"/>.</summary>
+    public static Envelope Rent(in Message message, int entries)
+    {
+        var envelope = Pool<Envelope>.Rent();
+        envelope._entries = ArrayPool<Entry>.Shared.Rent(entries);
+        envelope._message = message with { Entries = envelope._entries.AsMemory(0, entries) };
+        return envelope;
+    }
+
+    /// <summary>Replaces the payloads for which <see cref="EntryMemory.IsReused"/> holds by copies.</summary>
+    public void CopyPayloads()
+    {
+        var bytes = 0;
+        foreach (ref readonly var entry in Entries)
         {
-            envelope._entries = new Entry[(int)System.Numerics.BitOperations.RoundUpToPowerOf2((uint)count)];
+            bytes += EntryMemory.IsReused(entry) ? entry.Data.Length : 0;
         }
 
-        message.Entries.Span.CopyTo(envelope._entries);
-        envelope._message = message;
-        envelope._message.Entries = envelope._entries.AsMemory(0, count);
-        return envelope;
+        var rest = (_payloads = ByteArrays.Rent(bytes)).AsMemory();
+        foreach (ref var entry in Entries)
+        {
+            if (EntryMemory.IsReused(entry))
+            {
+                entry.Data.CopyTo(rest);
+                entry = entry with { Data = rest[..entry.Data.Length] };
+                rest = rest[entry.Data.Length..];
+            }
+        }
     }
 
     /// <summary>Returns the envelope after the message was handled.</summary>
     public void Return()
     {
-        _entries.AsSpan(0, _message.Entries.Length).Clear();
-        _message = default;
-        if (_entries.Length <= KeptEntriesMax && s_idle.Count < KeptMax)
-        {
-            s_idle.Enqueue(this);
-        }
+        Entries.Clear();
+        ArrayPool<Entry>.Shared.Return(_entries);
+        ByteArrays.Return(_payloads);
+        (_entries, _payloads, _message) = ([], [], default);
+        Pool<Envelope>.Return(this);
     }
 }

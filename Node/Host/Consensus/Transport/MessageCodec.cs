@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Wetware.Capnp;
 using Wetware.Core;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Protocol;
 using Wetware.Raft;
 using Wire = Wetware.Protocol.Wire;
@@ -37,6 +38,7 @@ internal static class MessageCodec
         wire.Context = message.Context;
         wire.Time = message.Time;
         wire.Trouble = message.Trouble;
+        wire.Hints = message.Hints;
         if (message.Entries.Length > 0)
         {
             var entries = wire.InitEntries(message.Entries.Length);
@@ -53,10 +55,12 @@ internal static class MessageCodec
         }
     }
 
-    /// <summary>Reads a message. A snapshot contains only its metadata, because the data is sent separately.</summary>
-    public static Message Read(Wire.Message.Reader wire)
-    {
-        var message = new Message
+    /// <summary>Reads a message into memory that is not reused.</summary>
+    public static Message Read(Wire.Message.Reader wire) => ReadEntries(wire, ReadHead(wire)).Message;
+
+    /// <summary>Reads a message without its entries. A snapshot contains only its metadata, because the data is sent separately.</summary>
+    public static Message ReadHead(Wire.Message.Reader wire) =>
+        new()
         {
             Type = (MessageType)wire.Type,
             To = new NodeId(wire.To),
@@ -70,26 +74,24 @@ internal static class MessageCodec
             Context = wire.Context,
             Time = wire.Time,
             Trouble = wire.Trouble,
+            Hints = wire.Hints,
+            Snapshot = wire.HasSnapshot ? new Snapshot(Read(wire.Snapshot), default) : null,
         };
+
+    /// <summary>Adds copies of its entries to a message that was read.</summary>
+    public static Envelope ReadEntries(Wire.Message.Reader wire, in Message message)
+    {
         var entries = wire.Entries;
-        if (entries.Count > 0)
+        var envelope = Envelope.Rent(message, entries.Count);
+        for (var i = 0; i < entries.Count; i++)
         {
-            var copy = new Entry[entries.Count];
-            for (var i = 0; i < copy.Length; i++)
-            {
-                var entry = entries[i];
-                copy[i] = new Entry(new Term(entry.Term), new LogIndex(entry.Index), (EntryType)entry.Type, entry.Data.ToArray());
-            }
-
-            message.Entries = copy;
+            var read = entries[i];
+            var entry = new Entry(new Term(read.Term), new LogIndex(read.Index), (EntryType)read.Type, read.Data.Memory);
+            envelope.Entries[i] = EntryMemory.IsReused(entry) ? entry : entry with { Data = entry.Data.ToArray() };
         }
 
-        if (wire.HasSnapshot)
-        {
-            message.Snapshot = new Snapshot(Read(wire.Snapshot), default);
-        }
-
-        return message;
+        envelope.CopyPayloads();
+        return envelope;
     }
 
     private static SnapshotMetadata Read(Wire.SnapshotMetadata.Reader wire) =>

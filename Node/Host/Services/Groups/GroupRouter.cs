@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Loops;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues;
@@ -82,6 +83,11 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
     public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken) =>
         request.Group == GroupInfo.First ? First.SendAsync(request, cancellationToken) : RouteAsync(request, cancellationToken);
 
+    public ValueTask<Outcome> RequestAsync(GroupRequest request, Recipient recipient, CancellationToken cancellationToken) =>
+        FindDirect(request) is { } replica
+            ? replica.RequestAsync(request, recipient, cancellationToken)
+            : new(SendAsync(request.Detach(), cancellationToken));
+
     /// <summary>Answers a request from this node's replica. It is dropped if another member should be asked.</summary>
     public async Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop)
     {
@@ -115,9 +121,22 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
         }
     }
 
+    /// <summary>The replica for a request that needs no search for another one; null if there is none.</summary>
+    private ReplicaQueues? FindDirect(GroupRequest request) =>
+        request.Group == GroupInfo.First ? (request.Kind is RequestKind.Command or RequestKind.Query ? First : null)
+        : request.Kind == RequestKind.Command
+        && First.Group.Refusal.Length == 0
+        && directory.Places.GetValueOrDefault(request.Group) is { IsFounded: true } place
+        && FindServing(request) is { } own
+        && IsHome(own, place)
+            ? own
+        : null;
+
+    private bool IsHome(ReplicaQueues own, GroupPlace place) => own.Group.Topology.IsLeader || place.Wanted.Contains(peers.Self);
+
     private ReplicaQueues? FindServing(GroupRequest request) =>
         _local.TryGetValue(request.Group, out var replica)
-        && replica.Group is { Refusal: "", Status: var status }
+        && replica.Group is { Refusal: "", Topology: var status }
         && (status.Leader != NodeId.None || request.Kind == RequestKind.StaleQuery)
         && status.Voters.Contains(status.Node)
             ? replica
@@ -135,7 +154,7 @@ internal sealed class GroupRouter(GroupDirectory directory, GroupPeers peers, Ti
             var sending =
                 !place.IsFounded ? Task.FromResult(Outcome.Dropped($"group {place.Id} is being founded"))
                 : FindServing(request) is { } own
-                && (own.Group.Status.IsLeader || place.Wanted.Contains(peers.Self))
+                && IsHome(own, place)
                 && !(MachineRequest.IsIn(request.Bytes.Span) && Machines.IsDown(place.Id))
                     ? ServeAsync(request, stop)
                 : PassOnAsync(place, request, stop);

@@ -95,11 +95,14 @@ internal sealed class ConsensusServer(
         var count = 0;
         foreach (var wire in messages)
         {
-            var message = MessageCodec.Read(wire);
+            var message = MessageCodec.ReadHead(wire);
             RequireOwn(message);
             if (message.To == self && IsHeard(new GroupId(wire.Group), message))
             {
-                arrived[count++] = RaftEvent.Of(new GroupId(wire.Group), message);
+                arrived[count++] = new RaftEvent(RaftEventKind.Message, new GroupId(wire.Group))
+                {
+                    Subject = MessageCodec.ReadEntries(wire, message),
+                };
             }
         }
 
@@ -176,33 +179,8 @@ internal sealed class ConsensusServer(
         call.Results.SetData(data);
     }
 
-    public async ValueTask ProposeAsync(CallContext<Wire.Consensus.ProposeParams.Reader, Wire.Consensus.ProposeResults.Builder> call)
-    {
-        var wire = call.Params.Commands;
-        if (wire.Count > Consensus.Limits.ForwardedCommandsMax)
-        {
-            throw new WetwareException(FailureReason.TooLarge, $"a call has at most {Consensus.Limits.ForwardedCommandsMax} commands");
-        }
-
-        var commands = new ReadOnlyMemory<byte>[wire.Count];
-        for (var i = 0; i < commands.Length; i++)
-        {
-            commands[i] = wire[i].Memory;
-        }
-
-        var outcomes = new Outcome[commands.Length];
-        var proposals = loop.Propose(new GroupId(call.Params.Group), commands, timeout);
-        for (var i = 0; i < outcomes.Length; i++)
-        {
-            outcomes[i] = await proposals[i].ConfigureAwait(false);
-        }
-
-        var results = call.Results.InitOutcomes(outcomes.Length);
-        for (var i = 0; i < outcomes.Length; i++)
-        {
-            OutcomeCodec.Write(results[i], outcomes[i]);
-        }
-    }
+    public ValueTask ProposeAsync(CallContext<Wire.Consensus.ProposeParams.Reader, Wire.Consensus.ProposeResults.Builder> call) =>
+        ForwardedCommands.ServeAsync(loop, timeout, call);
 
     public async ValueTask JoinAsync(CallContext<Wire.Consensus.JoinParams.Reader, Wire.Consensus.JoinResults.Builder> call)
     {

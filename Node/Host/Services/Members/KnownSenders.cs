@@ -27,7 +27,7 @@ internal sealed class KnownSenders(RaftLoop loop, TimeProvider time)
     /// <summary>Whether the messages of a node count.</summary>
     public bool Accepts(GroupId id, NodeId sender)
     {
-        if (loop.Find(id) is not { Status: var status } group || group.Directory.Find(sender) is not null)
+        if (loop.Find(id) is not { Topology: var status } group || group.Directory.Find(sender) is not null)
         {
             return true;
         }

@@ -24,4 +24,7 @@ internal readonly record struct GroupRequest(GroupId Group, RequestKind Kind, Re
     }
 
     public TimeSpan Wait => TimeSpan.FromMilliseconds(WaitMilliseconds);
+
+    /// <summary>The request with a copy of its query, which the loop can read after the caller has stopped waiting.</summary>
+    public GroupRequest Detach() => Kind == RequestKind.Command ? this : this with { Bytes = Bytes.ToArray() };
 }

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Services.Queues;
@@ -9,4 +10,12 @@ internal interface IGroupQueues
     /// <summary>Sends a request to its group. Only a command can have another outcome than committed.</summary>
     /// <exception cref="WetwareException">There is no such group, or it has not answered another request than a command.</exception>
     Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Sends a command or a query of a client, which has its own retry loop. The bytes and the recipient's buffer are borrowed until the
+    /// task ends. If this node has a replica of the group, it allocates nothing.
+    /// </summary>
+    /// <inheritdoc cref="SendAsync" path="/exception"/>
+    ValueTask<Outcome> RequestAsync(GroupRequest request, Recipient recipient, CancellationToken cancellationToken) =>
+        new(SendAsync(request.Detach(), cancellationToken));
 }

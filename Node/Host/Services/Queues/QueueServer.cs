@@ -1,6 +1,8 @@
-using Wetware.Capnp;
+using System.Runtime.CompilerServices;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Sessions;
@@ -28,34 +30,39 @@ internal sealed class QueueServer(
     GroupProbes probes,
     QueueGate gate,
     SessionRights rights
-) : QueueService.IServer
+) : QueueService.IServer, ILocalQueues
 {
     /// <summary>The longest query, in bytes. It contains at most two keys.</summary>
     private const int QueryBytesMax = 64 << 10;
 
     private readonly CommandLimiter _limiter = new();
 
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask ProposeAsync(CallContext<QueueService.ProposeParams.Reader, QueueService.ProposeResults.Builder> call)
     {
-        var (sent, group) = (call.Params.Command.Memory, GroupOf(call.Params.Group));
-        PeerText.Require("a command", sent.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
-        var command = await gate.CheckAsync(group, sent).ConfigureAwait(false);
-        if (command.IsLease)
-        {
-            using var turn = await rights.Life.Turns.ForItemAsync(call.Cancellation).ConfigureAwait(false);
-            var leased = await FinishAsync(new(group, RequestKind.Command, command.Bytes)).ConfigureAwait(false);
-            OutcomeCodec.Write(call.Results.InitOutcome(), leased);
-            return;
-        }
-
-        var sending = _limiter.SendAsync(
-            sent.Length,
-            (Server: this, group, command, call.Cancellation),
-            static one => one.Server.SendAsync(one.group, one.command, one.Cancellation),
-            call.Cancellation
-        );
+        var (group, reply) = (GroupOf(call.Params.Group), PooledBuffer.Rent());
+        var sending = ProposeAsync(group, call.Params.Command.Memory, RecipientOf(call.Untyped, reply), call.Cancellation);
         var outcome = await sending.ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
+        reply.Return();
+    }
+
+    ValueTask<Outcome> ICommandTarget.ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer reply, CancellationToken stop)
+    {
+        RequireAlive();
+        return AsCallAsync(ProposeAsync(GroupOf(group.Value), command, new Recipient(reply, Resumption.Alone), stop));
+    }
+
+    ValueTask<ReadOnlyMemory<byte>> ILocalQueues.QueryAsync(
+        GroupId group,
+        bool isStale,
+        ReadOnlyMemory<byte> query,
+        PooledBuffer answer,
+        CancellationToken stop
+    )
+    {
+        RequireAlive();
+        return AsCallAsync(QueryAsync(GroupOf(group.Value), isStale, query, new Recipient(answer, Resumption.Alone), stop));
     }
 
     public async ValueTask CreateAsync(CallContext<QueueService.CreateParams.Reader, QueueService.CreateResults.Builder> call)
@@ -109,17 +116,14 @@ internal sealed class QueueServer(
         }
     }
 
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask QueryAsync(CallContext<QueueService.QueryParams.Reader, QueueService.QueryResults.Builder> call)
     {
-        var request = new GroupRequest(
-            GroupOf(call.Params.Group),
-            call.Params.Stale ? RequestKind.StaleQuery : RequestKind.Query,
-            Copy(call.Params.Query.Span)
-        );
-        await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
-        using var turn = await TurnAsync(request, call.Cancellation).ConfigureAwait(false);
-        var answer = await FinishAsync(request).ConfigureAwait(false);
-        call.Results.SetReply(gate.Filter(answer.Reply).Span);
+        var (group, reply) = (GroupOf(call.Params.Group), PooledBuffer.Rent());
+        var asking = QueryAsync(group, call.Params.Stale, call.Params.Query.Memory, RecipientOf(call.Untyped, reply), call.Cancellation);
+        var answer = await asking.ConfigureAwait(false);
+        call.Results.SetReply(answer.Span);
+        reply.Return();
     }
 
     public async ValueTask AwaitReadyAsync(CallContext<QueueService.AwaitReadyParams.Reader, QueueService.AwaitReadyResults.Builder> call)
@@ -177,10 +181,78 @@ internal sealed class QueueServer(
 
     private static bool IsForOneItem(ReadOnlyMemory<byte> query)
     {
-        using var message = new MessageReader();
-        message.Open(query);
+        using var message = new ScratchReader(query);
         var kind = message.GetRoot<QueueWire.Query.Reader>().Which;
         return kind is QueueWire.Query.Which.Get or QueueWire.Query.Which.Find or QueueWire.Query.Which.Stats;
+    }
+
+    /// <summary>The end of a call from this process can run the application's code, so it must not happen on the loop.</summary>
+    private static Recipient RecipientOf(CallContext call, PooledBuffer reply) =>
+        new(reply, call.IsRemote ? Resumption.Inline : Resumption.Alone);
+
+    /// <summary>Gives a direct caller the exceptions that a call would have.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private static async ValueTask<T> AsCallAsync<T>(ValueTask<T> work)
+    {
+        try
+        {
+            return await work.ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not (RpcException or OperationCanceledException))
+        {
+            throw RpcException.From(failure);
+        }
+    }
+
+    private void RequireAlive()
+    {
+        if (rights.Life.Over.IsCancellationRequested)
+        {
+            throw RpcException.From(rights.Life.Denial);
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> sent, Recipient recipient, CancellationToken stop)
+    {
+        PeerText.Require("a command", sent.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
+        var copy = PooledBuffer.Rent();
+        var command = await gate.CheckAsync(group, sent, copy).ConfigureAwait(false);
+        Outcome outcome;
+        if (command.IsLease)
+        {
+            using var turn = await rights.Life.Turns.ForItemAsync(stop).ConfigureAwait(false);
+            outcome = await FinishAsync(new(group, RequestKind.Command, command.Bytes), recipient).ConfigureAwait(false);
+        }
+        else
+        {
+            var sending = _limiter.SendAsync(
+                sent.Length,
+                (Server: this, group, command, recipient, stop),
+                static one => one.Server.SendAsync(one.group, one.command, one.recipient, one.stop),
+                stop
+            );
+            outcome = await sending.ConfigureAwait(false);
+        }
+
+        copy.Return();
+        return outcome;
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<ReadOnlyMemory<byte>> QueryAsync(
+        GroupId group,
+        bool isStale,
+        ReadOnlyMemory<byte> query,
+        Recipient recipient,
+        CancellationToken stop
+    )
+    {
+        PeerText.Require("a query", query.Length, ExceededLimit.Of(QueryBytesMax));
+        var request = new GroupRequest(group, isStale ? RequestKind.StaleQuery : RequestKind.Query, query);
+        await gate.CheckQueryAsync(group, query).ConfigureAwait(false);
+        using var turn = await TurnAsync(request, stop).ConfigureAwait(false);
+        return gate.Filter((await FinishAsync(request, recipient).ConfigureAwait(false)).Reply);
     }
 
     private ValueTask<AnswerTurns.Turn> TurnAsync(GroupRequest request, CancellationToken stop) =>
@@ -194,13 +266,14 @@ internal sealed class QueueServer(
     private ValueTask<AnswerTurns.Turn> TurnAsync(ReadOnlyMemory<byte> query, CancellationToken stop) =>
         IsForOneItem(query) ? rights.Life.Turns.ForItemAsync(stop) : rights.Life.Turns.ForListAsync(stop);
 
-    private Task<Outcome> SendAsync(GroupId group, CheckedCommand command, CancellationToken stop) =>
+    private ValueTask<Outcome> SendAsync(GroupId group, CheckedCommand command, Recipient recipient, CancellationToken stop) =>
         command is { Opened: null, Deleted: null, Targets: null }
-            ? queues.SendAsync(new(group, RequestKind.Command, command.Bytes), stop)
-            : SendWithDirectoryAsync(group, command, stop);
+            ? queues.RequestAsync(new(group, RequestKind.Command, command.Bytes), recipient, stop)
+            : new(SendWithDirectoryAsync(group, command, stop));
 
     /// <summary>Sends a request during a turn. A cancellation would end the turn, but the answer would still be made.</summary>
-    private Task<Outcome> FinishAsync(GroupRequest request) => queues.SendAsync(request, CancellationToken.None);
+    private ValueTask<Outcome> FinishAsync(GroupRequest request, Recipient recipient = default) =>
+        queues.RequestAsync(request, recipient, CancellationToken.None);
 
     private async Task<bool> WaitAsync(GroupRequest request, CancellationToken stop)
     {

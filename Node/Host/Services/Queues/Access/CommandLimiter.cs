@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core.Threading;
 using Wetware.Host.Loops;
 using Wetware.Protocol;
 
@@ -20,10 +22,11 @@ internal sealed class CommandLimiter
     private readonly SemaphoreSlim _first = new(1);
 
     /// <summary>Sends a command when there is room. Each command in progress ends by its timeout at the latest.</summary>
-    public Task<Outcome> SendAsync<T>(int bytes, T state, Func<T, Task<Outcome>> send, CancellationToken stop) =>
+    public ValueTask<Outcome> SendAsync<T>(int bytes, T state, Func<T, ValueTask<Outcome>> send, CancellationToken stop) =>
         bytes <= SmallBytesMax && _first.CurrentCount > 0 ? send(state) : SendInOrderAsync(bytes, state, send, stop);
 
-    private async Task<Outcome> SendInOrderAsync<T>(int bytes, T state, Func<T, Task<Outcome>> send, CancellationToken stop)
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<Outcome> SendInOrderAsync<T>(int bytes, T state, Func<T, ValueTask<Outcome>> send, CancellationToken stop)
     {
         await _first.WaitAsync(stop).ConfigureAwait(false);
         var (isFirst, isCharged) = (true, false);

@@ -3,6 +3,7 @@ using System.Text;
 using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Sessions;
@@ -23,16 +24,26 @@ namespace Wetware.Host.Services.Queues.Access;
 /// <param name="alarms">Returns what any member has no more memory for.</param>
 internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights, Func<MemoryAlarms> alarms)
 {
+    /// <summary>Uses of one command beyond which their set is not reused, because clearing it would take long.</summary>
+    private const int ReusedUsesMax = 64;
+
     private static readonly string[] s_actions = [GrantText.Publish, GrantText.Consume, GrantText.Manage];
     private readonly uint _account = rights.Number;
 
+    // Only the pattern for all names matches the empty one. Then a key need not become a string.
+    private readonly bool _readsAllKeys = rights.Allows(ServiceNames.Queues, GrantText.Read, "");
+    private readonly bool _writesAllKeys = rights.Allows(ServiceNames.Queues, GrantText.Write, "");
+
     /// <summary>Checks a command, and names the account in it if the command creates something.</summary>
+    /// <param name="group">The group of the command.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="copy">Memory for the command with the account; null for an array of its own.</param>
     /// <exception cref="WetwareException">The session has no access to a queue.</exception>
     /// <exception cref="DecodeException">The command is malformed.</exception>
-    public async ValueTask<CheckedCommand> CheckAsync(GroupId group, ReadOnlyMemory<byte> command)
+    public async ValueTask<CheckedCommand> CheckAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer? copy = null)
     {
-        var uses = new HashSet<(QueueId Queue, string Action)>();
-        var read = Read(group, command, uses);
+        var uses = Pool<HashSet<(QueueId Queue, string Action)>>.Rent();
+        var read = Read(group, command, uses, copy);
         if (alarms() is var raised and not MemoryAlarms.None)
         {
             var adds = CommandEffects.Of(command) == SpaceEffect.Fills ? MemoryAlarms.Data : MemoryAlarms.None;
@@ -43,6 +54,12 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         foreach (var (queue, action) in uses)
         {
             Check(await NameAsync(queue).ConfigureAwait(false), action);
+        }
+
+        if (uses.Count <= ReusedUsesMax)
+        {
+            uses.Clear();
+            Pool<HashSet<(QueueId Queue, string Action)>>.Return(uses);
         }
 
         if (made is not null && !await CanOpenAsync(made).ConfigureAwait(false))
@@ -96,8 +113,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     /// <summary>Removes the queues from an answer to which the session has no access.</summary>
     public ReadOnlyMemory<byte> Filter(ReadOnlyMemory<byte> answer)
     {
-        using var message = new MessageReader();
-        message.Open(answer);
+        using var message = new ScratchReader(answer);
         var all = message.GetRoot<Wire.Answer.Reader>();
         if (all.Which != Wire.Answer.Which.Queues)
         {
@@ -162,27 +178,35 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     private void CheckPrefix(ReadOnlySpan<byte> prefix) =>
         rights.Require(ServiceNames.Queues, GrantText.Read, Encoding.UTF8.GetString(prefix) + "*");
 
-    private void CheckKey(string key, string action)
+    private void CheckKey(ReadOnlySpan<byte> key, string action)
     {
-        GrantText.RequireFree(key, "key");
-        rights.Require(ServiceNames.Queues, action, key);
+        if (key.StartsWith(QueueLimits.ReservedNames) || !(action == GrantText.Read ? _readsAllKeys : _writesAllKeys))
+        {
+            var name = Encoding.UTF8.GetString(key);
+            GrantText.RequireFree(name, "key");
+            rights.Require(ServiceNames.Queues, action, name);
+        }
     }
 
-    private static string? KeyOf(Wire.Operation.Reader operation) =>
+    private static DataReader? KeyOf(Wire.Operation.Reader operation) =>
         operation.Which switch
         {
-            Wire.Operation.Which.Expect => Encoding.UTF8.GetString(operation.Expect.Key.Span),
-            Wire.Operation.Which.Put => Encoding.UTF8.GetString(operation.Put.Key.Span),
-            Wire.Operation.Which.Delete => Encoding.UTF8.GetString(operation.Delete.Span),
+            Wire.Operation.Which.Expect => operation.Expect.Key,
+            Wire.Operation.Which.Put => operation.Put.Key,
+            Wire.Operation.Which.Delete => operation.Delete,
             _ => null,
         };
 
     /// <summary>Reads a command, and collects what it does with which queues.</summary>
-    private CheckedCommand Read(GroupId group, ReadOnlyMemory<byte> command, HashSet<(QueueId Queue, string Action)> uses)
+    private CheckedCommand Read(
+        GroupId group,
+        ReadOnlyMemory<byte> command,
+        HashSet<(QueueId Queue, string Action)> uses,
+        PooledBuffer? copy
+    )
     {
         var creates = false;
-        using var message = new MessageReader();
-        message.Open(command);
+        using var message = new ScratchReader(command);
         var wire = message.GetRoot<Wire.Command.Reader>();
         switch (wire.Which)
         {
@@ -208,6 +232,17 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             case Wire.Command.Which.Discard:
                 uses.Add((new QueueId(wire.Discard.Queue) { Group = group }, GrantText.Manage));
                 break;
+            case Wire.Command.Which.UpdateQueue:
+                uses.Add((new QueueId(wire.UpdateQueue.Queue) { Group = group }, GrantText.Manage));
+                var target = PeerText.Read(wire.UpdateQueue.Options.Retention.DeadLetters);
+                return new(command)
+                {
+                    DeadLetters = target == PeerText.Read(wire.UpdateQueue.Expected.Retention.DeadLetters) ? "" : target,
+                };
+            case Wire.Command.Which.Redrive:
+                uses.Add((new QueueId(wire.Redrive.Queue) { Group = group }, GrantText.Consume));
+                uses.Add((new QueueId(wire.Redrive.Source) { Group = group }, GrantText.Manage));
+                break;
             case Wire.Command.Which.DeleteQueue:
                 var deleted = new QueueId(wire.DeleteQueue) { Group = group };
                 uses.Add((deleted, GrantText.Manage));
@@ -224,7 +259,11 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
                 );
         }
 
-        return new(creates ? QueueCodec.ForAccount(command, _account) : command);
+        return new(
+            !creates ? command
+            : copy is null ? QueueCodec.ForAccount(command, _account)
+            : QueueCodec.ForAccount(command, _account, copy)
+        );
     }
 
     /// <returns>The queues in other groups.</returns>
@@ -254,7 +293,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     {
         if (KeyOf(operation) is { } key)
         {
-            CheckKey(key, operation.Which == Wire.Operation.Which.Expect ? GrantText.Read : GrantText.Write);
+            CheckKey(key.Span, operation.Which == Wire.Operation.Which.Expect ? GrantText.Read : GrantText.Write);
             if (operation.Queue != 0)
             {
                 // The keys of a reader name its queue, and the machine then leaves that out of automatic splits.
@@ -288,16 +327,15 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     /// <summary>Returns the queue of a query, by number or name, and whether the query reads messages.</summary>
     private (QueueId? Queue, string? Name, bool Reads) ReadQuery(ReadOnlyMemory<byte> query)
     {
-        using var message = new MessageReader();
-        message.Open(query);
+        using var message = new ScratchReader(query);
         var wire = message.GetRoot<Wire.Query.Reader>();
         switch (wire.Which)
         {
             case Wire.Query.Which.Get:
-                CheckKey(Encoding.UTF8.GetString(wire.Get.Span), GrantText.Read);
+                CheckKey(wire.Get.Span, GrantText.Read);
                 break;
             case Wire.Query.Which.List when wire.List.Reserved:
-                CheckKey(GrantText.Reserved, GrantText.Read);
+                CheckKey(QueueLimits.ReservedNames, GrantText.Read);
                 break;
             case Wire.Query.Which.List:
                 CheckPrefix(wire.List.Prefix.Span);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Wetware.Capnp;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
@@ -9,7 +10,7 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Host.Services.Queues.Relay;
 
 /// <summary>Carries out commands of the node itself in any group, exactly once each. Safe for concurrent use.</summary>
-internal sealed class GroupSenders(IGroupQueues queues, Outboxes outboxes) : IQueueCommands
+internal sealed class GroupSenders(IGroupQueues queues, Outboxes outboxes) : IQueueCommands, ICommandTarget
 {
     private readonly ConcurrentDictionary<GroupId, CommandSender> _senders = new();
 
@@ -36,15 +37,22 @@ internal sealed class GroupSenders(IGroupQueues queues, Outboxes outboxes) : IQu
         return targets;
     }
 
-    private CommandSender NewSender(GroupId group) => new((command, stop) => ProposeAsync(group, command, stop), TimeProvider.System);
+    private CommandSender NewSender(GroupId group) => new(this, group);
 
-    private async Task<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, CancellationToken stop)
+    async ValueTask<Outcome> ICommandTarget.ProposeAsync(
+        GroupId group,
+        ReadOnlyMemory<byte> command,
+        PooledBuffer reply,
+        CancellationToken stop
+    )
     {
         if (TargetsOf(group, command) is { } targets)
         {
             command = await outboxes.RedirectAsync(group, command, targets, account: 0, stop).ConfigureAwait(false);
         }
 
-        return await queues.SendAsync(new(group, RequestKind.Command, command), stop).ConfigureAwait(false);
+        return await queues
+            .RequestAsync(new(group, RequestKind.Command, command), new(reply, Resumption.Alone), stop)
+            .ConfigureAwait(false);
     }
 }

@@ -1,9 +1,11 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
-using Wetware.Host.Loops;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Net;
 using Wetware.Protocol;
 using Wetware.Rpc;
@@ -24,22 +26,24 @@ internal sealed class Forwarder(
     PeerPool pool,
     Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find,
     TimeSpan timeout
-) : Batcher<Forwarder.Forward>
+) : Batcher<Forwarder.Forward>(isOrdered: true)
 {
-    // One thread at a time starts requests, so that they are sent in order.
-    private bool _isStarting;
+    // The leader that was reached last. Only the start of a request uses it.
+    private (NodeId Node, PeerId Peer) _reached;
 
     /// <summary>Sends a command.</summary>
     /// <param name="command">The command. Must not change until the outcome is known.</param>
-    public Task<Outcome> SendAsync(ReadOnlyMemory<byte> command)
+    /// <param name="recipient">Gets the reply.</param>
+    public ValueTask<Outcome> SendAsync(ReadOnlyMemory<byte> command, Recipient recipient)
     {
-        var forward = new Forward(command, Activity.Current);
+        var forward = Pool<Forward>.Rent();
+        (forward.Command, forward.Recipient, forward.Trace) = (command, recipient, Activity.Current);
+        var outcome = forward.Task;
         Add(forward);
-        return forward.Task;
+        return outcome;
     }
 
-    protected override bool TryAdmit(int inFlight, bool hasCompleted) =>
-        inFlight < Consensus.Limits.ForwardsMax && !Interlocked.Exchange(ref _isStarting, true);
+    protected override bool TryAdmit(int inFlight, bool hasCompleted) => inFlight < Consensus.Limits.ForwardsMax;
 
     // A request carries one trace, so a traced command has its own.
     protected override bool Fits(List<Forward> batch, Forward next, long bytes) =>
@@ -53,31 +57,43 @@ internal sealed class Forwarder(
     protected override async ValueTask StartAsync(List<Forward> batch)
     {
         // Read before the leader, so that a change in between is not missed.
-        var patience = CancellationTokenSource.CreateLinkedTokenSource(group.Leadership);
-        patience.CancelAfter(timeout);
-        var leader = group.Status.Leader;
+        var patience = new Deadline(timeout, group.Leadership);
+        var leader = group.Topology.Leader;
         var (remote, trouble) = await ReachAsync(leader, patience.Token).ConfigureAwait(false);
         if (remote is null)
         {
-            End(batch, Outcome.Dropped(trouble), patience);
+            Decide(batch, Outcome.Dropped(trouble));
+            End(batch, patience);
         }
         else
         {
-            _ = RequestAsync(remote, leader, batch, patience);
+            RequestAsync(remote, leader, batch, patience).Forget();
         }
+    }
 
-        Volatile.Write(ref _isStarting, false);
+    private static void Decide(List<Forward> commands, in Outcome outcome)
+    {
+        foreach (var command in commands)
+        {
+            command.SetResult(outcome);
+        }
     }
 
     private async ValueTask<(RemoteNode? Remote, string Trouble)> ReachAsync(NodeId leader, CancellationToken patience)
     {
-        if (leader == NodeId.None || leader == group.Status.Node || find(leader) is not { } target)
+        if (leader != NodeId.None && leader == _reached.Node && pool.Find(_reached.Peer) is { } open)
+        {
+            return (open, "");
+        }
+
+        if (leader == NodeId.None || leader == group.Topology.Node || find(leader) is not { } target)
         {
             return (null, "no other leader is known");
         }
 
         try
         {
+            _reached = (leader, target.Peer);
             return (await pool.GetAsync(target.Peer, target.Addresses).WaitAsync(patience).ConfigureAwait(false), "");
         }
         catch (Exception failure)
@@ -87,9 +103,14 @@ internal sealed class Forwarder(
         }
     }
 
-    private async Task RequestAsync(RemoteNode remote, NodeId leader, List<Forward> commands, CancellationTokenSource patience)
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    private async ValueTask RequestAsync(RemoteNode remote, NodeId leader, List<Forward> commands, Deadline patience)
     {
-        Activity.Current = commands[0].Trace;
+        if (Activity.Current != commands[0].Trace)
+        {
+            Activity.Current = commands[0].Trace;
+        }
+
         try
         {
             var request = remote.Consensus.ProposeRequest();
@@ -104,55 +125,62 @@ internal sealed class Forwarder(
             var outcomes = (await answer.ConfigureAwait(false)).Outcomes;
             for (var i = 0; i < commands.Count; i++)
             {
-                commands[i].Outcome = i < outcomes.Count ? OutcomeCodec.Read(outcomes[i]) : Outcome.Unknown("the leader did not say");
+                var (command, reply) = (commands[i], commands[i].Recipient.Reply);
+                command.SetResult(i < outcomes.Count ? OutcomeCodec.Read(outcomes[i], reply) : Outcome.Unknown("the leader did not say"));
             }
-
-            End(commands, null, patience);
         }
         catch (Exception failure)
         {
             // The call may have arrived before the connection was lost, or before it was cancelled.
             var isRefused = failure is RpcException refused && refused.Type != RpcErrorType.Disconnected;
             var outcome =
-                !patience.IsCancellationRequested && isRefused ? Outcome.Dropped(failure.Message)
-                : !patience.IsCancellationRequested ? Outcome.Unknown(failure.Message)
-                : group.Status.Leader == leader ? Outcome.Unknown($"leader {leader} did not answer within {timeout.TotalSeconds:0.#} s")
+                !patience.IsOver && isRefused ? Outcome.Dropped(failure.Message)
+                : !patience.IsOver ? Outcome.Unknown(failure.Message)
+                : group.Topology.Leader == leader ? Outcome.Unknown($"leader {leader} did not answer within {timeout.TotalSeconds:0.#} s")
                 : Outcome.Unknown($"leader {leader} lost the leadership while it had the command");
-            End(commands, outcome, patience);
+            Decide(commands, outcome);
         }
+
+        End(commands, patience);
     }
 
-    /// <summary>Ends a request, and starts the next one.</summary>
-    /// <param name="commands">Its commands.</param>
-    /// <param name="outcome">The outcome of all; null if each has its own.</param>
-    /// <param name="patience">The limit for the request.</param>
-    private void End(List<Forward> commands, Outcome? outcome, CancellationTokenSource patience)
+    /// <summary>Ends a request whose commands have their outcomes, and starts the next one.</summary>
+    private void End(List<Forward> commands, Deadline patience)
     {
         patience.Dispose();
         Complete();
-        commands.ForEach(command => command.Outcome = outcome ?? command.Outcome);
-        ThreadPool.UnsafeQueueUserWorkItem(Resume, commands, preferLocal: false);
-    }
-
-    /// <summary>Continues the callers one after another, so that the answers to one client are sent together.</summary>
-    private static void Resume(List<Forward> commands)
-    {
-        Turns.Leave();
+        // The answers to one client leave together.
         using (AnswerBatch.Begin())
         {
-            commands.ForEach(static command => command.SetResult(command.Outcome));
+            foreach (var command in commands)
+            {
+                if (command.Recipient.Resumption == Resumption.Inline)
+                {
+                    command.Resume();
+                }
+                else
+                {
+                    command.ResumeOnPool();
+                }
+            }
         }
 
-        Turns.Return();
+        Recycle(commands);
     }
 
     /// <summary>A command that waits for its outcome.</summary>
-    internal sealed class Forward(ReadOnlyMemory<byte> command, Activity? trace) : TaskCompletionSource<Outcome>
+    internal sealed class Forward : Completion<Outcome>
     {
-        public ReadOnlyMemory<byte> Command => command;
+        public ReadOnlyMemory<byte> Command { get; set; }
 
-        public Activity? Trace => trace;
+        public Recipient Recipient { get; set; }
 
-        public Outcome Outcome { get; set; }
+        public Activity? Trace { get; set; }
+
+        protected override void Consumed()
+        {
+            (Command, Recipient, Trace) = (default, default, null);
+            Pool<Forward>.Return(this);
+        }
     }
 }

@@ -1,4 +1,7 @@
-using Wetware.Host.Loops;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.Reads;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Queues.Replication;
@@ -7,10 +10,10 @@ namespace Wetware.Host.Services.Queues.Replication;
 /// Lets concurrent queries share one ReadIndex round, in which the leader confirms that it still leads. Those that arrive during a round
 /// wait for the next, so each is confirmed after its arrival. Safe for concurrent use.
 /// </summary>
-/// <param name="read">Runs an action after a linearizable read, or fails after a time.</param>
+/// <param name="read">Passes a read to the loop, with its timeout.</param>
 /// <param name="timeout">How long a query may take.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ReadIndexBatcher(Func<TimeSpan, Action, Task> read, TimeSpan timeout, TimeProvider time)
+internal sealed class ReadIndexBatcher(Action<PendingRead, TimeSpan> read, TimeSpan timeout, TimeProvider time)
     : Batcher<ReadIndexBatcher.Query>
 {
     /// <summary>A confirmation that takes longer may be lost, or far away. Later queries do not wait for it.</summary>
@@ -19,12 +22,14 @@ internal sealed class ReadIndexBatcher(Func<TimeSpan, Action, Task> read, TimeSp
     private long _startedAt;
 
     /// <summary>Runs an action on the loop, once this replica can answer linearizably.</summary>
-    /// <exception cref="Core.WetwareException">No leader confirmed that in time.</exception>
-    public Task RunAsync(Action answer)
+    /// <exception cref="WetwareException">No leader confirmed that in time.</exception>
+    public ValueTask RunAsync(Action answer, Resumption resumption)
     {
-        var query = new Query(answer, time.GetTimestamp());
+        var query = Pool<Query>.Rent();
+        (query.Answer, query.Resumption, query.ArrivedAt) = (answer, resumption, time.GetTimestamp());
+        var done = query.Done;
         Add(query);
-        return query.Task;
+        return done;
     }
 
     protected override bool TryAdmit(int inFlight, bool hasCompleted)
@@ -36,29 +41,76 @@ internal sealed class ReadIndexBatcher(Func<TimeSpan, Action, Task> read, TimeSp
 
     protected override ValueTask StartAsync(List<Query> batch)
     {
-        _ = ConfirmAsync(batch);
+        var round = Pool<Round>.Rent();
+        (round.Owner, round.Queries, round.Index) = (this, batch, LogIndex.Zero);
+        read(round, timeout - time.GetElapsedTime(batch[^1].ArrivedAt));
         return default;
     }
 
-    private async Task ConfirmAsync(List<Query> queries)
+    private void End(List<Query> queries)
     {
-        var reading = read(timeout - time.GetElapsedTime(queries[^1].ArrivedAt), () => queries.ForEach(static query => query.Answer()));
-        await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         Complete();
-        // The callers continue one after another, so that the answers to one client are sent together.
-        Turns.Leave();
+        // The answers to one client leave together.
         using (AnswerBatch.Begin())
         {
-            queries.ForEach(query => query.SetFromTask(reading));
+            foreach (var query in queries)
+            {
+                if (query.Resumption == Resumption.Inline)
+                {
+                    query.Resume();
+                }
+                else
+                {
+                    query.ResumeOnPool();
+                }
+            }
         }
 
-        Turns.Return();
+        Recycle(queries);
     }
 
-    internal sealed class Query(Action answer, long arrivedAt) : TaskCompletionSource
+    internal sealed class Query : Completion<bool>
     {
-        public Action Answer => answer;
+        public Action? Answer { get; set; }
 
-        public long ArrivedAt => arrivedAt;
+        public Resumption Resumption { get; set; }
+
+        public long ArrivedAt { get; set; }
+
+        protected override void Consumed()
+        {
+            Answer = null;
+            Pool<Query>.Return(this);
+        }
+    }
+
+    private sealed class Round : PendingRead
+    {
+        public ReadIndexBatcher? Owner { get; set; }
+
+        public List<Query>? Queries { get; set; }
+
+        public override void Complete()
+        {
+            Queries!.ForEach(static query => query.Answer!());
+            End();
+        }
+
+        public override void Fail(Exception failure)
+        {
+            foreach (var query in Queries!)
+            {
+                query.SetException(failure);
+            }
+
+            End();
+        }
+
+        private void End()
+        {
+            Owner!.End(Queries!);
+            (Owner, Queries) = (null, null);
+            Pool<Round>.Return(this);
+        }
     }
 }

@@ -1,7 +1,10 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Capnp;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
@@ -47,6 +50,7 @@ internal sealed class ReplicaQueues : IDisposable
     /// <summary>Starts to follow the machine. Must be called on the loop.</summary>
     public void Start()
     {
+        Group.Waiters.IsCounted = true;
         _machine.Observed += Observe;
         Observe(_machine.Current);
         ResumeDeliveries();
@@ -58,16 +62,27 @@ internal sealed class ReplicaQueues : IDisposable
         Invariant.Check(request.Group == Group.Id);
         if (request.Kind != RequestKind.Command)
         {
-            return AnswerAsync(request, cancellationToken);
+            return request.Kind == RequestKind.Query
+                ? AnswerAsync(request, cancellationToken)
+                : AnswerLocallyAsync(request, cancellationToken);
         }
 
-        if (Group is { IsAsleep: true, Status.IsLeader: false })
+        WakeFollower();
+        return Proposer.InsistAsync(request.Bytes, cancellationToken);
+    }
+
+    /// <summary>Sends a command once, or answers a linearizable query.</summary>
+    /// <inheritdoc cref="IGroupQueues.RequestAsync"/>
+    public ValueTask<Outcome> RequestAsync(GroupRequest request, Recipient recipient, CancellationToken cancellationToken)
+    {
+        Invariant.Check(request.Group == Group.Id && request.Kind is RequestKind.Command or RequestKind.Query);
+        if (request.Kind == RequestKind.Query)
         {
-            // A sleeping follower would not notice that its leader is gone.
-            _ = _loop.Post(new RaftEvent(RaftEventKind.Unreachable, Group.Id) { Node = Group.Status.Leader });
+            return QueryAsync(request.Bytes, recipient);
         }
 
-        return Proposer.ProposeAsync(request.Bytes, cancellationToken);
+        WakeFollower();
+        return Proposer.ProposeAsync(request.Bytes, recipient, cancellationToken);
     }
 
     /// <summary>Runs a function with the machine on the loop. It must not change the replicated state.</summary>
@@ -79,6 +94,40 @@ internal sealed class ReplicaQueues : IDisposable
     {
         _timer.Dispose();
         _ = _ended.CancelAsync();
+    }
+
+    /// <summary>A sleeping follower would not notice that its leader is gone.</summary>
+    private void WakeFollower()
+    {
+        if (Group is { IsAsleep: true, Topology: { IsLeader: false } status })
+        {
+            _ = _loop.Post(new RaftEvent(RaftEventKind.Unreachable, Group.Id) { Node = status.Leader });
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<Outcome> QueryAsync(ReadOnlyMemory<byte> query, Recipient recipient)
+    {
+        Proposer.RequireServing();
+        var answer = recipient.Reply ?? PooledBuffer.Rent();
+        await Proposer.AnswerAsync(query, _machine, isLinear: true, answer, recipient.Resumption).ConfigureAwait(false);
+        // The replica may have been deleted before it answered.
+        Proposer.RequireServing();
+        return Outcome.Committed(LogIndex.Zero, answer.Written);
+    }
+
+    /// <summary>Answers a request that sees only this replica's state. Meanwhile, the leader sends each commit index at once.</summary>
+    private async Task<Outcome> AnswerLocallyAsync(GroupRequest request, CancellationToken stop)
+    {
+        Group.Waiters.Enter();
+        try
+        {
+            return await AnswerAsync(request, stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            Group.Waiters.Leave();
+        }
     }
 
     private void Observe(QueueMachine machine)

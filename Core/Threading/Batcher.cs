@@ -1,16 +1,16 @@
-using Wetware.Core;
-
-namespace Wetware.Host.Loops;
+namespace Wetware.Core.Threading;
 
 /// <summary>
 /// Groups concurrent requests into batches, in the order of their arrival. No timer is involved: a request starts at once if the limit on
 /// batches in flight allows, and otherwise shares a later batch with all that wait. Safe for concurrent use.
 /// </summary>
-internal abstract class Batcher<T>
+/// <param name="isOrdered">Whether a batch starts only after the start of the one before it has ended.</param>
+internal abstract class Batcher<T>(bool isOrdered = false)
 {
     private readonly Lock _gate = new();
     private readonly Queue<T> _waiting = new();
     private int _inFlight;
+    private bool _isStarting;
 
     protected void Add(T request)
     {
@@ -24,6 +24,13 @@ internal abstract class Batcher<T>
 
     /// <summary>Reports the end of a batch, and starts the next one. Must be called once for each batch.</summary>
     protected void Complete() => _ = DispatchAsync(hasCompleted: true);
+
+    /// <summary>Takes back the list of a batch that is no longer used.</summary>
+    protected static void Recycle(List<T> batch)
+    {
+        batch.Clear();
+        Pool<List<T>>.Return(batch);
+    }
 
     /// <summary>Decides whether the waiting requests start a batch now. Runs under the lock.</summary>
     /// <param name="inFlight">The number of batches in flight.</param>
@@ -43,25 +50,28 @@ internal abstract class Batcher<T>
 
     private async Task DispatchAsync(bool hasCompleted)
     {
-        for (var batch = Take(hasCompleted); batch is not null; batch = Take(hasCompleted: false))
+        for (var batch = Take(hasCompleted, hasStarted: false); batch is not null; batch = Take(hasCompleted: false, hasStarted: true))
         {
             await StartAsync(batch).ConfigureAwait(false);
         }
     }
 
-    private List<T>? Take(bool hasCompleted)
+    private List<T>? Take(bool hasCompleted, bool hasStarted)
     {
         lock (_gate)
         {
             _inFlight -= hasCompleted ? 1 : 0;
+            _isStarting &= !hasStarted;
             Invariant.Check(_inFlight >= 0);
-            if (_waiting.Count == 0 || !TryAdmit(_inFlight, hasCompleted))
+            if (_waiting.Count == 0 || _isStarting || !TryAdmit(_inFlight, hasCompleted))
             {
                 return null;
             }
 
             _inFlight++;
-            var batch = new List<T> { _waiting.Dequeue() };
+            _isStarting = isOrdered;
+            var batch = Pool<List<T>>.Rent();
+            batch.Add(_waiting.Dequeue());
             long bytes = SizeOf(batch[0]);
             while (_waiting.TryPeek(out var next) && Fits(batch, next, bytes += SizeOf(next)))
             {

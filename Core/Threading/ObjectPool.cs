@@ -1,4 +1,4 @@
-namespace Wetware.Rpc;
+namespace Wetware.Core.Threading;
 
 /// <summary>
 /// A bounded pool of objects of one type. Safe for concurrent use. Each thread keeps a few objects of its own, which need no lock, and

@@ -1,0 +1,94 @@
+using System.Threading.Tasks.Sources;
+
+namespace Wetware.Core.Threading;
+
+/// <summary>
+/// A reusable source of a <see cref="ValueTask{T}"/>. Its owner first sets the result, and then chooses the thread on which the waiter
+/// continues. Each use has one waiter, which can also block for the result.
+/// </summary>
+internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IThreadPoolWorkItem
+{
+    private ManualResetValueTaskSourceCore<T> _core;
+    private T _result = default!;
+    private Exception? _failure;
+    private volatile bool _isAwaited;
+
+    /// <summary>The result of this use. Take it before the result can be set, and await it once.</summary>
+    public ValueTask<T> Task => new(this, _core.Version);
+
+    /// <summary>The same without the value.</summary>
+    public ValueTask Done => new(this, _core.Version);
+
+    /// <summary>Whether the waiter has begun to wait. If not, it will find the result without a change of threads.</summary>
+    public bool IsAwaited => _isAwaited;
+
+    /// <summary>Keeps the result for <see cref="Resume"/>.</summary>
+    public void SetResult(T result) => _result = result;
+
+    /// <summary>Keeps a failure for <see cref="Resume"/>.</summary>
+    public void SetException(Exception failure) => _failure = failure;
+
+    /// <summary>Continues the waiter on this thread. Afterwards, the object may be in use again.</summary>
+    public void Resume() => Signal(isInline: true);
+
+    /// <summary>Continues the waiter on the thread pool. Afterwards, the object may be in use again.</summary>
+    public void ResumeOnPool()
+    {
+        if (_isAwaited)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+        else
+        {
+            Signal(isInline: false);
+        }
+    }
+
+    public T GetResult(short token)
+    {
+        if (_core.GetStatus(token) == ValueTaskSourceStatus.Pending)
+        {
+            // Programs block on the tasks of public methods, as they can on those of any async method.
+            return new ValueTask<T>(this, token).AsTask().GetAwaiter().GetResult();
+        }
+
+        try
+        {
+            return _core.GetResult(token);
+        }
+        finally
+        {
+            _core.Reset();
+            (_result, _failure, _isAwaited) = (default!, null, false);
+            Consumed();
+        }
+    }
+
+    public ValueTaskSourceStatus GetStatus(short token) => _core.GetStatus(token);
+
+    public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
+    {
+        _isAwaited = true;
+        _core.OnCompleted(continuation, state, token, flags);
+    }
+
+    void IValueTaskSource.GetResult(short token) => GetResult(token);
+
+    void IThreadPoolWorkItem.Execute() => Resume();
+
+    /// <summary>Called when the waiter has taken the result, so that the object can be used again.</summary>
+    protected virtual void Consumed() { }
+
+    private void Signal(bool isInline)
+    {
+        _core.RunContinuationsAsynchronously = !isInline;
+        if (_failure is { } failure)
+        {
+            _core.SetException(failure);
+        }
+        else
+        {
+            _core.SetResult(_result);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+namespace Wetware.Core.Threading;
+
+/// <summary>A token that is canceled after a time or with another token, from a reused source. Dispose it once.</summary>
+internal readonly struct Deadline : IDisposable
+{
+    private readonly CancellationTokenSource _source;
+    private readonly CancellationTokenRegistration _link;
+
+    public Deadline(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        _source = Pool<CancellationTokenSource>.Rent();
+        _source.CancelAfter(timeout);
+        _link = cancellationToken.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), _source);
+    }
+
+    /// <summary>Valid until the disposal. Work that outlives it must have seen the token canceled, or must not use it any more.</summary>
+    public CancellationToken Token => _source.Token;
+
+    public bool IsOver => _source.IsCancellationRequested;
+
+    public void Dispose()
+    {
+        _link.Dispose();
+        if (_source.TryReset())
+        {
+            Pool<CancellationTokenSource>.Return(_source);
+        }
+        else
+        {
+            _source.Dispose();
+        }
+    }
+}

@@ -1,0 +1,17 @@
+namespace Wetware.Core.Threading;
+
+/// <summary>The <see cref="ObjectPool{T}"/> of a type that needs no arguments. Safe for concurrent use.</summary>
+internal static class Pool<T>
+    where T : class, new()
+{
+    /// <summary>Objects that are kept: as many as a busy client has calls in progress. Further ones are left to the collector.</summary>
+    private const int KeptMax = 4096;
+
+    private static readonly ObjectPool<T> s_idle = new(KeptMax);
+
+    /// <summary>An unused object. Return it, or leave it to the garbage collector.</summary>
+    public static T Rent() => s_idle.TryRent() ?? new T();
+
+    /// <inheritdoc cref="ObjectPool{T}.Return"/>
+    public static void Return(T item) => s_idle.Return(item);
+}

@@ -1,0 +1,104 @@
+using System.Runtime.CompilerServices;
+
+namespace Wetware.Core.Threading;
+
+/// <summary>Ways to wait for value tasks that allocate nothing.</summary>
+internal static class ValueTaskWaits
+{
+    /// <summary>Waits for work, or until a token is canceled. Then the work goes on, so its memory must not be reused.</summary>
+    /// <exception cref="OperationCanceledException">The token was canceled first.</exception>
+    public static ValueTask<T> WaitAsync<T>(this ValueTask<T> work, CancellationToken cancellationToken) =>
+        !cancellationToken.CanBeCanceled || work.IsCompleted ? work : Pool<Race<T>>.Rent().Start(work, cancellationToken);
+
+    /// <summary>Lets pooled work run by itself, and frees its state at the end. It must not throw.</summary>
+    public static void Forget(this ValueTask work) => Pool<Forgotten>.Rent().Start(work);
+
+    private sealed class Forgotten
+    {
+        private readonly Action _onDone;
+        private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter _work;
+
+        public Forgotten() => _onDone = OnDone;
+
+        public void Start(ValueTask work)
+        {
+            _work = work.ConfigureAwait(false).GetAwaiter();
+            if (_work.IsCompleted)
+            {
+                OnDone();
+            }
+            else
+            {
+                _work.UnsafeOnCompleted(_onDone);
+            }
+        }
+
+        private void OnDone()
+        {
+            (var work, _work) = (_work, default);
+            Pool<Forgotten>.Return(this);
+            work.GetResult();
+        }
+    }
+
+    private sealed class Race<T> : Completion<T>
+    {
+        private readonly Action _onDone;
+        private ConfiguredValueTaskAwaitable<T>.ConfiguredValueTaskAwaiter _work;
+        private CancellationTokenRegistration _registration;
+        private bool _isDecided;
+        private bool _isReusable;
+
+        public Race() => _onDone = OnDone;
+
+        public ValueTask<T> Start(ValueTask<T> work, CancellationToken cancellationToken)
+        {
+            var task = Task;
+            (_work, _isDecided, _isReusable) = (work.ConfigureAwait(false).GetAwaiter(), false, false);
+            _registration = cancellationToken.UnsafeRegister(static (race, token) => ((Race<T>)race!).OnCanceled(token), this);
+            _work.UnsafeOnCompleted(_onDone);
+            return task;
+        }
+
+        protected override void Consumed()
+        {
+            if (_isReusable)
+            {
+                (_work, _registration) = (default, default);
+                Pool<Race<T>>.Return(this);
+            }
+        }
+
+        private void OnCanceled(CancellationToken token)
+        {
+            if (!Interlocked.Exchange(ref _isDecided, true))
+            {
+                SetException(new OperationCanceledException(token));
+                ResumeOnPool();
+            }
+        }
+
+        private void OnDone()
+        {
+            if (Interlocked.Exchange(ref _isDecided, true))
+            {
+                return;
+            }
+
+            // A callback that has begun must not find the next use.
+            _isReusable = _registration.Unregister();
+            try
+            {
+                SetResult(_work.GetResult());
+            }
+#pragma warning disable CA1031 // The waiter gets it.
+            catch (Exception failure)
+#pragma warning restore CA1031
+            {
+                SetException(failure);
+            }
+
+            Resume();
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+
+namespace Wetware.Core.Threading;
+
+/// <summary>
+/// Starts many short items in their order, on as few threads as possible. While items wait, one more thread of the pool is always on its
+/// way, so an item that blocks holds up no other. Safe for concurrent use.
+/// </summary>
+internal sealed class WorkQueue : IThreadPoolWorkItem
+{
+    private readonly ConcurrentQueue<IThreadPoolWorkItem> _items = new();
+    private bool _isScheduled;
+
+    /// <summary>Adds an item. <see cref="Run"/> or <see cref="Schedule"/> must follow.</summary>
+    public void Add(IThreadPoolWorkItem item) => _items.Enqueue(item);
+
+    /// <summary>Runs the items on this thread.</summary>
+    public void Run()
+    {
+        while (_items.TryDequeue(out var item))
+        {
+            if (!_items.IsEmpty)
+            {
+                Schedule();
+            }
+
+            item.Execute();
+        }
+    }
+
+    /// <summary>Lets the thread pool run the items.</summary>
+    public void Schedule()
+    {
+        if (!Interlocked.Exchange(ref _isScheduled, true))
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+    }
+
+    void IThreadPoolWorkItem.Execute()
+    {
+        Interlocked.Exchange(ref _isScheduled, false);
+        Run();
+    }
+}

@@ -1,0 +1,101 @@
+using System.Threading.Channels;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// The command sessions of one sender, and their free places. The machine keeps <see cref="QueueLimits.SessionWindow"/> replies per
+/// session, so many concurrent commands need several sessions. Safe for concurrent use.
+/// </summary>
+/// <param name="open">Opens a session, and returns its number.</param>
+internal sealed class CommandSessions(Func<Task<ulong>> open)
+{
+    /// <summary>The number of concurrent commands. Further callers wait.</summary>
+    private const int WindowMax = 1_024;
+
+    private const int SessionsMax = WindowMax / QueueLimits.SessionWindow;
+
+    private readonly Lock _gate = new();
+    private readonly Channel<Place> _free = Channel.CreateUnbounded<Place>();
+    private Task _opening = Task.CompletedTask;
+    private int _sessions;
+
+    /// <summary>Takes a number that no command in progress uses. Opens another session if there is none.</summary>
+    public async ValueTask<Place> TakeAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            while (_free.Reader.TryRead(out var place))
+            {
+                if (!place.Session.IsForgotten)
+                {
+                    return place;
+                }
+            }
+
+            // Without a quorum, no session can be opened. The caller receives the error.
+            var free = _free.Reader.WaitToReadAsync(cancellationToken).AsTask();
+            var first = await Task.WhenAny(free, OpenMore(free)).ConfigureAwait(false);
+            await first.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Gives a place to the next command.</summary>
+    public void Release(Place place) => _free.Writer.TryWrite(place with { Number = place.Number + QueueLimits.SessionWindow });
+
+    /// <summary>Stops using a session that the cluster has closed.</summary>
+    public void Forget(Opened session)
+    {
+        lock (_gate)
+        {
+            _sessions -= session.IsForgotten ? 0 : 1;
+            session.IsForgotten = true;
+        }
+    }
+
+    /// <summary>Opens one session at a time. If there are enough, it only waits for <paramref name="free"/>.</summary>
+    private Task OpenMore(Task free)
+    {
+        lock (_gate)
+        {
+            if (_opening.IsCompleted)
+            {
+                if (_sessions == SessionsMax)
+                {
+                    return free;
+                }
+
+                _opening = OpenAsync();
+            }
+
+            return _opening;
+        }
+    }
+
+    private async Task OpenAsync()
+    {
+        // Not under the lock.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var opened = new Opened(await open().ConfigureAwait(false));
+        lock (_gate)
+        {
+            _sessions++;
+        }
+
+        for (var number = 1UL; number <= QueueLimits.SessionWindow; number++)
+        {
+            _free.Writer.TryWrite(new Place(opened, number));
+        }
+    }
+
+    /// <summary>A session of the queue machine. It may have expired there.</summary>
+    internal sealed class Opened(ulong id)
+    {
+        public ulong Id => id;
+
+        public bool IsForgotten { get; set; }
+    }
+
+    /// <summary>A place in the machine's window, and the number of its next command. One command at a time uses a place.</summary>
+    internal readonly record struct Place(Opened Session, ulong Number);
+}

@@ -1,0 +1,15 @@
+using Wetware.Core;
+using Wetware.Protocol;
+
+namespace Wetware.Client;
+
+/// <summary>Takes encoded commands to the leader of their group. Safe for concurrent use.</summary>
+internal interface ICommandTarget
+{
+    /// <summary>Sends a command once.</summary>
+    /// <param name="group">The placement group.</param>
+    /// <param name="command">The command. Borrowed until the task ends.</param>
+    /// <param name="reply">Memory that the outcome can use for the reply. Borrowed until the task ends.</param>
+    /// <param name="cancellationToken">Asks it to end soon. Valid until the task ends.</param>
+    ValueTask<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer reply, CancellationToken cancellationToken);
+}

@@ -1,0 +1,140 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wire = Wetware.Protocol.Queues.Generated;
+
+namespace Wetware.Client;
+
+/// <summary>Reads and writes single keys with pooled memory. If the cluster is restored meanwhile, the call starts again.</summary>
+/// <param name="commands">The commands of the session.</param>
+/// <param name="group">The placement group of the keys.</param>
+/// <param name="isStale">Whether one replica answers reads without a quorum.</param>
+internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool isStale)
+{
+    /// <summary>Sets the value of a key, and returns the revision.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="owner">The buffer with the value, whose ownership passes; null if the value is the caller's.</param>
+    /// <param name="options">Its lifetime, and a condition.</param>
+    /// <param name="stop">Stops waiting.</param>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public async ValueTask<ulong> PutAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        PooledBuffer? owner,
+        PutOptions options,
+        CancellationToken stop
+    )
+    {
+        PeerText.Require("the value of a key", value.Length, ExceededLimit.Of(QueueLimits.ValueBytesMax));
+        var lifetime = QueueFailures.LongMilliseconds(options.TimeToLive, "the lifetime of a key");
+        var name = KeyNames.EncodePooled(key);
+        while (true)
+        {
+            var (pinned, command) = (commands.Current, PooledCommand.Transact(2, isStable: owner is not null));
+            if (options.ExpectedRevision is { } expected)
+            {
+                command.Operations.Add(QueueOperation.Expect(name.Written, expected).In(group));
+            }
+
+            command.Operations.Add(QueueOperation.Put(name.Written, value, lifetime).In(group));
+            QueueStatus status;
+            try
+            {
+                status = await pinned.ExecuteAsync(command, stop).ConfigureAwait(false);
+            }
+            catch (IncarnationException) when (pinned.Session.HasEnded)
+            {
+                // It had no effect, and may be valid in the next incarnation.
+                continue;
+            }
+
+            var revision = status == QueueStatus.Ok ? command.Outcomes[^1].Offset : 0;
+            command.Return();
+            name.Return();
+            owner?.Return();
+            return status == QueueStatus.Ok ? revision
+                : status == QueueStatus.KeyChanged ? throw QueueTransaction.Conflict(key, options.ExpectedRevision.GetValueOrDefault())
+                : throw QueueFailures.Explain(status, key);
+        }
+    }
+
+    /// <summary>Returns a key with a copy of its value; null if it does not exist.</summary>
+    public ValueTask<KeyEntry?> GetAsync(string key, CancellationToken stop) =>
+        GetAsync(
+            key,
+            key,
+            static (key, found) => found is { } one ? KeyClient.Entry(key, one with { Value = one.Value.ToArray() }) : null,
+            stop
+        );
+
+    /// <summary>Writes the value of a key, and returns its revision; 0 if it does not exist.</summary>
+    public ValueTask<ulong> GetAsync(string key, IBufferWriter<byte> value, CancellationToken stop) =>
+        GetAsync(
+            key,
+            value,
+            static (value, found) =>
+            {
+                value.Write(found.GetValueOrDefault().Value.Span);
+                return found?.Revision ?? 0;
+            },
+            stop
+        );
+
+    private static PooledBuffer EncodeGet(string key)
+    {
+        var bytes = KeyNames.EncodePooled(key);
+        using var message = ScratchBuilder.Begin();
+        message.InitRoot<Wire.Query.Builder>().SetGet(bytes.Written.Span);
+        bytes.Clear();
+        message.WriteTo(bytes);
+        return bytes;
+    }
+
+    /// <summary>The key in an answer, whose value stays there; null if there is none.</summary>
+    private static KeyValue? Decode(ReadOnlyMemory<byte> answer)
+    {
+        using var message = new ScratchReader(answer);
+        var wire = message.GetRoot<Wire.Answer.Reader>();
+        QueueFailures.ThrowUnlessOk((QueueStatus)wire.Status, "");
+        if (wire.Which != Wire.Answer.Which.Keys || wire.Keys.List.Count == 0)
+        {
+            return null;
+        }
+
+        var key = wire.Keys.List[0];
+        return new KeyValue(default, key.Value.Memory, key.Revision, key.Expires, key.IsDeleted);
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<TResult> GetAsync<TState, TResult>(
+        string key,
+        TState state,
+        Func<TState, KeyValue?, TResult> take,
+        CancellationToken stop
+    )
+    {
+        while (true)
+        {
+            var (pinned, query, buffer) = (commands.Current, EncodeGet(key), PooledBuffer.Rent());
+            ReadOnlyMemory<byte> answer;
+            try
+            {
+                answer = await pinned.Calls.QueryAsync(group, isStale, query.Written, buffer, stop).ConfigureAwait(false);
+            }
+            catch (WetwareException failure) when (pinned.Session.HasEnded && IncarnationException.HasCaused(failure))
+            {
+                // The key means the same in the next incarnation.
+                continue;
+            }
+
+            var result = take(state, Decode(answer));
+            query.Return();
+            buffer.Return();
+            return result;
+        }
+    }
+}

@@ -1,0 +1,89 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core.Threading;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>Publishes messages with pooled commands. If the cluster was restored meanwhile, it finds the queue again.</summary>
+internal static class Publishing
+{
+    /// <summary>Publishes one message.</summary>
+    /// <param name="queue">The queue.</param>
+    /// <param name="payload">The payload.</param>
+    /// <param name="owner">The buffer with the payload, whose ownership passes; null if the payload is the caller's.</param>
+    /// <param name="options">The options of the message.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    public static async ValueTask<PublishResult> SendAsync(
+        MessageQueue queue,
+        ReadOnlyMemory<byte> payload,
+        PooledBuffer? owner,
+        PublishOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        while (true)
+        {
+            var binding = await queue.BindAsync(cancellationToken).ConfigureAwait(false);
+            var command = PooledCommand.Of(QueueFailures.Publish(binding, payload, options), isStable: owner is not null);
+            try
+            {
+                Require(await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false), queue);
+            }
+            catch (IncarnationException)
+            {
+                // The command had no effect.
+                continue;
+            }
+
+            var result = PublishResult.Of(command.Outcomes[0]);
+            command.Return();
+            owner?.Return();
+            return result;
+        }
+    }
+
+    /// <summary>Publishes several messages in one transaction.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    public static async ValueTask SendAsync(
+        MessageQueue queue,
+        IReadOnlyList<ReadOnlyMemory<byte>> payloads,
+        Memory<PublishResult> results,
+        PublishOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        PeerText.Require("a batch's number of messages", payloads.Count, Core.ExceededLimit.Of(QueueLimits.OperationsMax));
+        while (payloads.Count > 0)
+        {
+            var binding = await queue.BindAsync(cancellationToken).ConfigureAwait(false);
+            var (command, id) = (PooledCommand.Transact(payloads.Count), binding.Id);
+            for (var i = 0; i < payloads.Count; i++)
+            {
+                // A split must not separate them.
+                command.Operations.Add(QueueFailures.Publish(binding, payloads[i], options).Beside(id));
+            }
+
+            try
+            {
+                Require(await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false), queue);
+            }
+            catch (IncarnationException)
+            {
+                // The command had no effect.
+                continue;
+            }
+
+            for (var i = 0; !results.IsEmpty && i < payloads.Count; i++)
+            {
+                results.Span[i] = PublishResult.Of(command.Outcomes[i]);
+            }
+
+            command.Return();
+            return;
+        }
+    }
+
+    private static void Require(QueueStatus status, MessageQueue queue) => QueueFailures.ThrowUnlessOk(status, queue.Name, queue.Options);
+}

@@ -1,0 +1,36 @@
+namespace Wetware.Host.Consensus.Reads;
+
+/// <summary>
+/// Counts the requests that need this replica's state to be fresh, without asking the leader: long polls and stale queries. Safe for
+/// concurrent use, except for <see cref="Tick"/>.
+/// </summary>
+internal sealed class StateWaiters
+{
+    /// <summary>Ticks for which a request counts after its end, because its caller usually comes back: five seconds by default.</summary>
+    private const int LingerTicks = 100;
+
+    private int _count;
+    private int _linger;
+
+    /// <summary>Whether the owner of the state reports its requests. Until then, some may always wait.</summary>
+    public bool IsCounted { get; set; }
+
+    /// <summary>Whether no request waits, or has waited a moment ago.</summary>
+    public bool IsEmpty => IsCounted && Volatile.Read(ref _count) == 0 && Volatile.Read(ref _linger) <= 0;
+
+    public void Enter() => Interlocked.Increment(ref _count);
+
+    public void Leave()
+    {
+        Volatile.Write(ref _linger, LingerTicks);
+        Interlocked.Decrement(ref _count);
+    }
+
+    public void Tick()
+    {
+        if (Volatile.Read(ref _linger) > 0)
+        {
+            Interlocked.Decrement(ref _linger);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using Wetware.Core;
+using Wetware.Raft;
+
+namespace Wetware.Host.Consensus.Storage;
+
+/// <summary>
+/// The memory of a group's recent commands, which the core and the log keep by reference. They lie in chunks, each of which is reused when
+/// the group has let go of all its entries. Messages leave the loop only as copies, so no other thread refers to a chunk. Owned by the
+/// loop.
+/// </summary>
+internal sealed class EntryMemory
+{
+    /// <summary>Bytes of the largest payload in reused memory. The garbage collector owns larger ones, so they are never copied.</summary>
+    public const int PayloadBytesMax = 512 << 10;
+
+    private const int ChunkBytes = 32 << 10;
+
+    /// <summary>Bytes of chunks that wait for their reuse. Beyond it, the group is far behind, and the oldest become garbage.</summary>
+    private const long WaitingBytesMax = 16 << 20;
+
+    private readonly Queue<(byte[] Bytes, LogIndex Last)> _full = new();
+    private long _fullBytes;
+    private byte[] _open = [];
+    private int _used;
+
+    // Invariant: no entry in the open chunk has a higher index.
+    private LogIndex _last;
+
+    public bool HasFullChunks => _full.Count > 0;
+
+    /// <summary>Whether the payload of an entry can be in reused memory. The members keep the payloads of their changes.</summary>
+    public static bool IsReused(in Entry entry) => entry is { Type: EntryType.Normal, Data.Length: > 0 and <= PayloadBytesMax };
+
+    /// <summary>Memory of undefined content for the payload of the entry at an index.</summary>
+    public Memory<byte> Take(LogIndex index, int bytes)
+    {
+        if (bytes > PayloadBytesMax)
+        {
+            return GC.AllocateUninitializedArray<byte>(bytes);
+        }
+
+        if (bytes > _open.Length - _used)
+        {
+            Open(Math.Max(ChunkBytes, bytes));
+        }
+
+        _last = index > _last ? index : _last;
+        _used += bytes;
+        return _open.AsMemory(_used - bytes, bytes);
+    }
+
+    /// <summary>Replaces the borrowed payloads of received entries by copies.</summary>
+    public void Keep(Span<Entry> entries)
+    {
+        foreach (ref var entry in entries)
+        {
+            if (IsReused(entry))
+            {
+                var copy = Take(entry.Index, entry.Data.Length);
+                entry.Data.CopyTo(copy);
+                entry = entry with { Data = copy };
+            }
+        }
+    }
+
+    /// <summary>Frees the chunks with only entries below an index. Nothing may refer to those entries.</summary>
+    public void FreeBelow(LogIndex index)
+    {
+        while (_full.TryPeek(out var oldest) && oldest.Last < index)
+        {
+            ByteArrays.Return(Dequeue());
+        }
+    }
+
+    private void Open(int bytes)
+    {
+        if (_open.Length > 0)
+        {
+            _full.Enqueue((_open, _last));
+            _fullBytes += _open.Length;
+        }
+
+        while (_fullBytes > WaitingBytesMax)
+        {
+            _ = Dequeue();
+        }
+
+        (_open, _used, _last) = (ByteArrays.Rent(bytes), 0, LogIndex.Zero);
+    }
+
+    private byte[] Dequeue()
+    {
+        var bytes = _full.Dequeue().Bytes;
+        _fullBytes -= bytes.Length;
+        return bytes;
+    }
+}
