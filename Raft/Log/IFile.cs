@@ -30,4 +30,9 @@ public interface IFile : IDisposable
         WriteAt(source, offset);
         Sync();
     }
+
+    /// <summary>
+    /// Removes the bytes from <paramref name="length"/> on, which are unused. It need not be durable, and by default has no effect.
+    /// </summary>
+    void Shorten(long length) { }
 }

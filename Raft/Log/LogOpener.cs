@@ -15,7 +15,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     private readonly SegmentTable _segments = new();
     private LogOptions _options = options;
     private StateFile? _state;
-    private SegmentLoader _loader = null!;
+    private SegmentSizes _sizes = null!;
+    private readonly SegmentLoader _loader = new(files);
 
     // The content of the newest segment in the chain, read when it was found.
     private byte[] _newest = [];
@@ -68,11 +69,11 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             _state = StateFile.Open(files, _options.SectorBytes, _options.Identity.Incarnation, _slots);
         }
 
-        _loader = new SegmentLoader(files, _options.SegmentBytes);
+        _sizes = new SegmentSizes(_options) { Format = _format };
         FindChain(names);
         // The first batch is written before any snapshot.
         Require(_chain.Count > 0 || !names.Any(name => FileNames.TrySnapshot(name, out _, out _, out _, out _)), "its segments");
-        var log = new WriteAheadLog(files, folderLock, _options, _segments, _state!) { Format = _format };
+        var log = new WriteAheadLog(files, folderLock, _options, _sizes, _segments, _state!);
         foreach (var (pair, slot) in _slots)
         {
             RestoreSlot(log, pair, slot);
@@ -96,14 +97,17 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             files.Delete(name);
         }
 
+        var spareBytes = _spares.Exists(name => LengthOf(name) == _sizes.Full) ? _sizes.Full : 0;
+        var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(files.FreeBytes, spareBytes));
         foreach (var name in _spares)
         {
-            log.Reuse(name);
+            // A small file reserves too little, and a young log has no use for a large one.
+            log.Reuse(name, isWanted: bytes == _sizes.Full && LengthOf(name) == _sizes.Full);
         }
 
         var highest = names.Select(name => FileNames.TrySegment(name, out var number) ? number : 0).Append(0UL).Max();
         var next = Math.Max(1, Math.Max(last.NextSequence, _slots.Select(slot => slot.Slot.Batch + 1).Append(1UL).Max()));
-        Start(log, highest + 1, next, last);
+        Start(log, highest + 1, next, bytes, last);
         log.Recovery = report with { IsFresh = isFresh };
         return log;
     }
@@ -111,25 +115,25 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     /// <summary>
     /// Starts a new segment that repeats the last batch. The link record skips the old copy, because that may not be on disk.
     /// </summary>
-    private void Start(WriteAheadLog log, ulong number, ulong nextSequence, in ScanResult last)
+    private void Start(WriteAheadLog log, ulong number, ulong nextSequence, int bytes, in ScanResult last)
     {
         if (_chain.Count == 0)
         {
-            log.Start(number, nextSequence, 0, 0, default);
+            log.Start(number, nextSequence, 0, 0, bytes, default);
             return;
         }
 
         var newest = _chain[0];
         if (last.LastRecordBytes == 0)
         {
-            log.Start(number, nextSequence, newest.Segment.Number, last.End, default);
+            log.Start(number, nextSequence, newest.Segment.Number, last.End, bytes, default);
             return;
         }
 
         var records = _newest.AsSpan(last.LastStart, last.LastRecordBytes);
         if (last.LastStart > _options.SectorBytes)
         {
-            log.Start(number, last.NextSequence - 1, newest.Segment.Number, last.LastStart, records);
+            log.Start(number, last.NextSequence - 1, newest.Segment.Number, last.LastStart, bytes, records);
         }
         else if (newest.Record is not { } link)
         {
@@ -140,7 +144,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         else
         {
             // The newest segment contains nothing else, so the new one follows the one before it.
-            log.Start(number, last.NextSequence - 1, link.Previous, (int)link.PreviousEnd, records);
+            log.Start(number, last.NextSequence - 1, link.Previous, (int)link.PreviousEnd, bytes, records);
         }
     }
 
@@ -251,7 +255,13 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
                 continue;
             }
 
-            _chain.Add(new(new(number, file, _options.Identity.Incarnation), end, next, link));
+            if (end > file.Length)
+            {
+                file.Dispose();
+                throw new LogFormatException($"segment {FileNames.Segment(number)} of {files.Name} ends before its last batch");
+            }
+
+            _chain.Add(new(new(number, file, _options.Identity.Incarnation) { Bytes = (int)file.Length }, end, next, link));
             wanted = link?.Previous ?? 0;
             end = link is null ? 0 : Bounded(link.Value, number);
             next = link is null ? 0 : link.Value.LastBatch + 1;
@@ -286,15 +296,25 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         var name = FileNames.Segment(number);
         var file = files.Open(name);
         var length = file.Length;
-        if (length == _options.SegmentBytes)
+        Span<byte> header = stackalloc byte[SegmentHeader.SizedBytes];
+        var named = length == _sizes.Full ? 0 : SegmentHeader.ReadSize(header[..file.ReadAt(header, 0)]);
+        // A damaged header is no reason to give a segment up.
+        if (length == _sizes.Full || (!_sizes.Pads && _sizes.IsSmall(length) && (named ?? length) == length))
         {
             return file;
         }
 
         file.Dispose();
-        throw length < _options.SegmentBytes
-            ? new ShortReadException($"segment {name} of {files.Name} has {length} bytes instead of {_options.SegmentBytes}: it was cut")
-            : new LogFormatException($"segment {name} of {files.Name} has {length} bytes instead of {_options.SegmentBytes}");
+        var expected = named is { } small && _sizes.IsSmall(small) ? small : _sizes.Full;
+        throw length < expected
+            ? new ShortReadException($"segment {name} of {files.Name} has {length} bytes instead of {expected}: it was cut")
+            : new LogFormatException($"segment {name} of {files.Name} has {length} bytes instead of {expected}");
+    }
+
+    private long LengthOf(string name)
+    {
+        using var file = files.Open(name);
+        return file.Length;
     }
 
     /// <summary>The link record of a segment; null if it cannot be read.</summary>
@@ -315,7 +335,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             }
         }
 
-        var segment = _loader.Load(file, number);
+        var segment = _loader.Load(file, number, (int)file.Length);
         SegmentHeader.Verify(segment, number, _options.Identity.Incarnation, name);
         var finder = new LinkFinder();
         var result = new SegmentScanner(segment, number, salt, _options.SectorBytes, 0, isLast, finder).Run(0);
@@ -372,9 +392,9 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     {
         if (i > 0)
         {
-            _loader.Start(_chain[i].Segment.File, _chain[i].Segment.Number, BytesOf(_chain[i]));
+            _loader.Start(_chain[i].Segment.File, _chain[i].Segment.Number, BytesOf(_chain[i]), _chain[i].Segment.Bytes);
         }
     }
 
-    private int BytesOf(Link link) => link.End == 0 ? _options.SegmentBytes : link.End;
+    private static int BytesOf(Link link) => link.End == 0 ? link.Segment.Bytes : link.End;
 }

@@ -9,6 +9,12 @@ public sealed record LogOptions
     /// <summary>The size of a segment in bytes; a multiple of <see cref="SectorBytes"/>. Only used for a new folder.</summary>
     public int SegmentBytes { get; init; } = LogLimits.SegmentBytesDefault;
 
+    /// <summary>
+    /// Whether a new log begins with a sixteenth of <see cref="SegmentBytes"/>, if the disk has much room. From format 4 on (see <see
+    /// cref="WriteAheadLog.RaiseFormat"/>), its file is no longer than that, and the next segment has a quarter.
+    /// </summary>
+    public bool StartsSmall { get; init; }
+
     /// <summary>The size in bytes of the unit that the disk may damage or lose; a power of two. Only used for a new folder.</summary>
     public int SectorBytes { get; init; } = LogLimits.SectorBytesDefault;
 

@@ -68,18 +68,18 @@ public sealed class LogRoom
                 return false;
             }
 
-            if (_segments.Oldest.LiveBytes < _segmentBytes / 2)
+            if (_segments.Oldest.LiveBytes < _segments.Oldest.Bytes / 2)
             {
                 return true;
             }
 
-            var live = 0L;
+            var (live, all) = (0L, 0L);
             foreach (var segment in _segments.All)
             {
-                live += segment.LiveBytes;
+                (live, all) = (live + segment.LiveBytes, all + segment.Bytes);
             }
 
-            return (_segments.Count - 2L) * _segmentBytes > 2 * live;
+            return all - (2L * _segmentBytes) > 2 * live;
         }
     }
 

@@ -8,7 +8,7 @@ namespace Wetware.Raft.Log;
 /// The end of the log: the current segment, the open batch, and the batch that is being written. Must be used on the log's thread, except
 /// that <see cref="RunFlush"/> can run on another thread.
 /// </summary>
-internal sealed class LogTail(LogOptions options, SegmentTable segments, SegmentMaker maker, DiskHealth health)
+internal sealed class LogTail(LogOptions options, SegmentTable segments, SegmentSizes sizes, SegmentMaker maker, DiskHealth health)
 {
     private BatchBuffer _building = new(options.SectorBytes);
     private BatchBuffer _flushing = new(options.SectorBytes);
@@ -48,7 +48,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// </summary>
     public LogSpace Space =>
         !IsPastBeginning || (!maker.IsShort && FreeBytes >= options.SegmentBytes) ? LogSpace.Enough
-        : _position < options.SegmentBytes / 2 ? LogSpace.Short
+        : _position < Active.Bytes / 2 ? LogSpace.Short
         : LogSpace.Full;
 
     /// <summary>
@@ -56,25 +56,25 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// could use up the segment that the next start needs.
     /// </summary>
     public bool IsLookDue =>
-        _lookedAt.Segment != _nextSegment || _position - _lookedAt.Position > options.SegmentBytes / LogLimits.SegmentPartBeforeNext;
+        _lookedAt.Segment != _nextSegment || _position - _lookedAt.Position > Active.Bytes / LogLimits.SegmentPartBeforeNext;
 
     /// <summary>Bytes that can still be written without another segment.</summary>
-    public int ReserveBytes => options.SegmentBytes - _position - PendingBytes;
+    public int ReserveBytes => Active.Bytes - _position - PendingBytes;
 
     /// <summary>As of the last look.</summary>
     public long FreeBytes { get; private set; } = long.MaxValue;
 
-    private bool IsPastBeginning => _position > options.SegmentBytes / LogLimits.SegmentPartBeforeNext;
+    private bool IsPastBeginning => _position > Active.Bytes / LogLimits.SegmentPartBeforeNext;
 
     /// <summary>Payload bytes of the largest entry that fits.</summary>
     public int EntryBytesMax => BatchLayout.PayloadBytesMax(options.SegmentBytes, options.SectorBytes);
 
     /// <summary>Starts a new segment, linked to the end of the log, with an open batch.</summary>
-    public void Start(ulong number, ulong sequence, ulong previous, int end)
+    public void Start(ulong number, ulong sequence, ulong previous, int end, int bytes)
     {
         (_sequence, _nextSegment, Durable) = (sequence, number, sequence - 1);
         FreeBytes = maker.FreeBytes;
-        Roll();
+        Roll(bytes);
         _building.Open(_active!, _position, _sequence);
         AddLink(previous, end);
     }
@@ -92,7 +92,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     }
 
     /// <summary>Whether the open batch has room for a record.</summary>
-    public bool Fits(int payload) => _building.Fits(payload, options.SegmentBytes);
+    public bool Fits(int payload) => _building.Fits(payload, Active.Bytes);
 
     /// <summary>Adds a record to the open batch, which must have room for it. Copies the payload.</summary>
     /// <returns>The offset of the record in <see cref="Active"/>.</returns>
@@ -167,10 +167,11 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
         SealOpenBatch();
         var (previous, end) = (_active!.Number, _position);
-        var isFresh = _position + BatchLayout.Total(RecordHeader.Padded(payload), 1, options.SectorBytes) > options.SegmentBytes;
+        var isFresh = _position + BatchLayout.Total(RecordHeader.Padded(payload), 1, options.SectorBytes) > Active.Bytes;
         if (isFresh)
         {
-            Roll();
+            var bytes = sizes.After(Active.Bytes, FreeBytes);
+            Roll(payload <= BatchLayout.PayloadBytesMax(bytes, options.SectorBytes) ? bytes : sizes.Full);
         }
 
         _building.Open(_active!, _position, _sequence);
@@ -202,12 +203,34 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         PrepareNext();
     }
 
+    private void RemovePadding()
+    {
+        try
+        {
+            Active.IsPadded = false;
+            Active.File.Shorten(Active.Bytes);
+        }
+        catch (IOException failure)
+        {
+            throw health.Fail(failure);
+        }
+    }
+
     private void PrepareNext()
     {
+        if (Active.IsPadded && !sizes.Pads)
+        {
+            RemovePadding();
+        }
+
         var isScarce = FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
         if ((IsPastBeginning || isScarce) && !maker.IsBusy)
         {
-            maker.Start(_nextSegment, isForBulk: !isScarce && _position / Math.Max(1, _batches) > options.BulkBatchBytes);
+            maker.Start(
+                _nextSegment,
+                sizes.After(Active.Bytes, FreeBytes),
+                isForBulk: !isScarce && _position / Math.Max(1, _batches) > options.BulkBatchBytes
+            );
         }
     }
 
@@ -222,12 +245,12 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         }
     }
 
-    private void Roll()
+    private void Roll(int bytes)
     {
         Segment made;
         try
         {
-            made = maker.Take(_nextSegment);
+            made = maker.Take(_nextSegment, bytes);
         }
         catch (IOException failure)
         {

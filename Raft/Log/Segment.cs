@@ -12,6 +12,12 @@ internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDi
 
     public IFile File { get; } = file;
 
+    /// <summary>The bytes that the header and the batches can take.</summary>
+    public int Bytes { get; init; }
+
+    /// <summary>Whether the file has a hole after <see cref="Bytes"/>, up to the full size of a segment.</summary>
+    public bool IsPadded { get; set; }
+
     public uint Salt { get; } = SegmentHeader.Salt(number, incarnation);
 
     /// <summary>The number of needed entries in the segment. Invariant: never negative.</summary>

@@ -6,7 +6,7 @@ namespace Wetware.Raft.Log;
 /// Reads whole segments into memory. While one is processed, the next one is read, so that disk and processor work at the same time. The
 /// newest is read first, while the chain is searched, and kept until its turn.
 /// </summary>
-internal sealed class SegmentLoader(IFileSystem files, int segmentBytes)
+internal sealed class SegmentLoader(IFileSystem files)
 {
     private const int PieceBytes = 1 << 20;
 
@@ -25,13 +25,13 @@ internal sealed class SegmentLoader(IFileSystem files, int segmentBytes)
 
     /// <summary>Reads a segment that may be mostly unwritten. The memory for the unwritten rest is never touched.</summary>
     /// <exception cref="ShortReadException">The file was truncated.</exception>
-    public byte[] Load(IFile file, ulong number)
+    public byte[] Load(IFile file, ulong number, int bytes)
     {
-        var segment = new byte[segmentBytes];
-        var piece = new byte[Math.Min(PieceBytes, segmentBytes)];
-        for (var at = 0; at < segmentBytes; at += piece.Length)
+        var segment = new byte[bytes];
+        var piece = new byte[Math.Min(PieceBytes, bytes)];
+        for (var at = 0; at < bytes; at += piece.Length)
         {
-            var part = piece.AsSpan(0, Math.Min(piece.Length, segmentBytes - at));
+            var part = piece.AsSpan(0, Math.Min(piece.Length, bytes - at));
             Require(at + file.ReadAt(part, at), at + part.Length, number);
             if (part.ContainsAnyExcept((byte)0))
             {
@@ -43,10 +43,10 @@ internal sealed class SegmentLoader(IFileSystem files, int segmentBytes)
     }
 
     /// <summary>Starts to read the first <paramref name="bytes"/> of a segment. <see cref="Take"/> must follow.</summary>
-    public void Start(IFile file, ulong number, int bytes)
+    public void Start(IFile file, ulong number, int bytes, int segmentBytes)
     {
         Invariant.Check(_work is null);
-        var buffer = _idle.TryDequeue(out var idle) ? idle : GC.AllocateUninitializedArray<byte>(segmentBytes);
+        var buffer = _idle.TryDequeue(out var idle) && idle.Length >= bytes ? idle : GC.AllocateUninitializedArray<byte>(segmentBytes);
         _loading = buffer;
         _work = files.Start(() => Require(file.ReadAt(buffer.AsSpan(0, bytes), 0), bytes, number));
     }

@@ -7,7 +7,7 @@ namespace Wetware.Raft.Log;
 /// Prepares the next segment while the current one fills: it reserves the file, writes zeros and the header, syncs and renames it. A sync
 /// is several times faster if the file system has already allocated the blocks.
 /// </summary>
-internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int segmentBytes, int sectorBytes)
+internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, SegmentSizes sizes, int sectorBytes)
 {
     private const int ChunkBytes = 1 << 20;
     private const int ChunksPerSync = 8;
@@ -19,6 +19,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
     private IBackgroundWork? _work;
     private Segment? _made;
     private ulong _number;
+    private int _bytes;
 
     /// <summary>The free bytes of the disk.</summary>
     public long FreeBytes => files.FreeBytes;
@@ -49,9 +50,11 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
     }
 
     /// <summary>Adds a file that no segment needs any more, for reuse.</summary>
-    public void Reuse(string name)
+    /// <param name="name">Its name.</param>
+    /// <param name="isWanted">False deletes it.</param>
+    public void Reuse(string name, bool isWanted)
     {
-        if (_spares.Count < LogLimits.SpareSegmentsMax)
+        if (isWanted && _spares.Count < LogLimits.SpareSegmentsMax)
         {
             _spares.Enqueue(name);
         }
@@ -63,22 +66,29 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
 
     /// <summary>Starts making segment <paramref name="number"/>.</summary>
     /// <param name="number">Its number.</param>
+    /// <param name="bytes">Its size.</param>
     /// <param name="isForBulk">Whether its batches will be so large that writing zeros first costs more than it saves.</param>
-    public void Start(ulong number, bool isForBulk = false)
+    public void Start(ulong number, int bytes, bool isForBulk = false)
     {
         Invariant.Check(_work is null);
-        var spare = _spares.Count > 0 ? _spares.Dequeue() : null;
-        _number = number;
-        _work = files.Start(() => _made = Make(number, spare, isForBulk));
+        var spare = bytes == sizes.Full && _spares.Count > 0 ? _spares.Dequeue() : null;
+        (_number, _bytes) = (number, bytes);
+        _work = files.Start(() => _made = Make(number, bytes, spare, isForBulk));
     }
 
-    /// <summary>Waits for the prepared segment and returns it.</summary>
+    /// <summary>Waits for the prepared segment and returns it. It is made anew if it has less than <paramref name="bytes"/>.</summary>
     /// <exception cref="DiskFullException">There is no room. Another call tries again.</exception>
-    public Segment Take(ulong number)
+    public Segment Take(ulong number, int bytes)
     {
+        if (_work is not null && _bytes < bytes)
+        {
+            // The new file replaces the unused one under its name.
+            Stop();
+        }
+
         if (_work is null)
         {
-            Start(number);
+            Start(number, bytes);
         }
 
         Invariant.Check(_number == number);
@@ -89,7 +99,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
         catch (DiskFullException)
         {
             // The failure is from the time when the work started. There may be room now.
-            Start(number);
+            Start(number, bytes);
             return Finish();
         }
     }
@@ -133,14 +143,20 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
         return made;
     }
 
-    private Segment Make(ulong number, string? spare, bool isForBulk)
+    private Segment Make(ulong number, int bytes, string? spare, bool isForBulk)
     {
         var temporary = FileNames.Segment(number) + FileNames.Temporary;
-        var file = Acquire(temporary, spare);
+        var file = Acquire(temporary, bytes, spare);
+        var isPadded = bytes < sizes.Full && sizes.Pads;
         try
         {
+            if (isPadded)
+            {
+                file.WriteAt(Zeros.AsSpan(0, sectorBytes), sizes.Full - sectorBytes);
+            }
+
             // The room of a new file is reserved, and reads as zeros. Its last sector gives it its length.
-            Fill(file, number, isForBulk && spare is null ? segmentBytes - sectorBytes : 0);
+            Fill(file, number, isForBulk && spare is null ? bytes - sectorBytes : 0, bytes);
             files.Rename(temporary, FileNames.Segment(number));
             files.SyncFolder();
         }
@@ -156,14 +172,14 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
             throw;
         }
 
-        return new(number, file, identity.Incarnation);
+        return new(number, file, identity.Incarnation) { Bytes = bytes, IsPadded = isPadded };
     }
 
-    private IFile Acquire(string temporary, string? spare)
+    private IFile Acquire(string temporary, int bytes, string? spare)
     {
         if (spare is null)
         {
-            return files.Create(temporary, segmentBytes);
+            return files.Create(temporary, bytes);
         }
 
         // The removal of the old name must be durable before the old contents are overwritten. Otherwise, a crash could leave the old name
@@ -173,11 +189,11 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
         return files.Open(temporary);
     }
 
-    private void Fill(IFile file, ulong number, int from)
+    private void Fill(IFile file, ulong number, int from, int bytes)
     {
-        for (var at = from; at < segmentBytes; at += ChunkBytes)
+        for (var at = from; at < bytes; at += ChunkBytes)
         {
-            file.WriteAt(Zeros.AsSpan(0, Math.Min(ChunkBytes, segmentBytes - at)), at);
+            file.WriteAt(Zeros.AsSpan(0, Math.Min(ChunkBytes, bytes - at)), at);
             if (at / ChunkBytes % ChunksPerSync == ChunksPerSync - 1)
             {
                 // Writes in small parts, so that the log's own syncs do not wait behind a large one.
@@ -187,6 +203,11 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, int 
 
         var header = new byte[sectorBytes];
         SegmentHeader.Write(header, number, identity.Incarnation);
+        if (bytes < sizes.Full)
+        {
+            SegmentHeader.WriteSize(header, bytes);
+        }
+
         file.WriteAt(header, 0);
         file.Sync();
     }

@@ -18,6 +18,7 @@ public sealed class WriteAheadLog : IDisposable
     private readonly IDisposable _lock;
     private readonly LogOptions _options;
     private readonly SegmentTable _segments;
+    private readonly SegmentSizes _sizes;
     private readonly SegmentMaker _maker;
     private readonly DiskHealth _health;
     private readonly LogTail _tail;
@@ -26,16 +27,24 @@ public sealed class WriteAheadLog : IDisposable
     private List<GroupLog> _touched = new(16);
     private List<GroupLog> _touchedFlushing = new(16);
 
-    internal WriteAheadLog(IFileSystem files, IDisposable folderLock, LogOptions options, SegmentTable segments, StateFile state)
+    internal WriteAheadLog(
+        IFileSystem files,
+        IDisposable folderLock,
+        LogOptions options,
+        SegmentSizes sizes,
+        SegmentTable segments,
+        StateFile state
+    )
     {
         _files = files;
         _lock = folderLock;
         _options = options;
         _segments = segments;
         _state = state;
-        _maker = new(files, options.Identity, options.SegmentBytes, options.SectorBytes);
+        _sizes = sizes;
+        _maker = new(files, options.Identity, sizes, options.SectorBytes);
         _health = new(files);
-        _tail = new(options, segments, _maker, _health);
+        _tail = new(options, segments, sizes, _maker, _health);
         Room = new(files, segments, _tail, _health, new(state), _groups.Values, options.SegmentBytes);
         Snapshots = new(files);
     }
@@ -44,7 +53,7 @@ public sealed class WriteAheadLog : IDisposable
     public LogIdentity Identity => _options.Identity;
 
     /// <summary>The format number of the data folder.</summary>
-    public int Format { get; internal set; }
+    public int Format => _sizes.Format;
 
     /// <summary>The result of opening the folder.</summary>
     public RecoveryReport Recovery { get; internal set; } = new();
@@ -124,7 +133,7 @@ public sealed class WriteAheadLog : IDisposable
         {
             using var file = _files.Open(FileNames.Identity);
             new IdentityFile(Identity, _options.SegmentBytes, _options.SectorBytes) { Format = format }.Rewrite(file);
-            Format = format;
+            _sizes.Format = format;
         }
     }
 
@@ -262,15 +271,15 @@ public sealed class WriteAheadLog : IDisposable
         SegmentRecords.TryRead(_segments[position.Segment], group, index, position, out entry);
 
     /// <summary>Adds a segment file that the chain does not need, for reuse.</summary>
-    internal void Reuse(string name) => _maker.Reuse(name);
+    internal void Reuse(string name, bool isWanted) => _maker.Reuse(name, isWanted);
 
     /// <summary>
     /// Called once, after everything stored was replayed. Starts a new segment, linked to the end of the log before the batch with the
     /// given records, and repeats that batch.
     /// </summary>
-    internal void Start(ulong number, ulong sequence, ulong previous, int end, ReadOnlySpan<byte> records)
+    internal void Start(ulong number, ulong sequence, ulong previous, int end, int bytes, ReadOnlySpan<byte> records)
     {
-        _tail.Start(number, sequence, previous, end);
+        _tail.Start(number, sequence, previous, end, bytes);
         while (records.Length >= RecordHeader.Bytes)
         {
             var header = RecordHeader.Read(records);

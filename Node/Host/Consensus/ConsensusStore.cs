@@ -58,6 +58,7 @@ internal static class ConsensusStore
                 new LogOptions
                 {
                     Identity = new LogIdentity(ClusterOf(ns), MemberInfo.NodeOf(peer, 0), incarnation),
+                    StartsSmall = true,
                     Progress = (done, total) =>
                     {
                         if (Stopwatch.GetElapsedTime(told) > s_progressEvery)

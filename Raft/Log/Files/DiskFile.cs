@@ -51,6 +51,18 @@ internal sealed class DiskFile(SafeFileHandle handle, string path) : IFile
         }
     }
 
+    public void Shorten(long length)
+    {
+        try
+        {
+            RandomAccess.SetLength(handle, length);
+        }
+        catch (UnauthorizedAccessException failure)
+        {
+            throw Denied(path, failure);
+        }
+    }
+
     /// <summary>Whether a name leads to this file. It may have had another one when it was opened.</summary>
     public bool IsLinked(string folder, string name) => (_link?.Name == name ? _link : _link = new FileLink(handle, folder, name)).IsIntact;
 

@@ -5,12 +5,16 @@ namespace Wetware.Raft.Log.Format;
 
 /// <summary>
 /// The first sector of a segment, synced before the segment is used. Little-endian: magic 8, checksum 4, version 4, number 8, incarnation
-/// 8. The checksum covers everything after it.
+/// 8. The checksum covers everything after it. A segment below the full size continues with its size 4 and a checksum of that 4; in
+/// others, these are zeros.
 /// </summary>
 internal static class SegmentHeader
 {
     public const int Bytes = 32;
     public const int Version = 1;
+
+    /// <summary>The bytes of a header with a size.</summary>
+    public const int SizedBytes = Bytes + 8;
 
     private const ulong Magic = 0x474f_4c54_4657_5757;
 
@@ -23,6 +27,21 @@ internal static class SegmentHeader
         BinaryPrimitives.WriteUInt32LittleEndian(destination[8..], Crc32C.Of(destination[12..Bytes]));
     }
 
+    /// <summary>Adds the size of a small segment to its header.</summary>
+    public static void WriteSize(Span<byte> destination, int bytes)
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(destination[Bytes..], bytes);
+        BinaryPrimitives.WriteUInt32LittleEndian(destination[(Bytes + 4)..], Crc32C.Of(destination.Slice(Bytes, 4)));
+    }
+
+    /// <summary>The size that a header names: zero for the full one, and null if the header is damaged.</summary>
+    public static int? ReadSize(ReadOnlySpan<byte> source) =>
+        source.Length < SizedBytes || !IsIntact(source) ? null
+        : !source[Bytes..SizedBytes].ContainsAnyExcept((byte)0) ? 0
+        : BinaryPrimitives.ReadUInt32LittleEndian(source[(Bytes + 4)..]) == Crc32C.Of(source.Slice(Bytes, 4))
+            ? BinaryPrimitives.ReadInt32LittleEndian(source[Bytes..])
+        : null;
+
     /// <summary>
     /// Checks a segment's header. A damaged one is ignored, because its content is known from other places. An undamaged one with another
     /// version or folder is an error.
@@ -31,11 +50,7 @@ internal static class SegmentHeader
     /// <exception cref="LogFormatException">The segment belongs to another folder, or was written under another name.</exception>
     public static void Verify(ReadOnlySpan<byte> source, ulong number, ulong incarnation, string name)
     {
-        if (
-            source.Length < Bytes
-            || BinaryPrimitives.ReadUInt64LittleEndian(source) != Magic
-            || BinaryPrimitives.ReadUInt32LittleEndian(source[8..]) != Crc32C.Of(source[12..Bytes])
-        )
+        if (!IsIntact(source))
         {
             return;
         }
@@ -65,4 +80,9 @@ internal static class SegmentHeader
         BinaryPrimitives.WriteUInt64LittleEndian(both[8..], incarnation);
         return Crc32C.Of(both);
     }
+
+    private static bool IsIntact(ReadOnlySpan<byte> source) =>
+        source.Length >= Bytes
+        && BinaryPrimitives.ReadUInt64LittleEndian(source) == Magic
+        && BinaryPrimitives.ReadUInt32LittleEndian(source[8..]) == Crc32C.Of(source[12..Bytes]);
 }

@@ -19,12 +19,14 @@ public sealed class DiskUseTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task An_idle_node_that_is_started_six_times_keeps_one_segment()
+    public async Task An_idle_node_that_is_started_six_times_keeps_one_small_segment()
     {
         for (var start = 0; start < 6; start++)
         {
             await using var node = await StartAsync();
-            await UntilDiskHoldsAsync(SegmentBytes + SmallFilesBytes);
+            await node.WhenReadyAsync(Limit);
+            var isAmple = new DriveInfo(_folder).AvailableFreeSpace > 64 * SegmentBytes;
+            await UntilDiskHoldsAsync((isAmple ? SegmentBytes / 16 : SegmentBytes) + SmallFilesBytes);
         }
     }
 

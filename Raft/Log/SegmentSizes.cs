@@ -1,0 +1,54 @@
+namespace Wetware.Raft.Log;
+
+/// <summary>
+/// The sizes of the segments of a log. A young log has a segment of a sixteenth of the full size, and then one of a quarter. Formats before
+/// <see cref="FormatMin"/> require every file to have the full length. A new folder has such a format until its owner raises it, so its
+/// first segment is padded with a hole until then.
+/// </summary>
+internal sealed class SegmentSizes(LogOptions options)
+{
+    /// <summary>The first format in which files can be shorter than the full size.</summary>
+    public const int FormatMin = 4;
+
+    private const int Growth = 4;
+
+    /// <summary>
+    /// The full segments that a disk must have room for before a small one is made. On a full disk, the rest of the current segment is the
+    /// reserve for commands that remove data.
+    /// </summary>
+    private const int AmpleSegments = 16;
+
+    private volatile int _format;
+
+    /// <summary>The format of the folder. Any thread can set it.</summary>
+    public int Format
+    {
+        get => _format;
+        set => _format = value;
+    }
+
+    public int Full => options.SegmentBytes;
+
+    /// <summary>Whether a small segment must have a file of the full length.</summary>
+    public bool Pads => Format < FormatMin;
+
+    private int Smallest => Full / Growth / Growth;
+
+    private bool CanVary => Smallest % options.SectorBytes == 0 && Smallest >= LogLimits.SegmentSectorsMin * options.SectorBytes;
+
+    /// <summary>Whether a segment of this log can have a size below the full one.</summary>
+    public bool IsSmall(long bytes) => CanVary && (bytes == Smallest || bytes == Smallest * Growth);
+
+    /// <summary>The size of the segment with which a log continues when it is opened.</summary>
+    /// <param name="newest">The size of the newest segment, whose last batch must fit; zero for a new log.</param>
+    /// <param name="freeBytes">The room on the disk, with spare files. If a full segment does not fit, a small one may.</param>
+    public int AtOpen(int newest, long freeBytes) =>
+        newest == 0 ? (MayBeSmall(freeBytes) ? Smallest : Full)
+        : !Pads && (MayBeSmall(freeBytes) || freeBytes < Full) ? newest
+        : Full;
+
+    /// <summary>The size of the segment after one that fills up.</summary>
+    public int After(int bytes, long freeBytes) => bytes < Full && !Pads && MayBeSmall(freeBytes) ? bytes * Growth : Full;
+
+    private bool MayBeSmall(long freeBytes) => options.StartsSmall && CanVary && freeBytes / AmpleSegments >= Full;
+}
