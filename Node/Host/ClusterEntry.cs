@@ -5,6 +5,7 @@ using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Founding;
+using Wetware.Host.Loops;
 using Wetware.Host.Net;
 using Wetware.Host.Storage;
 
@@ -102,7 +103,7 @@ internal sealed class ClusterEntry(
         {
             if (founds)
             {
-                await new Founder(consensus, _watch, logger).RunAsync(membership.Listening, stop).ConfigureAwait(false);
+                await new Founder(consensus, _watch, logger).RunAsync(membership.WaitBeforeFounding, stop).ConfigureAwait(false);
             }
 
             await joiner.RunAsync(() => membership.Known, AddressesOf, consensus.Loop.Ended, stop).ConfigureAwait(false);
@@ -147,7 +148,7 @@ internal sealed class ClusterEntry(
     /// <summary>A node serves clients while its replica is behind, so it asks others who is admitted.</summary>
     private async Task FollowAdmissionAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        using var timer = Pulse.Every(TimeSpan.FromSeconds(1));
         for (var round = 1; !copy.IsOpen && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false); round++)
         {
             if (consensus.Group.Status.IsReady)

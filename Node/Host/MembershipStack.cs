@@ -6,6 +6,7 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Loops;
 using Wetware.Host.Membership;
 using Wetware.Host.Membership.Boot;
 using Wetware.Host.Net;
@@ -86,6 +87,19 @@ internal sealed class MembershipStack : IAsyncDisposable
         )
             ? _options.FoundAfter
         : TimeSpan.Zero;
+
+    /// <summary>
+    /// How long such a node waits in fact. It does not if no member can exist, unless the options ask for more than the default: on
+    /// loopback, members would have to run on this machine.
+    /// </summary>
+    public TimeSpan WaitBeforeFounding =>
+        Listening > TimeSpan.Zero
+        && _remembered.Count == 0
+        && _options.Advertise.Count == 0
+        && _options.FoundAfter <= WetwareOptions.Default.FoundAfter
+        && LocalNeighbours.AreNone([.. Listeners.Select(static listener => listener.EndPoint)])
+            ? TimeSpan.Zero
+            : Listening;
 
     /// <summary>All addresses where a member may listen.</summary>
     public IEnumerable<Multiaddr> Known => Told.Concat(_remembered).Concat(_boot.Found).Concat(Gossip.Table.AddressesBut(_peer));
@@ -240,7 +254,7 @@ internal sealed class MembershipStack : IAsyncDisposable
     {
         var watch = new AddressWatch(Announced, Announce);
         var saved = Array.Empty<byte>();
-        using var timer = new PeriodicTimer(s_follow);
+        using var timer = Pulse.Every(s_follow);
         try
         {
             while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))

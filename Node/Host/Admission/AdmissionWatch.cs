@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Identity;
+using Wetware.Host.Loops;
 using Wetware.Host.Net;
 
 namespace Wetware.Host.Admission;
@@ -40,7 +41,7 @@ internal sealed class AdmissionWatch(
     /// <summary>Runs until it is canceled. Does nothing in an open cluster.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(s_pauseAtFirst);
+        using var timer = Pulse.Every(s_pauseAtFirst);
         try
         {
             while (!admission.IsOpen && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
 using Wetware.Host.Membership;
 using Wetware.Membership.Routing;
 using Wetware.Protocol.Routing;
@@ -47,7 +48,7 @@ internal sealed class ClusterWatch(ConsensusStack consensus, TableView table, st
         var supersession = new Supersession(_group, folder, logger);
         supersession.Resume();
         Lineage? announced = null;
-        using var timer = new PeriodicTimer(s_interval);
+        using var timer = Pulse.Every(s_interval);
         do
         {
             var own = Own;

@@ -2,6 +2,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
 using Wetware.Host.Membership;
 using Wetware.Host.Net;
 
@@ -23,7 +24,7 @@ internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool po
     /// <summary>Looks for them until the node stops.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(s_interval);
+        using var timer = Pulse.Every(s_interval);
         while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
         {
             var status = group.Status;

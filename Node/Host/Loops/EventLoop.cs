@@ -148,7 +148,7 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
             return false;
         }
 
-        Volatile.Write(ref _nextTick, Now + _tickMs);
+        Volatile.Write(ref _nextTick, Now + (_tickMs * _body.TickSpan));
         return true;
     }
 

@@ -4,6 +4,9 @@ namespace Wetware.Host.Loops;
 /// <typeparam name="T">The events.</typeparam>
 internal interface ILoopBody<T>
 {
+    /// <summary>The intervals from the last tick to the next. A body with nothing to time saves wake-ups with more than one.</summary>
+    int TickSpan => 1;
+
     /// <summary>Called before each turn, while further events may still arrive for it.</summary>
     /// <param name="isOwnThread">Whether it is the loop's own thread, which has no other work.</param>
     void BeforeTurn(bool isOwnThread) { }

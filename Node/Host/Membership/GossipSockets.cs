@@ -18,6 +18,9 @@ internal sealed class GossipSockets : IAsyncDisposable
 {
     private const int DatagramBytesMax = 2_048;
 
+    /// <summary>The longest wait for a datagram. Closing a socket does not end a blocked call on every system.</summary>
+    private static readonly TimeSpan s_pollMax = TimeSpan.FromSeconds(2);
+
     private readonly List<Socket> _sockets = [];
     private readonly List<Task> _receivers = [];
     private readonly CancellationTokenSource _stop = new();
@@ -37,7 +40,14 @@ internal sealed class GossipSockets : IAsyncDisposable
     {
         foreach (var socket in _sockets)
         {
-            _receivers.Add(ReceiveAsync(socket, frames, boot));
+            _receivers.Add(
+                Task.Factory.StartNew(
+                    () => Receive(socket, frames, boot),
+                    CancellationToken.None,
+                    TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+                    TaskScheduler.Default
+                )
+            );
         }
     }
 
@@ -85,7 +95,8 @@ internal sealed class GossipSockets : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task ReceiveAsync(Socket socket, Action<ReadOnlySpan<byte>> frames, BootLoop? boot)
+    /// <summary>Has its own thread. Waking the thread pool for each datagram would cost an idle node more than the gossip.</summary>
+    private void Receive(Socket socket, Action<ReadOnlySpan<byte>> frames, BootLoop? boot)
     {
         var buffer = new byte[DatagramBytesMax];
         var from = new SocketAddress(socket.AddressFamily);
@@ -94,7 +105,12 @@ internal sealed class GossipSockets : IAsyncDisposable
         {
             try
             {
-                var length = await socket.ReceiveFromAsync(buffer, SocketFlags.None, from, _stop.Token).ConfigureAwait(false);
+                if (!socket.Poll(s_pollMax, SelectMode.SelectRead))
+                {
+                    continue;
+                }
+
+                var length = socket.ReceiveFrom(buffer, SocketFlags.None, from);
                 if (boot is not null && BootCodec.IsLikely(buffer.AsSpan(0, length)))
                 {
                     boot.Deliver(new BootDatagram(buffer[..length], (IPEndPoint)new IPEndPoint(IPAddress.Any, 0).Create(from), answers));
@@ -110,7 +126,7 @@ internal sealed class GossipSockets : IAsyncDisposable
             {
                 // An earlier datagram met a closed port, or a received one was too long. The next one may succeed.
             }
-            catch (Exception failure) when (failure is OperationCanceledException or ObjectDisposedException)
+            catch (ObjectDisposedException)
             {
                 return;
             }

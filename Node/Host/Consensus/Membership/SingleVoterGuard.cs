@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Loops;
 using Wetware.Host.Net;
 
 namespace Wetware.Host.Consensus.Membership;
@@ -52,7 +53,7 @@ internal sealed class SingleVoterGuard(
         }
 
         _ = loop.Post(new RaftEvent(RaftEventKind.Call, group.Id) { Subject = (Action)group.LeadAlone });
-        using var timer = new PeriodicTimer(s_interval);
+        using var timer = Pulse.Every(s_interval);
         do
         {
             if (IsAlone)

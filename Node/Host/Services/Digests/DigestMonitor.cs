@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Loops;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Services.Digests;
@@ -35,7 +36,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
     {
         var marked = marker.Read();
         var firstRestart = marked is null ? 0 : RetryRounds;
-        using var timer = new PeriodicTimer(s_interval);
+        using var timer = Pulse.Every(s_interval);
         while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false) && !loop.Ended.IsCompleted)
         {
             await CompareAsync(stop).ConfigureAwait(false);
