@@ -14,7 +14,9 @@ internal static class Failures
     public static string? Explain(Exception failure) =>
         failure switch
         {
-            WetwareOptionsException or StorageException or LogException or WetwareException or CommandException => failure.Message,
+            WetwareOptionsException or StorageException or LogException or WetwareException or CommandException => LimitText.Plain(
+                failure.Message
+            ),
             FileNotFoundException { FileName: { } file } => $"{file} does not exist",
             SocketException socket => socket.Message,
             UnauthorizedAccessException or IOException or InvalidDataException => failure.Message,

@@ -34,25 +34,27 @@ internal static class BlobCommand
             "blake3"
         );
         var replicas = Replicas("Number of nodes that keep it; 0 only caches it on one.");
-        return ConnectOptions.Connected(
-            new Command("put", "Store and pin a file, and print its id.") { file, hash, replicas },
-            async (parsed, client, _, stop) =>
-            {
-                await using var content = parsed.GetValue(file) is { Length: > 0 } path and not "-"
-                    ? File.OpenRead(path)
-                    : StandardInput.Open();
-                using var progress = new ProgressLine();
-                var cid = await Reporting(client, progress, "sent")
-                    .PutAsync(content, parsed.GetValue(hash) == "blake3" ? ContentHash.Blake3 : ContentHash.Sha256, stop);
-                progress.Clear();
-                if (parsed.GetValue(replicas) != 0)
+        var command = new Command("put", "Store and pin a file, and print its id.") { file, hash, replicas };
+        var result = ResultLine.ByFlag(command);
+        return ConnectOptions.Connected(command, async (parsed, client, _, stop) =>
+        {
+            await using var content = StandardInput.Open(parsed.GetValue(file) is { Length: > 0 } path ? path : "-");
+            using var progress = new ProgressLine();
+            var cid = await Reporting(client, progress, "sent")
+                .PutAsync(content, parsed.GetValue(hash) == "blake3" ? ContentHash.Blake3 : ContentHash.Sha256, stop);
+            progress.Clear();
+            var copies = parsed.GetValue(replicas) == 0 ? 0 : await PinAsync(client, cid, parsed.GetValue(replicas), stop);
+            result.Print(
+                parsed,
+                new
                 {
-                    await PinAsync(client, cid, parsed.GetValue(replicas), stop);
-                }
-
-                Console.WriteLine(cid);
-            }
-        );
+                    cid = cid.ToString(),
+                    replicas = parsed.GetValue(replicas),
+                    copies,
+                },
+                cid.ToString()
+            );
+        });
     }
 
     private static Command Get()
@@ -63,13 +65,32 @@ internal static class BlobCommand
             Description = "Write this file. After an interruption, only the missing parts are fetched. [default: standard output]",
             HelpName = "file",
         };
-        return ConnectOptions.Connected(new Command("get", "Fetch and verify a blob.") { id, output }, async (parsed, client, _, stop) =>
+        var command = new Command("get", "Fetch and verify a blob.") { id, output };
+        var result = ResultLine.ByFlag(command);
+        command.Validators.Add(given =>
+        {
+            if (result.IsJson(given) && given.GetResult(output) is null)
+            {
+                given.AddError("--json needs --output, because the blob takes standard output.");
+            }
+        });
+        return ConnectOptions.Connected(command, async (parsed, client, _, stop) =>
         {
             using var progress = new ProgressLine();
             var blobs = Reporting(client, progress, "received");
             if (parsed.GetValue(output) is { Length: > 0 } path)
             {
                 await blobs.DownloadAsync(parsed.GetValue(id), path, stop);
+                progress.Clear();
+                result.Print(
+                    parsed,
+                    new
+                    {
+                        cid = parsed.GetValue(id).ToString(),
+                        file = path,
+                        size = new FileInfo(path).Length,
+                    }
+                );
                 return;
             }
 
@@ -108,21 +129,36 @@ internal static class BlobCommand
     private static Command Pin()
     {
         var (id, replicas) = (Id(), Replicas("Number of nodes that keep it."));
-        return ConnectOptions.Connected(
-            new Command("pin", "Keep a blob on some nodes, and replace lost copies.") { id, replicas },
-            (parsed, client, _, stop) => PinAsync(client, parsed.GetValue(id), parsed.GetValue(replicas), stop)
-        );
+        var command = new Command("pin", "Keep a blob on some nodes, and replace lost copies.") { id, replicas };
+        var result = ResultLine.ByFlag(command);
+        return ConnectOptions.Connected(command, async (parsed, client, _, stop) =>
+        {
+            var copies = await PinAsync(client, parsed.GetValue(id), parsed.GetValue(replicas), stop);
+            result.Print(
+                parsed,
+                new
+                {
+                    cid = parsed.GetValue(id).ToString(),
+                    replicas = parsed.GetValue(replicas),
+                    copies,
+                }
+            );
+        });
     }
 
     private static Command Remove()
     {
         var id = Id();
-        return ConnectOptions.Connected(new Command("rm", "Delete a blob from all nodes.") { id }, async (parsed, client, _, stop) =>
+        var command = new Command("rm", "Delete a blob from all nodes.") { id };
+        var result = ResultLine.ByFlag(command);
+        return ConnectOptions.Connected(command, async (parsed, client, _, stop) =>
         {
             if (!await client.Session.Blobs.RemoveAsync(parsed.GetValue(id), stop))
             {
                 await Console.Error.WriteLineAsync($"ww: {parsed.GetValue(id)} was not pinned; any cached copies are deleted");
             }
+
+            result.Print(parsed, new { cid = parsed.GetValue(id).ToString(), deleted = true });
         });
     }
 
@@ -134,13 +170,16 @@ internal static class BlobCommand
         );
     }
 
-    private static async Task PinAsync(WetwareClient client, Cid cid, int replicas, CancellationToken stop)
+    /// <returns>The number of copies that exist.</returns>
+    private static async Task<int> PinAsync(WetwareClient client, Cid cid, int replicas, CancellationToken stop)
     {
         var holders = await client.Session.Blobs.PinAsync(cid, replicas, stop);
         if (holders < replicas)
         {
             await Console.Error.WriteLineAsync($"ww: {holders} of {replicas} copies exist; the others follow when more nodes have room");
         }
+
+        return holders;
     }
 
     private static Option<int> Replicas(string help) =>

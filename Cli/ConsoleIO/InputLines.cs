@@ -15,7 +15,7 @@ internal static class InputLines
         using var input = StandardInput.Open();
         using var begun = new MemoryStream();
         var (buffer, count) = (new byte[ReadBytes], 0L);
-        while (await input.ReadAsync(buffer, stop).AsTask().WaitAsync(stop).ConfigureAwait(false) is > 0 and var read)
+        while (await input.ReadAsync(buffer, stop).ConfigureAwait(false) is > 0 and var read)
         {
             var lines = Split(buffer.AsSpan(0, read), begun);
             count += lines.Count;

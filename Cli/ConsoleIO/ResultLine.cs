@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Text.Json;
 using Wetware.Cli.Parsing;
 
@@ -19,6 +20,9 @@ internal sealed class ResultLine
     public static ResultLine ByFlag(Command command) => new(command, new JsonFlag());
 
     public bool IsJson(ParseResult parsed) => parsed.GetValue(_json);
+
+    /// <summary>The same for a validator.</summary>
+    public bool IsJson(CommandResult given) => given.GetValue(_json);
 
     /// <param name="parsed">The command line.</param>
     /// <param name="fields">The result as an object.</param>

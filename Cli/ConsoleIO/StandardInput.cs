@@ -10,7 +10,17 @@ internal static partial class StandardInput
     private const int ReadBytes = 64 << 10;
 
     /// <summary>A closed input is empty. Its number then belongs to a file of the runtime, which has the flag FD_CLOEXEC.</summary>
-    public static Stream Open() => OperatingSystem.IsWindows() || Control(0, GetFlags) == 0 ? Console.OpenStandardInput() : Stream.Null;
+    public static Stream Open() =>
+        OperatingSystem.IsWindows() || Control(0, GetFlags) == 0 ? new InterruptibleInput(Console.OpenStandardInput()) : Stream.Null;
+
+    /// <summary>Opens a file that takes the place of the input, or the input for "-". A named pipe opens when it has a writer.</summary>
+    public static Stream Open(string path)
+    {
+        using var blocking = Interruption.Blocking();
+        return path == "-" ? Open()
+            : File.OpenRead(path) is var file && file.CanSeek ? file
+            : new InterruptibleInput(file);
+    }
 
     /// <summary>Reads one message or value, up to the end of the input.</summary>
     /// <exception cref="CommandException">It is larger than any message. An input need not have an end.</exception>
@@ -21,7 +31,7 @@ internal static partial class StandardInput
     {
         using var all = new MemoryStream();
         var buffer = new byte[ReadBytes];
-        while (await input.ReadAsync(buffer, stop).AsTask().WaitAsync(stop).ConfigureAwait(false) is > 0 and var read)
+        while (await input.ReadAsync(buffer, stop).ConfigureAwait(false) is > 0 and var read)
         {
             await all.WriteAsync(buffer.AsMemory(0, read), stop).ConfigureAwait(false);
             if (all.Length > QueueLimits.PayloadBytesMax)

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
 using Wetware.Cli.Queues;
 using Wetware.Client;
 using Wetware.Core;
@@ -27,12 +28,21 @@ internal static class KeyCommand
     private static Command Get()
     {
         var (key, json) = (Key(), SharedOptions.Json());
-        var command = new Command("get", "Print the value of a key.") { key, json };
+        var raw = new Option<bool>("--raw") { Description = "Print exactly the bytes of the value, without a line end." };
+        var command = new Command("get", "Print the value of a key.") { key, raw, json };
+        Conflicts.Refuse(command, raw, json);
         return WithKeys(command, async (parsed, keys, timeout, stop) =>
         {
             var name = parsed.GetValue(key)!;
             var found = await RequestTimeout.WithinAsync(timeout, limit => keys.GetAsync(name, limit), stop).ConfigureAwait(false)
                 ?? throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
+            if (parsed.GetValue(raw))
+            {
+                using var output = new ProgramOutput();
+                output.Write(found.Value.Span);
+                return;
+            }
+
             ProgramOutput.WriteLine(parsed.GetValue(json) ? Encoding.UTF8.GetBytes(Json(found)) : found.Value.Span);
         });
     }
@@ -48,7 +58,7 @@ internal static class KeyCommand
     private static Command Write(Command command, Argument<ulong>? expected)
     {
         var (key, value) = (Key(), Value());
-        var time = Durations.Limit("--ttl", "Delete the key after this time.");
+        var time = Durations.Limit("--ttl", "Time to live: the key expires after this time.");
         foreach (var argument in new Argument?[] { key, expected, value }.OfType<Argument>())
         {
             command.Add(argument);
@@ -186,21 +196,9 @@ internal static class KeyCommand
 
     private static Command WithKeys(Command command, Func<ParseResult, KeyClient, TimeSpan, CancellationToken, Task> run)
     {
-        var group = new Option<ulong>("--group")
-        {
-            Description = "The placement group. Each has its own keys.",
-            HelpName = "number",
-            DefaultValueFactory = static _ => 1,
-        };
+        var group = SharedOptions.PlacementGroup();
         var stale = new Option<bool>("--stale") { Description = "Read what one replica has, also without a quorum. It can be old." };
         command.Add(group);
-        group.Validators.Add(static result =>
-        {
-            if (result.Tokens is [{ Value: "0" }])
-            {
-                result.AddError("--group starts at 1.");
-            }
-        });
         if (command.Name is "get" or "ls")
         {
             command.Add(stale);

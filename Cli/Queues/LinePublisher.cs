@@ -5,7 +5,7 @@ using Wetware.Core;
 
 namespace Wetware.Cli.Queues;
 
-/// <summary>Publishes each line of standard input. Lines that have arrived together share a transaction.</summary>
+/// <summary>Publishes each line or frame of standard input. Lines that have arrived together share a transaction.</summary>
 internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, PublishOptions options, CancellationToken stop)
 {
     /// <summary>Messages of a transaction. Further ones go in the next.</summary>
@@ -17,13 +17,14 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
     private long _refused;
     private long _done;
 
+    /// <param name="input">The lines, in the batches in which they arrive.</param>
     /// <returns>The numbers of all lines, and of those that the queue has not added.</returns>
     /// <exception cref="WetwareException">A line has failed. The message says how many were published.</exception>
-    public async Task<(long All, long Duplicates, long Refused)> RunAsync()
+    public async Task<(long All, long Duplicates, long Refused)> RunAsync(IAsyncEnumerable<List<byte[]>> input)
     {
         using var progress = new ProgressLine();
         var (read, clock) = (0L, Stopwatch.StartNew());
-        await foreach (var lines in InputLines.ReadAsync(stop).SelectMany(static all => all.Chunk(BatchCountMax)).ConfigureAwait(false))
+        await foreach (var lines in input.SelectMany(static all => all.Chunk(BatchCountMax)).ConfigureAwait(false))
         {
             // A transaction for several partitions would use outboxes, which cannot report what the partitions refuse.
             var parts = lines.Select(line => (Number: ++read, Bytes: line)).GroupBy(line => queue.Choose(OptionsOf(line.Bytes)));

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Protocol.Queues;
 
@@ -10,7 +11,7 @@ internal sealed class PublishSettings
 {
     private readonly Option<string?> _key = new("--key", "-k")
     {
-        Description = "The key, if the queue has keys. For lines, each line is its own key.",
+        Description = "The deduplication key of the one message, if the queue has --dedupe. [default: each line is its own key]",
         HelpName = "key",
     };
 
@@ -18,7 +19,10 @@ internal sealed class PublishSettings
 
     private readonly Option<DateTimeOffset?> _at = Durations.Date("--at", "Deliver at this time of the cluster's clock.");
 
-    private readonly Option<TimeSpan> _timeToLive = Durations.Limit("--ttl", "Remove it after this time, unless a consumer has it then.");
+    private readonly Option<TimeSpan> _timeToLive = Durations.Limit(
+        "--ttl",
+        "Time to live: it expires after this time, unless a consumer has it then."
+    );
 
     private readonly Option<int> _priority = new("--priority", "-p")
     {
@@ -26,11 +30,14 @@ internal sealed class PublishSettings
         HelpName = "number",
     };
 
-    private readonly Option<string?> _group = new("--group")
-    {
-        Description = "Deliver it after all earlier messages of this group are done.",
-        HelpName = "name",
-    };
+    private readonly Option<string?> _group = OldNames.Hide(
+        new Option<string?>("--message-group")
+        {
+            Description = "Deliver it after all earlier messages of this group are done.",
+            HelpName = "name",
+        },
+        "--group"
+    );
 
     private readonly Option<string[]> _headers = new("--header")
     {
@@ -46,6 +53,7 @@ internal sealed class PublishSettings
             command.Add(option);
         }
 
+        Conflicts.Refuse(command, _delay, _at);
         command.Validators.Add(result =>
         {
             if (result.GetValue(_priority) is < 0 or > QueueLimits.PriorityMax)

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
 using Wetware.Client;
+using Wetware.Core.Text;
 
 namespace Wetware.Cli.Queues;
 
@@ -10,11 +12,18 @@ internal static class QueueConsumeCommand
     /// <summary>Messages that are leased at a time, and acks in progress.</summary>
     private const int Batch = 64;
 
+    /// <summary>The longest time of a timer, about 46 days.</summary>
+    private const double WaitSecondsMax = 4e6;
+
     public static Command Create()
     {
         var queue = QueuesCommand.Queue();
         var count = QueuePeekCommand.Count("Stop after this many messages. [default: when interrupted]");
-        var (hex, json) = (QueuePeekCommand.Hex(), SharedOptions.Json());
+        var wait = Durations.Seconds(
+            "--wait",
+            "Stop when the queue has been empty for this time. With too few messages for --count, the exit code is 1."
+        );
+        var (hex, framed, json) = (QueuePeekCommand.Hex(), Frames.Option("Print"), SharedOptions.Json());
         var command = new Command(
             "sub",
             "Consume messages: print each and ack it. If the command is killed in between, the message is delivered again."
@@ -22,18 +31,36 @@ internal static class QueueConsumeCommand
         {
             queue,
             count,
+            wait,
             hex,
+            framed,
             json,
         };
+        Conflicts.Refuse(command, framed, hex);
+        Conflicts.Refuse(command, framed, json);
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
-            var text = new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
+            MessageText? text = parsed.GetValue(framed) ? null : new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
             var all = parsed.GetValue(count) is > 0 and var some ? some : ulong.MaxValue;
-            await ConsumeAsync(found, all, text, stop).ConfigureAwait(false);
+            var idle = parsed.GetValue(wait) is { } seconds ? TimeSpan.FromSeconds(Math.Min(seconds, WaitSecondsMax)) : (TimeSpan?)null;
+            var printed = await ConsumeAsync(Leases, all, text).ConfigureAwait(false);
+            if (idle is { } time && parsed.GetValue(count) > printed)
+            {
+                throw new CommandException(
+                    $"{printed} of {all} messages arrived; then the queue was empty for {DurationText.Format(time)}"
+                );
+            }
+
+            IAsyncEnumerable<Lease> Leases(ConsumeOptions options) =>
+                idle is { } limit ? IdleLimit.ConsumeAsync(found, options, limit, timeout, stop) : found.ConsumeAsync(options, stop);
         });
     }
 
-    private static async Task ConsumeAsync(PartitionedQueue queue, ulong countMax, MessageText text, CancellationToken cancellationToken)
+    /// <param name="leases">Starts the consumer.</param>
+    /// <param name="countMax">The number of messages after which to stop.</param>
+    /// <param name="text">The form of a line; null for frames.</param>
+    /// <returns>The number of messages that were printed.</returns>
+    private static async Task<ulong> ConsumeAsync(Func<ConsumeOptions, IAsyncEnumerable<Lease>> leases, ulong countMax, MessageText? text)
     {
         var (acks, count) = (new Queue<Task>(), 0UL);
         // It leases no more than it prints, because a message that is given back loses its place.
@@ -45,7 +72,7 @@ internal static class QueueConsumeCommand
         };
         try
         {
-            await foreach (var lease in queue.ConsumeAsync(options, cancellationToken).ConfigureAwait(false))
+            await foreach (var lease in leases(options).ConfigureAwait(false))
             {
                 await PrintAsync(lease, text).ConfigureAwait(false);
                 // An interruption must not leave a printed message in the queue.
@@ -57,9 +84,11 @@ internal static class QueueConsumeCommand
 
                 if (++count == countMax)
                 {
-                    return;
+                    break;
                 }
             }
+
+            return count;
         }
         finally
         {
@@ -79,11 +108,17 @@ internal static class QueueConsumeCommand
     }
 
     /// <summary>Prints a message, or gives it back.</summary>
-    private static async Task PrintAsync(Lease lease, MessageText text)
+    private static async Task PrintAsync(Lease lease, MessageText? text)
     {
         try
         {
-            if (!ProgramOutput.TryWriteLine(text.Line(lease)))
+            if (
+                !(
+                    text is { } form
+                        ? ProgramOutput.TryWriteLine(form.Line(lease))
+                        : ProgramOutput.TryWriteRaw(Frames.Of(lease.Payload.Span))
+                )
+            )
             {
                 throw new CommandException(
                     "the output was closed. Messages that were still in the pipe are acked; --count takes an exact number"

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Protocol.Queues;
 
@@ -26,11 +27,12 @@ internal static class QueuePeekCommand
             "--since",
             "Start with the messages from this time on, or up to a second before: 2026-12-24T18:00Z, or 5m for five minutes ago."
         );
-        var group = new Option<string?>("--group")
+        var readerName = new Option<string?>("--reader")
         {
             Description = "Continue where the last reader with this name stopped, and remember the position. A new name starts at --from.",
             HelpName = "name",
         };
+        OldNames.Hide(readerName, "--group");
         var follow = new Option<bool>("--follow", "-f", "--watch") { Description = "Wait for new messages until interrupted." };
         var count = Count("Print at most this many messages. [default: all]");
         var (hex, json) = (Hex(), SharedOptions.Json());
@@ -39,24 +41,25 @@ internal static class QueuePeekCommand
             queue,
             from,
             since,
-            group,
+            readerName,
             follow,
             count,
             hex,
             json,
         };
+        Conflicts.Refuse(command, from, since);
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, all, timeout, stop) =>
         {
             var text = new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
             var start = parsed.GetValue(since) is { } time ? QueuePosition.Since(time) : QueuePosition.At(parsed.GetValue(from));
-            if (!parsed.GetValue(follow) && parsed.GetValue(group) is null && parsed.GetValue(from) == 0)
+            if (!parsed.GetValue(follow) && parsed.GetValue(readerName) is null && parsed.GetValue(from) == 0)
             {
                 await PrintAsync(ScanAsync(all, start, deadOnly: false, timeout, stop), parsed.GetValue(count), text).ConfigureAwait(false);
                 return;
             }
 
             var found = QueuesCommand.Only(all);
-            var reader = parsed.GetValue(group) is { } name
+            var reader = parsed.GetValue(readerName) is { } name
                 ? await queues.OpenReaderAsync(found, name, start, stop).ConfigureAwait(false)
                 : null;
             var first = reader?.Position ?? await found.OffsetOfAsync(start, stop).ConfigureAwait(false);

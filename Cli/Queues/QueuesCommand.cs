@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Core;
 
@@ -64,17 +65,17 @@ internal static class QueuesCommand
         var settings = new QueueSettings(command);
         var partitions = new Option<int>("--partitions")
         {
-            Description = "Divide it into this many queues, which its consumers share. Messages of a group stay together.",
+            Description = "Divide it into this many queues, which its consumers share. Messages of a message group stay together.",
             HelpName = "number",
             DefaultValueFactory = static _ => 1,
         };
-        var group = new Option<string?>("--group")
+        var group = new Option<string?>("--placement-group")
         {
             Description = "Its placement group; 'any' lets the cluster choose. [default: 1, and 'any' for partitions]",
             HelpName = "number|any",
         };
         command.Add(partitions);
-        command.Add(group);
+        command.Add(OldNames.Hide(group, "--group"));
         var result = new ResultLine(command);
         return WithQueues(command, async (parsed, queues, timeout, stop) =>
         {
@@ -89,7 +90,15 @@ internal static class QueuesCommand
                 : throw new CommandException($"--partitions must be between 1 and {PartitionedQueue.PartitionsMax}");
             foreach (var partition in opened.Partitions)
             {
-                result.Print(parsed, new { queue = partition.Name, group = partition.Group.Value });
+                result.Print(
+                    parsed,
+                    new
+                    {
+                        queue = partition.Name,
+                        group = partition.Group.Value,
+                        placementGroup = partition.Group.Value,
+                    }
+                );
             }
         });
     }
@@ -97,7 +106,7 @@ internal static class QueuesCommand
     private static QueuePlacement Placement(string text) =>
         text == "any" ? QueuePlacement.Spread
         : ulong.TryParse(text, CultureInfo.InvariantCulture, out var number) && number > 0 ? QueuePlacement.In(new GroupId(number))
-        : throw new CommandException($"--group must be 'any' or a number from 'ww group ls', not '{text}'");
+        : throw new CommandException($"--placement-group must be 'any' or a number from 'ww group ls', not '{text}'");
 
     private static Command List()
     {
@@ -156,7 +165,11 @@ internal static class QueuesCommand
     private static Command Purge()
     {
         var (queue, yes) = (Queue(), Yes());
-        var command = new Command("purge", "Remove all messages that were published until now. Known keys stay known.") { queue, yes };
+        var command = new Command("purge", "Remove all messages that were published until now. Their deduplication keys stay.")
+        {
+            queue,
+            yes,
+        };
         var result = new ResultLine(command);
         return WithPartitions(command, queue, async (parsed, _, found, timeout, stop) =>
         {
@@ -173,7 +186,7 @@ internal static class QueuesCommand
     private static Command Remove()
     {
         var (queue, yes) = (Queue(), Yes());
-        var command = new Command("rm", "Delete a queue with its messages and keys.") { queue, yes };
+        var command = new Command("rm", "Delete a queue with its messages and deduplication keys.") { queue, yes };
         var result = new ResultLine(command);
         return WithQueues(command, async (parsed, queues, timeout, stop) =>
         {

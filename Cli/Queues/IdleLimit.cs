@@ -1,0 +1,88 @@
+using System.Runtime.CompilerServices;
+using Wetware.Cli.Connections;
+using Wetware.Client;
+using Wetware.Core;
+
+namespace Wetware.Cli.Queues;
+
+/// <summary>Ends a consumer whose queue stays empty.</summary>
+internal static class IdleLimit
+{
+    /// <summary>The time for a message that is leased to reach the consumer. It can also be another consumer's.</summary>
+    private static readonly TimeSpan s_delivery = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Passes leases on until none has come for a time.</summary>
+    /// <param name="queue">The queue.</param>
+    /// <param name="options">How to consume it.</param>
+    /// <param name="wait">The time.</param>
+    /// <param name="timeout">How much longer to wait while the queue has ready messages, because a lease is slow.</param>
+    /// <param name="stop">Interrupts the wait.</param>
+    public static async IAsyncEnumerable<Lease> ConsumeAsync(
+        PartitionedQueue queue,
+        ConsumeOptions options,
+        TimeSpan wait,
+        TimeSpan timeout,
+        [EnumeratorCancellation] CancellationToken stop
+    )
+    {
+        using var idle = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        await using var leases = queue.ConsumeAsync(options, idle.Token).GetAsyncEnumerator(idle.Token);
+        while (true)
+        {
+            var next = leases.MoveNextAsync().AsTask();
+            try
+            {
+                if (
+                    !await EndsAsync(next, wait).ConfigureAwait(false)
+                    && await HasWorkAsync(queue, timeout, stop).ConfigureAwait(false) is var (ready, leased)
+                )
+                {
+                    await EndsAsync(
+                            next,
+                            ready ? timeout
+                                : leased ? s_delivery
+                                : TimeSpan.Zero
+                        )
+                        .ConfigureAwait(false);
+                }
+            }
+            finally
+            {
+                // The consumer can only be disposed of between two messages.
+                if (!next.IsCompleted)
+                {
+                    await idle.CancelAsync().ConfigureAwait(false);
+                    await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                }
+            }
+
+            stop.ThrowIfCancellationRequested();
+            if ((idle.IsCancellationRequested && !next.IsCompletedSuccessfully) || !await next.ConfigureAwait(false))
+            {
+                yield break;
+            }
+
+            yield return leases.Current;
+        }
+    }
+
+    private static async Task<bool> EndsAsync(Task task, TimeSpan time)
+    {
+        await task.WaitAsync(time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
+
+    private static async Task<(bool Ready, bool Leased)> HasWorkAsync(PartitionedQueue queue, TimeSpan timeout, CancellationToken stop)
+    {
+        try
+        {
+            var all = await Task.WhenAll(queue.Partitions.Select(part => RequestTimeout.WithinAsync(timeout, part.StatsAsync, stop)))
+                .ConfigureAwait(false);
+            return (all.Any(static stats => stats.Ready > 0), all.Any(static stats => stats.Leased > 0));
+        }
+        catch (WetwareException denial) when (denial.Reason == FailureReason.Denied)
+        {
+            return (false, true);
+        }
+    }
+}
