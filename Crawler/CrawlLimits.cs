@@ -53,4 +53,15 @@ internal static class CrawlLimits
 
     /// <summary>Bytes of robots.txt files whose rules a node keeps for a crawl. Then it reads them from the cluster again.</summary>
     public const int RobotsCacheBytesMax = 8 << 20;
+
+    /// <summary>Sitemaps of a crawl: two full indexes. Further ones are counted in the result of their index.</summary>
+    public const int SitemapsMax = 100_000;
+
+    /// <summary>Files on the way to a page: a robots.txt, and up to six sitemaps within each other. Deeper ones are counted.</summary>
+    public const int SitemapLevelsMax = 7;
+
+    /// <summary>
+    /// Characters of the links that a result of a link check lists, so that it fits a message. Further ones count as cut.
+    /// </summary>
+    public const int TargetCharactersMax = 1 << 20;
 }

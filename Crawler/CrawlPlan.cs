@@ -29,6 +29,23 @@ internal sealed record CrawlPlan(
     /// <summary>Whether all pages of a depth come before those of the next, so that each URL gets its least one.</summary>
     public bool HasRounds => Request is { DepthMax: < uint.MaxValue, Scores.Count: 0 } && Partitions.Count == 1;
 
+    /// <summary>How pages are read. A link check wants all links and assets, whatever a page asks of search engines.</summary>
+    public FetchSettings Reading { get; } =
+        Request.CheckLinks
+            ? Request.Fetch with
+            {
+                Follow = Request.Fetch.Follow | LinkKinds.Pages | LinkKinds.Alternates | LinkKinds.Assets,
+                IgnoreRobotsTags = true,
+            }
+            : Request.Fetch;
+
+    /// <summary>Whether a redirect at a depth must yield the links of its target, which may have been fetched at a greater one.</summary>
+    public bool NeedsLinksAt(uint depth) => HasRounds && depth < Request.DepthMax;
+
+    /// <summary>Whether the next page of a task is outside the scope of a link check, so that only its status matters.</summary>
+    public bool OnlyChecks(UrlTask task) =>
+        Request.CheckLinks && task.Depth > 0 && Scope.Judge(task.Target, task.Depth, task.Target.Authority) != LinkVerdict.Follow;
+
     /// <summary>The milliseconds between a response of a host and the next request.</summary>
     /// <param name="rules">The robots.txt of the host.</param>
     /// <param name="elapsed">The milliseconds that the response took.</param>
@@ -59,15 +76,15 @@ internal sealed record CrawlPlan(
     public QueueOperation Pace(LanePace pace) => QueueOperation.Pace(UrlsOf(pace.Lane), pace);
 
     /// <summary>Ends a lease, and lets its URL wait for the host of its next request. It does not count as another URL.</summary>
-    public QueueOperation[] Continue(Turn turn, UrlTask next) =>
-        [
-            QueueOperation.Ack(UrlsOf(turn), turn.Lease.Token),
-            QueueOperation.Enqueue(UrlsOf(LaneOf(next.Next)), CrawlCodec.Encode(next)) with
-            {
-                Group = LaneOf(next.Next),
-                Priority = QueueLimits.PriorityMax,
-            },
-        ];
+    public QueueOperation[] Continue(Turn turn, UrlTask next) => [QueueOperation.Ack(UrlsOf(turn), turn.Lease.Token), Resume(next)];
+
+    /// <summary>Adds a task without a key, before the others of its host. No budget counts it.</summary>
+    public QueueOperation Resume(UrlTask task) =>
+        QueueOperation.Enqueue(UrlsOf(LaneOf(task.Next)), CrawlCodec.Encode(task)) with
+        {
+            Group = LaneOf(task.Next),
+            Priority = QueueLimits.PriorityMax,
+        };
 
     /// <summary>Adds a start URL.</summary>
     public QueueOperation Seed(UrlTask task) =>

@@ -61,16 +61,20 @@ internal sealed class CrawlScope
     }
 
     /// <summary>Whether to follow a link or a redirect. The redirects of a start URL need not be included by a pattern.</summary>
-    public bool Contains(CanonicalUrl url, uint depth) =>
-        Permits(url, depth)
-        && (_isEveryHost || Covers(_authorities, url.Authority) || (_request.Ports.Contains((ushort)url.Port) && Covers(_names, url.Host)));
+    /// <param name="url">Its target.</param>
+    /// <param name="depth">The depth that the target would have.</param>
+    /// <param name="site">A host to which the crawl has come. It is in scope if it differs from another one only by "www.".</param>
+    public LinkVerdict Judge(CanonicalUrl url, uint depth, string site = "") =>
+        !HasHostOf(url) && !(url.Authority == site && IsTwin(site)) ? LinkVerdict.OutOfScope
+        : IsFiltered(url, depth) ? LinkVerdict.Filtered
+        : depth > _request.DepthMax ? LinkVerdict.TooDeep
+        : LinkVerdict.Follow;
 
     /// <summary>Applies all rules but those for hosts.</summary>
-    public bool Permits(CanonicalUrl url, uint depth) =>
-        depth <= _request.DepthMax
-        && (_request.Schemes.Count == 0 || _request.Schemes.Contains(url.Scheme, StringComparer.Ordinal))
-        && !Matches(_exclude, url)
-        && (_include.Length == 0 || depth == 0 || Matches(_include, url));
+    public bool Permits(CanonicalUrl url, uint depth) => depth <= _request.DepthMax && !IsFiltered(url, depth);
+
+    public bool Excludes(CanonicalUrl url) =>
+        (_request.Schemes.Count > 0 && !_request.Schemes.Contains(url.Scheme, StringComparer.Ordinal)) || Matches(_exclude, url);
 
     public byte ScoreOf(CanonicalUrl url)
     {
@@ -124,6 +128,14 @@ internal sealed class CrawlScope
 
     private static string WithoutPort(string authority) =>
         authority.LastIndexOf(':') is var colon && colon > authority.LastIndexOf(']') ? authority[..colon] : authority;
+
+    private bool IsFiltered(CanonicalUrl url, uint depth) => Excludes(url) || (_include.Length > 0 && depth > 0 && !Matches(_include, url));
+
+    private bool HasHostOf(CanonicalUrl url) =>
+        _isEveryHost || Covers(_authorities, url.Authority) || (_request.Ports.Contains((ushort)url.Port) && Covers(_names, url.Host));
+
+    private bool IsTwin(string authority) =>
+        _authorities.Contains(authority.StartsWith("www.", StringComparison.Ordinal) ? authority["www.".Length..] : "www." + authority);
 
     private bool Covers(HashSet<string> hosts, ReadOnlySpan<char> host)
     {

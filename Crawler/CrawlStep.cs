@@ -19,8 +19,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
     /// <param name="visit">The response.</param>
     /// <param name="page">What the response says.</param>
     /// <param name="rules">The robots.txt of its host.</param>
-    /// <param name="sitemaps">The sitemaps in that file, if the crawl reads them.</param>
-    public CrawlDecision Decide(Turn turn, Visit visit, PageLinks page, RobotsRules rules, IReadOnlySet<string>? sitemaps = null)
+    public CrawlDecision Decide(Turn turn, Visit visit, PageLinks page, RobotsRules rules)
     {
         var pace = PaceAfter(turn, visit, rules);
         if (plan.Retry.ShouldRetry(visit, turn.Lease.Attempts, turn.Task.Url, out var delay))
@@ -28,17 +27,18 @@ internal sealed class CrawlStep(CrawlPlan plan)
             return Retry(turn, pace, delay, Rest(visit));
         }
 
-        var twin = visit.IsPage ? _similar?.FindOrAdd(visit.FinalUrl, visit.Body.Span) : null;
+        var twin = visit.IsPage && !turn.Task.IsSitemap ? _similar?.FindOrAdd(visit.FinalUrl, visit.Body.Span) : null;
         var refusal =
             twin is not null ? $"trap: nearly the same as {twin}"
-            : plan.Scope.Wants(page.Language) ? null
+            : turn.Task.IsSitemap || plan.Scope.Wants(page.Language) ? null
             : "language not wanted";
         // A start page in another language leads to those in the right one.
         var found = (visit.Extract.Links ?? []).Concat(page.Links.Select(static url => new ScoredLink(url, null)));
         var follows = !page.NoFollow && (refusal is null || turn.Task.Depth == 0);
-        var depth = DepthOfLinks(turn.Task, page);
-        var (batches, links) = Choose(turn, follows ? found : [], url => TaskOf(url, depth, turn.Task, sitemaps), pace);
-        var item = PageReport.Describe(turn.Task, visit, page, turn.Lease.Attempts, links);
+        var (links, skipped) = Sort(turn.Task, visit.FinalUrl, follows ? found : [], page.Skipped);
+        var batches = Batch(turn, links, pace);
+        var item = PageReport.Describe(turn.Task, visit, page with { Skipped = skipped }, turn.Lease.Attempts, links.Count + page.Sitemaps);
+        item = plan.Request.CheckLinks ? WithTargets(item, links) : item;
         item = refusal is null ? item : item with { Outcome = PageOutcome.Refused, Error = refusal, Extracted = "" };
         Count(pace, item, isTrap: twin is not null);
         var (archive, early) = page.NoArchive || refusal is not null ? ([], []) : VisitArchive.Of(turn, visit);
@@ -65,6 +65,13 @@ internal sealed class CrawlStep(CrawlPlan plan)
         Count(pace, item, trap is not null);
         var none = new LanePace(turn.Lane, pace.LeasesMax, DelayMilliseconds: 0);
         return new CrawlDecision(QueueCommand.Transact(Pace(none), Ack(turn), Pace(pace), Append(item))) { Item = item };
+    }
+
+    /// <summary>The URL has its result from another task, which the frontier does not count.</summary>
+    public CrawlDecision Drop(Turn turn, RobotsRules rules)
+    {
+        var pace = PaceAfter(turn, new Visit { FinalUrl = turn.Task.Url }, rules);
+        return new(QueueCommand.Transact(Pace(new LanePace(turn.Lane, pace.LeasesMax, DelayMilliseconds: 0)), Ack(turn), Pace(pace)));
     }
 
     /// <summary>A redirect must wait for the turn of its target.</summary>
@@ -160,54 +167,67 @@ internal sealed class CrawlStep(CrawlPlan plan)
         pace.Counts[(int)HostCounter.Bytes] += item.Length;
     }
 
-    /// <summary>The sitemaps of a start site count as start URLs, also through one index. So no pattern needs to include them.</summary>
-    private uint DepthOfLinks(UrlTask task, PageLinks page)
+    private static PageItem WithTargets(PageItem item, List<ScoredLink> links)
     {
-        var isSource = task.Referrer.Length == 0 || (IsRobots(task.Referrer) && !IsRobots(task.Url.Text));
-        return page.ListsSitemaps && isSource && task.Depth == 0 && plan.Request.DepthMax > 0 ? 0 : task.Depth + 1;
-
-        static bool IsRobots(string url) => url.EndsWith("/robots.txt", StringComparison.Ordinal);
+        // A reader charges each text of a list for its overhead too.
+        var room = CrawlLimits.TargetCharactersMax;
+        string[] targets = [.. links.Select(static link => link.Url.Text).TakeWhile(url => (room -= Math.Max(url.Length, 32)) >= 0)];
+        return item with { Targets = targets, LinksCut = item.LinksCut + (uint)(links.Count - targets.Length) };
     }
 
-    /// <summary>
-    /// A start page can link to a sitemap before the robots.txt or an index has added it. That must not give it a greater depth. The index
-    /// may not have been read, so a usual name is enough.
-    /// </summary>
-    private UrlTask TaskOf(CanonicalUrl url, uint depth, UrlTask from, IReadOnlySet<string>? sitemaps) =>
-        depth == 1
-        && from.Referrer.Length == 0
-        && plan.Request.DepthMax > 0
-        && sitemaps is not null
-        && (sitemaps.Contains(url.Text) || HasNameOfSitemap(url))
-            ? new(url, 0, from.Target.Origin + "/robots.txt")
-            : new(url, depth, from.Url.Text);
-
-    private static bool HasNameOfSitemap(CanonicalUrl url) =>
-        url.PathAndQuery.Contains("sitemap", StringComparison.OrdinalIgnoreCase)
-        && url.PathAndQuery.Contains(".xml", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>The operations for the links that may be new, in batches that fit a command, and the number of links in scope.</summary>
-    private (List<List<QueueOperation>> Batches, int Links) Choose(
-        Turn turn,
+    /// <summary>Returns the links to follow, and counts the others. A link check requests all that are not excluded.</summary>
+    private (List<ScoredLink> Links, SkippedLinks Skipped) Sort(
+        UrlTask task,
+        CanonicalUrl page,
         IEnumerable<ScoredLink> found,
-        Func<CanonicalUrl, UrlTask> taskOf,
-        LanePace pace
+        SkippedLinks skipped
     )
+    {
+        var links = new List<ScoredLink>();
+        foreach (var link in found)
+        {
+            if (link.Url.Equals(task.Url) || link.Url.Equals(page))
+            {
+                continue;
+            }
+
+            switch (
+                !plan.Request.CheckLinks ? plan.Scope.Judge(link.Url, task.Depth + 1, page.Authority)
+                : plan.Scope.Excludes(link.Url) ? LinkVerdict.Filtered
+                : LinkVerdict.Follow
+            )
+            {
+                case LinkVerdict.OutOfScope:
+                    skipped = skipped with { OutOfScope = skipped.OutOfScope + 1 };
+                    break;
+                case LinkVerdict.Filtered:
+                    skipped = skipped with { Filtered = skipped.Filtered + 1 };
+                    break;
+                case LinkVerdict.TooDeep:
+                    skipped = skipped with { TooDeep = skipped.TooDeep + 1 };
+                    break;
+                default:
+                    links.Add(link);
+                    break;
+            }
+        }
+
+        return (links, skipped);
+    }
+
+    /// <summary>The operations for the links that may be new, in batches that fit a command.</summary>
+    private List<List<QueueOperation>> Batch(Turn turn, List<ScoredLink> links, LanePace pace)
     {
         List<List<QueueOperation>> batches =
         [
             [],
         ];
-        var (task, links, bytes) = (turn.Task, 0, 0);
-        foreach (var (url, score) in found)
-        {
-            var next = taskOf(url);
-            if (url.Equals(task.Url) || !plan.Scope.Contains(url, next.Depth))
-            {
-                continue;
-            }
+        var (task, bytes) = (turn.Task, 0);
 
-            links++;
+        // The last depth adds no links, so it need not wait for its round. In a link check, that is one more.
+        var isHeld = plan.HasRounds && task.Depth + (plan.Request.CheckLinks ? 0 : 1) < plan.Request.DepthMax;
+        foreach (var (url, score) in links)
+        {
             var key = Frontier.KeyOf(plan.Request, url);
             if (_known.Contains(key))
             {
@@ -222,18 +242,14 @@ internal sealed class CrawlStep(CrawlPlan plan)
             }
 
             var lane = url.Origin == task.Target.Origin ? turn.Lane : plan.LaneOf(url);
-            var add = Frontier.Add(plan.UrlsOf(lane), key, next, lane, score ?? plan.Scope.ScoreOf(url));
-            batches[^1].Add(plan.HasRounds ? InRound(add, task, next.Depth) : add);
+            var add = Frontier.Add(plan.UrlsOf(lane), key, new(url, task.Depth + 1, task.Url.Text), lane, score ?? plan.Scope.ScoreOf(url));
+            batches[^1].Add(add with { IsHeld = isHeld });
             bytes += key.Length + add.Payload.Length;
         }
 
         Invariant.Check(bytes < QueueLimits.CommandBytesMax / 2);
-        return (batches, links);
+        return batches;
     }
-
-    /// <summary>A sitemap belongs to this round, and passes the held URLs. The last depth adds no links, so it need not wait.</summary>
-    private QueueOperation InRound(QueueOperation add, UrlTask task, uint depth) =>
-        depth == task.Depth ? add with { Priority = QueueLimits.PriorityMax } : add with { IsHeld = depth < plan.Request.DepthMax };
 
     private QueueOperation Archive(byte[] part) => QueueOperation.Enqueue(plan.Archive, part);
 

@@ -59,4 +59,7 @@ public enum FetchProblem
 
     /// <summary>A redirect leads to a page that has another result, and is not fetched again.</summary>
     RedirectKnown = 18,
+
+    /// <summary>A redirect from another URL has led to this page before, and has its result.</summary>
+    Duplicate = 19,
 }

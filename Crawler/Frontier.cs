@@ -61,12 +61,14 @@ internal static class Frontier
     public static CrawlStatus Count(CrawlStatus status, QueueAnswer[] answers, ulong now)
     {
         Invariant.Check(answers.All(static one => one.Stats.Accepted == one.Stats.Acked + one.Stats.Dropped + one.Stats.Open));
+        var results = Sum(HostCounter.Pages) + Sum(HostCounter.Refused) + Sum(HostCounter.Failed);
         return status with
         {
-            Found = Total(static one => one.Lanes!.Accepted),
+            // Sitemaps have no keys in the frontier.
+            Found = Math.Max(Total(static one => one.Lanes!.Accepted), Total(static one => one.Stats.Open) + results),
             Waiting = Total(static one => one.Stats.Open - one.Stats.Leased),
             Leased = Total(static one => one.Stats.Leased),
-            Results = Sum(HostCounter.Pages) + Sum(HostCounter.Refused) + Sum(HostCounter.Failed),
+            Results = results,
             Pages = Sum(HostCounter.Pages),
             Refused = Sum(HostCounter.Refused),
             Failed = Sum(HostCounter.Failed),

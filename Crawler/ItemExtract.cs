@@ -10,4 +10,7 @@ public readonly record struct ItemExtract(string Item, string Error)
 
     /// <summary>The links that the processor has found; null for none.</summary>
     internal IReadOnlyList<ScoredLink>? Links { get; init; }
+
+    /// <summary>The JSON objects of selectors or of a page handler; null for none.</summary>
+    internal IReadOnlyList<string>? Items { get; init; }
 }

@@ -139,4 +139,12 @@ public static class Limits
 
     /// <summary>Bytes of the body of a redirect or an error in the archive, enough for its message. A longer one is cut.</summary>
     internal const int ErrorBodyBytesMax = 64 << 10;
+
+    /// <summary>
+    /// Bytes of an unpacked sitemap (sitemaps.org: 50 MB). The start of a larger one is read, and its result is an error.
+    /// </summary>
+    internal const int SitemapBytesMax = 50 << 20;
+
+    /// <summary>Tags before the root of a sitemap, enough for the warnings of a script. With more, it is not recognized.</summary>
+    internal const int SitemapPreambleTagsMax = 1000;
 }

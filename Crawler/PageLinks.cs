@@ -1,3 +1,5 @@
+using Wetware.Protocol.Crawls;
+
 namespace Wetware.Crawler;
 
 /// <summary>The links of a page, and what the page asks of crawlers.</summary>
@@ -30,4 +32,13 @@ public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, 
 
     /// <summary>Whether the links are sitemaps: those of a robots.txt or of an index.</summary>
     internal bool ListsSitemaps { get; init; }
+
+    /// <summary>The number of sitemaps that were taken out of the links.</summary>
+    internal int Sitemaps { get; init; }
+
+    /// <summary>The links that were left out, by reason.</summary>
+    internal SkippedLinks Skipped { get; init; }
+
+    /// <summary>Why a sitemap was not read, or not whole; null if it was, or if the page is none.</summary>
+    internal string? Defect { get; init; }
 }

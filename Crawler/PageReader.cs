@@ -14,14 +14,19 @@ public static class PageReader
     {
         ArgumentNullException.ThrowIfNull(visit);
         ArgumentNullException.ThrowIfNull(settings);
-        return Read(visit.FinalUrl, visit, settings);
+        return Read(visit.FinalUrl, visit, settings, isSitemap: false);
     }
 
     /// <summary>Reads the outcome of a visit that began at a URL. A robots.txt is one wherever its redirects lead.</summary>
-    internal static PageLinks Read(CanonicalUrl asked, Visit visit, FetchSettings settings)
+    internal static PageLinks Read(CanonicalUrl asked, Visit visit, FetchSettings settings, bool isSitemap)
     {
-        var page = new PageDraft(visit.FinalUrl, settings);
-        if (settings.Sitemaps && asked.PathAndQuery is "/robots.txt")
+        var isRobots = settings.Sitemaps && asked.PathAndQuery is "/robots.txt";
+        // What limits the links of pages does not apply to sitemaps.
+        var page = new PageDraft(
+            visit.FinalUrl,
+            isRobots || isSitemap ? settings with { Follow = settings.Follow | LinkKinds.Pages, LinksMax = Limits.LinksMax } : settings
+        );
+        if (isRobots)
         {
             // The sitemaps of an unchanged file are among the URLs of the recrawl.
             page.ListsSitemaps = true;
@@ -31,6 +36,12 @@ public static class PageReader
             }
 
             return page.Finish();
+        }
+
+        if (isSitemap)
+        {
+            var defect = visit.IsPage ? ReadSitemap(visit, page) : null;
+            return page.Finish() with { Defect = defect };
         }
 
         foreach (var directives in visit.Headers.All("X-Robots-Tag"))
@@ -63,6 +74,23 @@ public static class PageReader
         }
     }
 
+    /// <summary>Reads a sitemap by its content, whatever its type. Returns why it is unreadable or incomplete; null if it is not.</summary>
+    private static string? ReadSitemap(Visit visit, PageDraft page)
+    {
+        page.Encoding = Charset.Detect(visit.Body.Span, ContentType.CharsetOf(visit.ContentType), isHtml: false);
+        using var memory = new PooledText(visit.Body.Length);
+        var text = WholeLinks(page.Encoding.Decode(visit.Body.Span, memory.Room), visit.IsCut);
+        var isRead = ListLinks.TryReadXml(text, page, Limits.SitemapPreambleTagsMax, out var isComplete);
+        return !isRead && !ListLinks.ReadText(text, page) ? "not a sitemap: it is neither XML with a list of URLs, nor lines of URLs"
+            : visit.Body.Length >= Limits.SitemapBytesMax && visit.IsCut ? "the sitemap is larger than 50 MiB; only its start was read"
+            : visit.IsCut || (isRead && !isComplete) ? "the sitemap breaks off; only its start was read"
+            : null;
+    }
+
+    /// <summary>Half a URL at the end of a cut body is not a link.</summary>
+    private static ReadOnlySpan<char> WholeLinks(ReadOnlySpan<char> text, bool isCut) =>
+        isCut ? text[..(text.LastIndexOfAny('>', '\n') + 1)] : text;
+
     private static void ReadBody(Visit visit, PageDraft page)
     {
         var type = visit.MediaType;
@@ -73,20 +101,17 @@ public static class PageReader
 
         page.Encoding = Charset.Detect(visit.Body.Span, ContentType.CharsetOf(visit.ContentType), type == "text/html");
         using var memory = new PooledText(visit.Body.Length);
-        var text = page.Encoding.Decode(visit.Body.Span, memory.Room);
-
-        // Half a URL at the end of a cut body is not a link.
-        text = visit.IsCut ? text[..(text.LastIndexOfAny('>', '\n') + 1)] : text;
+        var text = WholeLinks(page.Encoding.Decode(visit.Body.Span, memory.Room), visit.IsCut);
 
         // Many servers give sitemaps and feeds a wrong type.
-        if (ListLinks.TryReadXml(text, page))
+        if (ListLinks.TryReadXml(text, page, type is "text/xml" or "application/xml" ? Limits.SitemapPreambleTagsMax : 0, out _))
         {
             return;
         }
 
         if (type == "text/plain")
         {
-            ListLinks.ReadText(text, page);
+            _ = ListLinks.ReadText(text, page);
         }
         else if (type == "text/css")
         {

@@ -18,7 +18,10 @@ public static class PageReport
     {
         Invariant.Check(links >= 0);
         var same = visit is { Status: 304, Problem: FetchProblem.None } ? PageVersion.Parse(task.Validators, visit.FinalUrl.Text) : null;
-        var outcome = same is null ? OutcomeOf(visit) : PageOutcome.Unchanged;
+        var outcome =
+            same is not null ? PageOutcome.Unchanged
+            : page.Defect is not null ? PageOutcome.Failed
+            : OutcomeOf(visit);
         return new PageItem
         {
             Url = task.Url.Text,
@@ -35,10 +38,13 @@ public static class PageReport
             Links = (uint)links,
             FetchedAt = visit.FetchedAt,
             ElapsedMilliseconds = visit.ElapsedMilliseconds,
-            Error =
-                visit.Problem == FetchProblem.None && outcome == PageOutcome.Failed
-                    ? string.Create(CultureInfo.InvariantCulture, $"status {visit.Status}")
-                    : Explain(visit.Problem),
+            Error = page.Defect
+                ?? (
+                    visit.Problem == FetchProblem.None && outcome == PageOutcome.Failed
+                        ? string.Create(CultureInfo.InvariantCulture, $"status {visit.Status}")
+                    : visit.Cause.Length > 0 ? $"{Explain(visit.Problem)}: {visit.Cause}"
+                    : Explain(visit.Problem)
+                ),
             Referrer = task.Referrer,
             NoIndex = page.NoIndex,
             NoFollow = page.NoFollow,
@@ -52,8 +58,10 @@ public static class PageReport
             LastModified = Validator(visit.Headers["Last-Modified"] ?? same?.LastModified),
             UnchangedSince = same?.FetchedAt ?? 0,
             Extracted = page.NoIndex ? "" : visit.Extract.Item,
+            Items = page.NoIndex ? [] : visit.Extract.Items ?? [],
+            Skipped = page.Skipped,
             ExtractError =
-                page.NoIndex && visit.Extract.Item.Length > 0
+                page.NoIndex && (visit.Extract.Item.Length > 0 || visit.Extract.Items?.Count > 0)
                     ? "the page says noindex"
                     : TextCut.At(visit.Extract.Error, Limits.TextCharactersMax),
         };
@@ -68,6 +76,7 @@ public static class PageReport
             FetchProblem.RobotsUnreachable => "robots.txt is unreachable",
             FetchProblem.OutOfScope => "redirected out of scope",
             FetchProblem.RedirectKnown => "redirected to a known URL",
+            FetchProblem.Duplicate => "already fetched through a redirect",
             FetchProblem.RedirectLoop => "redirects in a circle",
             FetchProblem.RedirectsTooMany => "too many redirects",
             FetchProblem.RedirectBroken => "redirected to no URL",
@@ -94,6 +103,7 @@ public static class PageReport
             FetchProblem.RobotsDisallow
             or FetchProblem.OutOfScope
             or FetchProblem.RedirectKnown
+            or FetchProblem.Duplicate
             or FetchProblem.ContentTypeUnwanted
             or FetchProblem.TooLarge
             or FetchProblem.AddressForbidden

@@ -6,7 +6,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler;
 
 /// <summary>A robots.txt as the nodes of a crawl share it.</summary>
-/// <param name="Body">The file; empty if the site has none.</param>
+/// <param name="Body">The file; empty if the site has none. With a problem, its cause in UTF-8.</param>
 /// <param name="Problem">Why it is unreachable. Then the URLs of the site fail for this reason (RFC 9309, section 2.3.1.4).</param>
 /// <param name="FreshUntil">When it must be fetched again, on the replicated clock.</param>
 internal sealed record RobotsFile(ReadOnlyMemory<byte> Body, FetchProblem Problem, ulong FreshUntil)

@@ -85,11 +85,18 @@ public static class RobotsParser
     {
         var isGoogle = dialect == RobotsDialect.Google;
         var records = new List<(string, string)>();
-        file = Bounded(file);
+        file = Bounded(file, InUtf8(file));
         var text = Encoding.Latin1.GetString(file[file.CommonPrefixLength(Encoding.UTF8.Preamble)..]).AsSpan();
         foreach (var range in text.SplitAny('\r', '\n'))
         {
             var line = text[range];
+
+            // Each script that writes a part of the file can leave its byte order mark at the start.
+            while (range.Start.Value == 0 && line.StartsWith("\u00EF\u00BB\u00BF"))
+            {
+                line = line[Encoding.UTF8.Preamble.Length..];
+            }
+
             line = isGoogle ? line[..Math.Min(line.Length, Limits.GoogleRobotsLineBytesMax)] : line;
             line = (line.IndexOf('#') is >= 0 and var comment ? line[..comment] : line).Trim(White);
             var colon = line.IndexOf(':');
@@ -111,15 +118,24 @@ public static class RobotsParser
     private static string GoogleKey(string key) =>
         Array.Find(GoogleKeys, row => Array.Exists(row, spelling => key.StartsWith(spelling, StringComparison.Ordinal)))?[0] ?? key;
 
+    /// <summary>The RFC demands UTF-8, but editors also save UTF-16. Its rules must not be lost.</summary>
+    private static ReadOnlySpan<byte> InUtf8(ReadOnlySpan<byte> file) =>
+        file switch
+        {
+            [0xFF, 0xFE, ..] or [not 0, 0, not 0, 0, ..] => Encoding.UTF8.GetBytes(Encoding.Unicode.GetString(file)),
+            [0xFE, 0xFF, ..] or [0, not 0, 0, not 0, ..] => Encoding.UTF8.GetBytes(Encoding.BigEndianUnicode.GetString(file)),
+            _ => file,
+        };
+
     /// <summary>The complete lines within the limit. Half a rule would forbid more than the site intended.</summary>
-    private static ReadOnlySpan<byte> Bounded(ReadOnlySpan<byte> file)
+    private static ReadOnlySpan<byte> Bounded(ReadOnlySpan<byte> sent, ReadOnlySpan<byte> file)
     {
-        if (file.Length <= Limits.RobotsBytesMax)
+        if (sent.Length <= Limits.RobotsBytesMax)
         {
             return file;
         }
 
-        var bounded = file[..Limits.RobotsBytesMax];
+        var bounded = file[..Math.Min(file.Length, Limits.RobotsBytesMax)];
         var lines = bounded[..(bounded.LastIndexOfAny((byte)'\n', (byte)'\r') + 1)];
         Invariant.Check(lines.IsEmpty || lines[^1] is (byte)'\n' or (byte)'\r');
         return lines;

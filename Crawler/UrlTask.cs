@@ -18,6 +18,12 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// <summary>Whether <see cref="Target"/> has a result of its own, and is requested only to see where it leads.</summary>
     internal bool IsProbe { get; init; }
 
+    /// <summary>For a task outside the budgets for pages: 1 for a robots.txt, and one more for each sitemap on the way. Else 0.</summary>
+    internal byte SitemapLevel { get; init; }
+
+    /// <summary>Whether the URL must be a sitemap: a robots.txt or an index lists it, or it is a start URL with such a name.</summary>
+    internal bool IsSitemap => Depth == 0 && (Referrer.Length > 0 || SitemapLinks.HasNameOfSitemap(Url));
+
     /// <summary>The URL whose host gets the next request.</summary>
     internal CanonicalUrl Next => RobotsHops.Count == 0 ? Target : RobotsHops[^1];
 

@@ -47,8 +47,15 @@ public sealed record Visit
     /// <summary>The media type that the server named, or else the one that the body shows.</summary>
     public string MediaType => Crawler.ContentType.Sniff(ContentType, Body.Span, Headers.ForbidsSniffing);
 
+    /// <summary>What has caused the problem, if more is known than its kind.</summary>
+    internal string Cause { get; init; } = "";
+
     /// <summary>The requests and responses of this turn, if the crawl keeps an archive.</summary>
     internal IReadOnlyList<Exchange> Exchanges { get; init; } = [];
+
+    /// <summary>The body as text, in the encoding that a browser would choose.</summary>
+    internal string ReadText() =>
+        Charset.Detect(Body.Span, Crawler.ContentType.CharsetOf(ContentType), MediaType == "text/html").Decode(Body.Span);
 
     /// <summary>The visit that ended at a URL with a response, after a number of redirects.</summary>
     public static Visit Of(CanonicalUrl url, FetchResponse response, int redirects) =>
@@ -56,6 +63,7 @@ public sealed record Visit
         {
             FinalUrl = url,
             Problem = response.Problem,
+            Cause = response.Cause,
             Status = response.Status,
             Redirects = redirects,
             ContentType = response.ContentType,

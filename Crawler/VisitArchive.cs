@@ -51,8 +51,11 @@ internal static class VisitArchive
             earlier is null ? "response" : "revisit",
             "application/http; msgtype=response",
             [.. common, .. own, ("WARC-Protocol", exchange.Version.Major == 2 ? "h2" : $"http/{exchange.Version}")],
-            Encoding.Latin1.GetBytes(HeadOf(exchange)),
-            exchange.Body.Span
+            // Replay tools serve the head of a revisit, if it has one. With a 304, that would be an empty page.
+            earlier is null
+                ? Encoding.Latin1.GetBytes(HeadOf(exchange))
+                : [],
+            earlier is null ? exchange.Body.Span : []
         );
         var responseLength = (int)records.Length;
         common = [.. common, ("WARC-Concurrent-To", id)];

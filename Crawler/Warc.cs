@@ -3,7 +3,7 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Wetware.Core;
+using Wetware.Crawler.Urls;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler;
@@ -42,7 +42,8 @@ public static class Warc
             ["offset"] = Number(offset),
             ["filename"] = fileName,
         };
-        return $"{Surt(response.Url)} {Date(response.FetchedAt, "yyyyMMddHHmmss")} {fields.ToJsonString()}";
+        var key = CanonicalUrl.TryParse(response.Url, out var url) ? Surt.Of(url) : "-";
+        return $"{key} {Date(response.FetchedAt, "yyyyMMddHHmmss")} {fields.ToJsonString()}";
     }
 
     /// <summary>Writes a record, and returns its id. That is a hash of all that it says, so that it needs no random numbers.</summary>
@@ -93,22 +94,4 @@ public static class Warc
 
     internal static string Date(ulong milliseconds, string format = "yyyy-MM-dd'T'HH:mm:ss.fff'Z'") =>
         DateTimeOffset.FromUnixTimeMilliseconds((long)milliseconds).ToString(format, CultureInfo.InvariantCulture);
-
-    /// <summary>The key by which replay tools look a URL up: "org,example)/path?a&amp;b".</summary>
-    private static string Surt(string text)
-    {
-        if (!CanonicalUrl.TryParse(text, out var url))
-        {
-            return "-";
-        }
-
-        var labels = url.Host.TrimEnd('.').Split('.');
-        var host = string.Join(',', labels.Skip(labels.Length > 1 && labels[0].AsSpan().TrimEnd("0123456789") is "www" ? 1 : 0).Reverse());
-        var parts = url.Key(UrlNormalization.Escapes | UrlNormalization.Slash)[url.Origin.Length..].ToLowerInvariant().Split('?', 2);
-        Invariant.Check(parts[0].StartsWith('/'));
-        var query = parts is [_, not ""]
-            ? "?" + string.Join('&', parts[1].Split('&').OrderBy(one => one.Replace('=', '\0'), StringComparer.Ordinal))
-            : "";
-        return $"{host}{url.Authority[url.Host.Length..]}){parts[0]}{query}";
-    }
 }

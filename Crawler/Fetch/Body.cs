@@ -121,7 +121,8 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
     {
         switch (coding)
         {
-            case "gzip" or "x-gzip":
+            // Without its signature, the body counts as one with an unknown coding, which may be plain text.
+            case "gzip" or "x-gzip" when IsGzip:
                 return new GZipStream(source, CompressionMode.Decompress);
             case "deflate" when Bytes.AsSpan() is [var method, var flags, ..] && (method & 15) == 8 && ((method << 8) | flags) % 31 == 0:
                 return new ZLibStream(source, CompressionMode.Decompress);

@@ -1,15 +1,20 @@
 using System.Globalization;
 using Wetware.Core;
 using Wetware.Crawler.Pages;
+using Wetware.Crawler.Urls;
 
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// The cookies of one host at one moment (RFC 6265). A cookie goes back only to the host that set it, whatever its Domain says.
+/// The cookies of one host or domain at one moment (RFC 6265).
 /// </summary>
 internal sealed class CookieJar
 {
     private const int OverheadBytes = 160;
+    private const int SecureBit = 1;
+
+    /// <summary>Marks a cookie that subdomains get too. Only crawls of cluster level 2 store it.</summary>
+    private const int WideBit = 2;
 
     private readonly List<Cookie> _cookies = [];
     private readonly DateTimeOffset _now;
@@ -22,19 +27,45 @@ internal sealed class CookieJar
         using var reader = new BinaryReader(new MemoryStream(stored.ToArray()));
         while (reader.BaseStream.Position < stored.Length)
         {
-            _cookies.Add(new(reader.ReadString(), reader.ReadString(), reader.ReadBoolean(), new(reader.ReadInt64(), TimeSpan.Zero)));
+            _cookies.Add(new(reader.ReadString(), reader.ReadString(), reader.ReadByte(), new(reader.ReadInt64(), TimeSpan.Zero)));
         }
     }
+
+    /// <summary>The domains whose cookies a URL can get: its host, and those above it up to the registrable one (section 5.1.3).</summary>
+    public static IEnumerable<string> DomainsOf(CanonicalUrl url)
+    {
+        var (domain, top) = (url.Host, PublicSuffixes.DomainOf(url.Host));
+        for (; domain.Length > top.Length; domain = domain[(domain.IndexOf('.', StringComparison.Ordinal) + 1)..])
+        {
+            yield return domain;
+        }
+
+        yield return top;
+    }
+
+    /// <summary>Whether a URL matches the path of a cookie (section 5.1.4).</summary>
+    public static bool IsBelow(CanonicalUrl url, string path) =>
+        url.Path.StartsWith(path) && (path[^1] == '/' || url.Path[path.Length..] is [] or ['/', ..]);
+
+    /// <summary>
+    /// Adds those cookies of a domain above the host that are meant for subdomains. The jar must not be stored afterwards.
+    /// </summary>
+    public void Inherit(CookieJar domain) => _cookies.AddRange(domain._cookies.Where(static one => (one.Flags & WideBit) != 0));
 
     /// <summary>The Cookie header of a request; empty if no cookie applies.</summary>
     public string HeaderFor(CanonicalUrl url) =>
         string.Join("; ", _cookies.Where(one => Applies(one, url)).OrderByDescending(one => one.Path.Length).Select(one => one.Pair));
 
     /// <summary>Takes the Set-Cookie headers of a response. Returns whether one of them adds a cookie.</summary>
-    public bool Take(CanonicalUrl url, ResponseHeaders headers)
+    /// <param name="url">The URL of the response.</param>
+    /// <param name="headers">Its headers.</param>
+    /// <param name="domain">
+    /// The domain of this jar, which takes only its own cookies. Null keeps all with their host, as level 1 does.
+    /// </param>
+    public bool Take(CanonicalUrl url, ResponseHeaders headers, string? domain = null)
     {
         var hasNewName = false;
-        foreach (var cookie in headers.All("Set-Cookie").Select(header => Parse(header, url)).OfType<Cookie>())
+        foreach (var cookie in headers.All("Set-Cookie").Select(header => Parse(header, url, domain)).OfType<Cookie>())
         {
             var replaced = _cookies.RemoveAll(other => other.Path == cookie.Path && other.Name.SequenceEqual(cookie.Name));
             hasNewName |= replaced == 0 && cookie.Expires > _now;
@@ -58,7 +89,7 @@ internal sealed class CookieJar
         {
             writer.Write(cookie.Pair);
             writer.Write(cookie.Path);
-            writer.Write(cookie.IsSecure);
+            writer.Write((byte)cookie.Flags);
             writer.Write(cookie.Expires.UtcTicks);
         }
 
@@ -67,12 +98,9 @@ internal sealed class CookieJar
     }
 
     private bool Applies(Cookie cookie, CanonicalUrl url) =>
-        cookie.Expires > _now
-        && (!cookie.IsSecure || url.Scheme == "https")
-        && url.Path.StartsWith(cookie.Path)
-        && (cookie.Path[^1] == '/' || url.Path[cookie.Path.Length..] is [] or ['/', ..]);
+        cookie.Expires > _now && ((cookie.Flags & SecureBit) == 0 || url.Scheme == "https") && IsBelow(url, cookie.Path);
 
-    private Cookie? Parse(string header, CanonicalUrl url)
+    private Cookie? Parse(string header, CanonicalUrl url, string? domain)
     {
         var pair = header.Split(';')[0];
         if (string.IsNullOrWhiteSpace(pair) || pair.Length > Limits.CookieCharactersMax || pair.Any(static c => c is < ' ' and not '\t'))
@@ -81,6 +109,12 @@ internal sealed class CookieJar
         }
 
         var attributes = header.AsSpan(pair.Length);
+        var named = domain is null ? "" : HeaderText.Parameter(attributes, "Domain")?.TrimStart('.').ToLowerInvariant() ?? "";
+        if (domain is not null && domain != (named.Length > 0 ? named : url.Host))
+        {
+            return null;
+        }
+
         var seconds = HeaderText.Parameter(attributes, "Max-Age");
         var expires = Int128.TryParse(seconds, CultureInfo.InvariantCulture, out var age)
             ? _now.AddSeconds(int.CreateSaturating(age))
@@ -90,12 +124,12 @@ internal sealed class CookieJar
             HeaderText.Parameter(attributes, "Path") is ['/', ..] path
                 ? path
                 : url.Path[..Math.Max(url.Path.LastIndexOf('/'), 1)].ToString(),
-            HeaderText.Parameter(attributes, "Secure") is not null,
+            (HeaderText.Parameter(attributes, "Secure") is null ? 0 : SecureBit) | (named.Length > 0 ? WideBit : 0),
             expires
         );
     }
 
-    private sealed record Cookie(string Pair, string Path, bool IsSecure, DateTimeOffset Expires)
+    private sealed record Cookie(string Pair, string Path, int Flags, DateTimeOffset Expires)
     {
         public ReadOnlySpan<char> Name => Pair.AsSpan(0, Pair.IndexOf('=', StringComparison.Ordinal) + 1);
     }

@@ -114,10 +114,10 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
 
             var lease = QueueCommand.Lease(Urls, count, options.VisibilityMilliseconds) with { IsIdleOnly = room.IsBusy };
             var reply = await store.ExecuteAsync(lease, abort).ConfigureAwait(false);
-            var cookies = reply.Messages.Count > 0 ? visitor.Cookies.CatchUpAsync() : Task.CompletedTask;
+            var caughtUp = reply.Messages.Count > 0 ? visitor.CatchUpAsync() : Task.CompletedTask;
             foreach (var message in reply.Messages)
             {
-                room.Start(message, visit => HandleAsync(visit, reply.Clock, asked, cookies, abort));
+                room.Start(message, visit => HandleAsync(visit, reply.Clock, asked, caughtUp, abort));
             }
 
             return reply.Status != QueueStatus.QueueUnknown;
@@ -144,12 +144,12 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         return isWanted;
     }
 
-    private async Task HandleAsync(RunningVisit visit, ulong now, long asked, Task cookies, CancellationToken abort)
+    private async Task HandleAsync(RunningVisit visit, ulong now, long asked, Task caughtUp, CancellationToken abort)
     {
         using var span = WetwareTelemetry.Activities.StartActivity("crawl.visit", ActivityKind.Consumer);
         try
         {
-            await cookies.WaitAsync(abort).ConfigureAwait(false);
+            await caughtUp.WaitAsync(abort).ConfigureAwait(false);
 
             // After an election or a frozen process, the lease may be over, and another node may have the host's turn.
             if (_time.GetElapsedTime(asked).TotalMilliseconds > options.VisibilityMilliseconds / 2)

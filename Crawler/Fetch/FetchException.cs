@@ -5,6 +5,9 @@ internal sealed class FetchException(FetchProblem problem) : IOException(problem
 {
     public FetchProblem Problem => problem;
 
+    /// <summary>What has caused the problem, if more is known than its kind.</summary>
+    public string Cause { get; init; } = "";
+
     /// <summary>Whether the server has closed a used connection, and so may not have seen the request.</summary>
     public bool IsStale { get; init; }
 }

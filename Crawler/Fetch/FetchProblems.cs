@@ -3,7 +3,7 @@ namespace Wetware.Crawler.Fetch;
 /// <summary>Maps exceptions of the HTTP stack to fetch problems.</summary>
 internal static class FetchProblems
 {
-    public static FetchProblem Classify(Exception failure, bool hasProxy)
+    public static FetchResponse Classify(Exception failure, bool hasProxy)
     {
         var problem = (failure as HttpRequestException)?.HttpRequestError switch
         {
@@ -14,6 +14,14 @@ internal static class FetchProblems
             HttpRequestError.ConfigurationLimitExceeded => FetchProblem.TooLarge,
             _ => FetchProblem.ProtocolBroken,
         };
-        return hasProxy && problem is FetchProblem.ConnectFailed or FetchProblem.NameUnknown ? FetchProblem.ProxyFailed : problem;
+        return new FetchResponse
+        {
+            Problem = hasProxy && problem is FetchProblem.ConnectFailed or FetchProblem.NameUnknown ? FetchProblem.ProxyFailed : problem,
+            Cause =
+                failure.GetBaseException() is FetchException own ? own.Cause
+                : problem == FetchProblem.TlsFailed
+                    ? "the handshake was refused: " + TextCut.At(failure.GetBaseException().Message, Limits.TextCharactersMax)
+                : "",
+        };
     }
 }

@@ -16,6 +16,9 @@ public sealed record FetchRequest(CanonicalUrl Url)
     /// <summary>Whether a robots.txt or an index lists the URL as a sitemap. Then its name and its type do not matter.</summary>
     internal bool IsSitemap { get; init; }
 
+    /// <summary>Whether only the status matters, so that the body is not read.</summary>
+    internal bool SkipsBody { get; init; }
+
     /// <summary>Whether the host has a delay. Then the request is not sent again if its connection turns out to be closed.</summary>
     internal bool IsPaced { get; init; }
 

@@ -23,6 +23,9 @@ public sealed record FetchResponse
     /// <summary>Whether the body exceeded a limit, so that only its start was read.</summary>
     public bool IsCut { get; init; }
 
+    /// <summary>What has caused the problem, if more is known than its kind.</summary>
+    internal string Cause { get; init; } = "";
+
     /// <summary>Whether the response set cookies. A URL that was requested before may then answer differently.</summary>
     internal bool ChangedCookies { get; init; }
 

@@ -26,7 +26,7 @@ public static class FetchRules
                 $"'{type}' is not a media type; write it like text/html or image/*",
             _ when settings.AllowedNetworks.FirstOrDefault(one => !AddressGuard.IsRule(one)) is { } rule =>
                 $"'{rule}' is not a network; write loopback, private, 10.1.0.0/16, 10.1.2.3 or 10.1.2.3:8080",
-            _ => null,
+            _ => SiteAccess.Reject(settings),
         };
 
     /// <summary>
@@ -53,6 +53,13 @@ public static class FetchRules
             .Select(seed => settings.Sitemaps && CanonicalUrl.TryParse(seed, out var url) ? url.Origin + "/robots.txt" : null)
             .OfType<string>()
             .Distinct();
+
+    /// <summary>Also sends the user and password of each URL that has some to its site, by basic authentication.</summary>
+    public static FetchSettings WithCredentialsOf(this FetchSettings settings, IEnumerable<string> urls) =>
+        settings with
+        {
+            Headers = [.. settings.Headers.Union(urls.Select(SiteAccess.CredentialsIn).OfType<SiteHeader>())],
+        };
 
     internal static bool Wants(this FetchSettings settings, string type) =>
         settings.MediaTypes.Count > 0

@@ -15,6 +15,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
 
     private readonly FetchSettings _settings;
     private readonly AddressGuard _guard;
+    private readonly SiteAccess _access;
     private readonly ResponseReader _reader;
     private readonly HttpMessageInvoker _client;
     private readonly HttpMessageInvoker _closingClient;
@@ -32,7 +33,8 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         options.Validate();
         _settings = options.Settings;
         _guard = new AddressGuard(_settings.AllowedNetworks);
-        _reader = new ResponseReader(_settings, time);
+        _access = new SiteAccess(_settings);
+        _reader = new ResponseReader(_settings, _access, time);
 
         // With a proxy, every connection goes to the proxy that the settings name.
         var dialer = new Dialer(HasProxy ? (_, _) => true : _guard.Allows, network, time);
@@ -79,7 +81,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var isLate = failure is OperationCanceledException || deadline.Token.IsCancellationRequested;
-                return watch.End(new FetchResponse { Problem = isLate ? FetchProblem.Timeout : FetchProblems.Classify(failure, HasProxy) });
+                return watch.End(isLate ? new FetchResponse { Problem = FetchProblem.Timeout } : FetchProblems.Classify(failure, HasProxy));
             }
             finally
             {
@@ -107,17 +109,22 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         {
             Version = _settings.Http2 ? HttpVersion.Version20 : HttpVersion.Version11,
         };
+        foreach (var header in _access.HeadersFor(url))
+        {
+            message.Headers.TryAddWithoutValidation(header.Name, header.Value);
+        }
+
         Add("User-Agent", _settings.UserAgent);
         Add("Accept", "text/html,application/xhtml+xml;q=0.9,*/*;q=0.5");
         Add("Accept-Encoding", "gzip, deflate, br, zstd");
-        Add("Cookie", request.Cookies);
+        Add("Cookie", _access.CookiesFor(url, request.Cookies));
         Add("If-None-Match", earlier?.ETag);
         Add("If-Modified-Since", earlier?.LastModified);
         return message;
 
         void Add(string name, string? value)
         {
-            if (value is { Length: > 0 })
+            if (value is { Length: > 0 } && !message.Headers.NonValidated.Contains(name))
             {
                 message.Headers.TryAddWithoutValidation(name, value);
             }

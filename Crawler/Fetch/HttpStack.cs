@@ -24,7 +24,11 @@ internal static class HttpStack
             MaxResponseHeadersLength = Limits.HeaderBytesMax >> 10,
             RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
             ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
-            SslOptions = { CertificateChainPolicy = Trust(options.Settings) },
+            SslOptions =
+            {
+                CertificateChainPolicy = Trust(options.Settings),
+                RemoteCertificateValidationCallback = new CertificateCheck(options.Settings).Accepts,
+            },
             // Other sites receive no trace headers. This also turns off the base library's own spans of requests.
             ActivityHeadersPropagator = null,
         };

@@ -7,14 +7,14 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>Reads the headers of a response, and its body if the crawl wants it.</summary>
-internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
+internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, TimeProvider time)
 {
     public async ValueTask<FetchResponse> ReadAsync(FetchRequest request, HttpResponseMessage message, CancellationToken cancellationToken)
     {
         var head = ReadHead(message);
         request.Permit?.Visit?.HasAnswer = true;
         var (isSuccess, archives) = (message.IsSuccessStatusCode, settings.Archive && !request.IsRobots);
-        if (head.Problem != FetchProblem.None || head.Status < 200 || (!isSuccess && !archives))
+        if (head.Problem != FetchProblem.None || head.Status < 200 || request.SkipsBody || (!isSuccess && !archives))
         {
             return head;
         }
@@ -34,36 +34,45 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
         return isSuccess ? await DecodeAsync(request, head, type, sent).ConfigureAwait(false) : head;
     }
 
-    /// <summary>The password of a proxy stays out of the archive.</summary>
-    private static Exchange ExchangeOf(CanonicalUrl url, HttpResponseMessage message, FetchResponse head, Body sent)
+    /// <summary>Passwords, given headers and the cookies of a login stay out of the archive.</summary>
+    private Exchange ExchangeOf(CanonicalUrl url, HttpResponseMessage message, FetchResponse head, Body sent)
     {
         var asked =
             from line in message.RequestMessage!.Headers.NonValidated
-            where line.Key != "Proxy-Authorization"
+            where !access.IsSecret(line.Key)
             select (line.Key, line.Value.ToString());
-        return new Exchange(url, [.. asked], message.Version, head.Status, message.ReasonPhrase, head.Headers, sent.Bytes, sent.IsCut);
+        var headers = new ResponseHeaders([.. head.Headers.Lines.Where(line => !access.IsSecret(line.Name))]);
+        return new Exchange(url, [.. asked], message.Version, head.Status, message.ReasonPhrase, headers, sent.Bytes, sent.IsCut);
     }
 
     /// <summary>The parser of robots.txt needs one more byte to see that the last line is incomplete.</summary>
-    private int BytesMaxOf(FetchRequest request) => request.IsRobots ? Limits.RobotsBytesMax + 1 : settings.BodyBytesMax;
+    private int BytesMaxOf(FetchRequest request) =>
+        request.IsRobots ? Limits.RobotsBytesMax + 1
+        : request.IsSitemap ? Math.Max(Limits.SitemapBytesMax, settings.BodyBytesMax)
+        : settings.BodyBytesMax;
 
-    private static async ValueTask<Body?> UnpackAsync(FetchResponse head, Body sent, bool isSitemap, int most, BodyPermit? permit = null)
+    private static async ValueTask<Body?> UnpackAsync(FetchResponse head, Body sent, bool mayBePacked, int most, BodyPermit? permit = null)
     {
         // The base library undoes only the transfer coding "chunked" (RFC 9112, section 7).
         var transfer = head.Headers.Joined("Transfer-Encoding").Replace("chunked", "", StringComparison.OrdinalIgnoreCase);
         var decoded = await sent.DecodeAsync($"{head.Headers.Joined("Content-Encoding")},{transfer}", most, permit).ConfigureAwait(false);
-        return isSitemap && decoded is { IsGzip: true } file ? await file.DecodeAsync("gzip", most, permit).ConfigureAwait(false) : decoded;
+        return mayBePacked && decoded is { IsGzip: true } file
+            ? await file.DecodeAsync("gzip", most, permit).ConfigureAwait(false)
+            : decoded;
     }
 
     private async ValueTask<FetchResponse> DecodeAsync(FetchRequest request, FetchResponse head, string type, Body sent)
     {
         var (most, isSitemap) = (BytesMaxOf(request), !request.IsRobots && MayBeSitemapFile(request, type));
+
+        // No text starts as gzip does. Its server has left out the coding, or has applied it twice.
+        var mayBePacked = isSitemap || request.IsRobots || type.StartsWith("text/", StringComparison.Ordinal) || ContentType.IsXml(type);
         await (request.Permit?.HoldAsync(isLarge: false) ?? Task.CompletedTask).ConfigureAwait(false);
-        var decoded = await UnpackAsync(head, sent, isSitemap, Math.Min(most, Limits.SmallBodyBytesMax)).ConfigureAwait(false);
+        var decoded = await UnpackAsync(head, sent, mayBePacked, Math.Min(most, Limits.SmallBodyBytesMax)).ConfigureAwait(false);
         if (most > Limits.SmallBodyBytesMax && (decoded?.IsCut == true || sent.Bytes.Count > Limits.SmallBodyBytesMax))
         {
             await (request.Permit?.HoldAsync(isLarge: true) ?? Task.CompletedTask).ConfigureAwait(false);
-            decoded = await UnpackAsync(head, sent, isSitemap, most, request.Permit).ConfigureAwait(false);
+            decoded = await UnpackAsync(head, sent, mayBePacked, most, request.Permit).ConfigureAwait(false);
         }
 
         // A robots.txt that breaks off may have lost the rule that matters.
@@ -104,7 +113,7 @@ internal sealed class ResponseReader(FetchSettings settings, TimeProvider time)
         type.Length == 0
         || settings.Wants(type)
         || (settings.Sitemaps && type is "text/plain" or "text/xml" or "application/xml")
-        || (request.IsSitemap && (type is "text/plain" || ContentType.IsXml(type)));
+        || request.IsSitemap;
 
     private FetchResponse ReadHead(HttpResponseMessage message)
     {

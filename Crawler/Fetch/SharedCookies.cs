@@ -5,8 +5,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Fetches with the cookies of a crawl. Those of each host are the value of a key, so that all nodes send the same. They are stored before
-/// the links of their response. Safe for concurrent use.
+/// Fetches with the cookies of a crawl. Those of each host or domain are the value of a key, so that all nodes send the same. They are
+/// stored before the links of their response. Safe for concurrent use.
 /// </summary>
 internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher fetcher, TimeProvider time) : IFetcher
 {
@@ -18,6 +18,9 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
 
     /// <summary>Whether this node knows that the crawl has a cookie.</summary>
     public bool AreUsed => _areUsed;
+
+    /// <summary>Nodes of the first level look only for the cookies of a host.</summary>
+    private bool HasDomains => plan.Request.Level >= Protocol.ClusterLevel.Second;
 
     /// <summary>Learns whether the crawl has any cookie. Call it once for each batch of leases, before their requests.</summary>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
@@ -36,8 +39,16 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
     public async ValueTask<FetchResponse> FetchAsync(FetchRequest request, CancellationToken cancellationToken)
     {
         var url = request.Url;
-        var stored = _areUsed ? await store.GetAsync(KeyOf(url), cancellationToken).ConfigureAwait(false) : null;
-        request = stored is null ? request : request with { Cookies = JarOf(stored).HeaderFor(url) };
+        var stored = _areUsed
+            ? await Task.WhenAll(DomainsOf(url).Select(domain => store.GetAsync(KeyOf(domain), cancellationToken))).ConfigureAwait(false)
+            : [];
+        if (Array.Exists(stored, static one => one is not null))
+        {
+            var jar = JarOf(stored[0]);
+            Array.ForEach(stored[1..], domain => jar.Inherit(JarOf(domain)));
+            request = request with { Cookies = jar.HeaderFor(url) };
+        }
+
         var response = await fetcher.FetchAsync(request, cancellationToken).ConfigureAwait(false);
         if (!plan.Request.Fetch.Cookies || response.Headers["Set-Cookie"] is null)
         {
@@ -46,19 +57,9 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
 
         _areUsed = true;
         var isNew = false;
-        for (var attempt = 0; attempt < AttemptsMax; attempt++)
+        foreach (var (i, domain) in DomainsOf(url).Index())
         {
-            var jar = JarOf(stored);
-            // If responses overlap, either value of a cookie can be the last. So only a new name is worth another attempt.
-            var (hasNewName, value) = (jar.Take(url, response.Headers), jar.Encode());
-            isNew |= hasNewName;
-            var isNeeded = (attempt == 0 || hasNewName) && !value.AsSpan().SequenceEqual(stored.GetValueOrDefault().Value.Span);
-            if (!isNeeded || await TryStoreAsync(KeyOf(url), stored?.Revision ?? 0, value, cancellationToken).ConfigureAwait(false))
-            {
-                break;
-            }
-
-            stored = await store.GetAsync(KeyOf(url), cancellationToken).ConfigureAwait(false);
+            isNew |= await TakeAsync(url, response.Headers, domain, stored.ElementAtOrDefault(i), cancellationToken).ConfigureAwait(false);
         }
 
         return response with
@@ -68,7 +69,31 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
         };
     }
 
-    private byte[] KeyOf(CanonicalUrl url) => [.. _prefix, .. Encoding.UTF8.GetBytes(url.Host)];
+    /// <summary>Stores the cookies of a response that belong to one domain. Returns whether one of them has a new name.</summary>
+    private async Task<bool> TakeAsync(CanonicalUrl url, ResponseHeaders headers, string domain, KeyValue? stored, CancellationToken stop)
+    {
+        var isNew = false;
+        for (var attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            var jar = JarOf(stored);
+            // If responses overlap, either value of a cookie can be the last. So only a new name is worth another attempt.
+            var (hasNewName, value) = (jar.Take(url, headers, HasDomains ? domain : null), jar.Encode());
+            isNew |= hasNewName;
+            var isNeeded = (attempt == 0 || hasNewName) && !value.AsSpan().SequenceEqual(stored.GetValueOrDefault().Value.Span);
+            if (!isNeeded || await TryStoreAsync(KeyOf(domain), stored?.Revision ?? 0, value, stop).ConfigureAwait(false))
+            {
+                break;
+            }
+
+            stored = await store.GetAsync(KeyOf(domain), stop).ConfigureAwait(false);
+        }
+
+        return isNew;
+    }
+
+    private IEnumerable<string> DomainsOf(CanonicalUrl url) => HasDomains ? CookieJar.DomainsOf(url) : [url.Host];
+
+    private byte[] KeyOf(string domain) => [.. _prefix, .. Encoding.UTF8.GetBytes(domain)];
 
     private CookieJar JarOf(KeyValue? stored) => new(stored.GetValueOrDefault().Value.Span, time.GetUtcNow());
 

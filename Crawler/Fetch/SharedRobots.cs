@@ -144,7 +144,9 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
         }
 
         // An older file stays valid while the new one is unreachable (RFC 9309, section 2.4).
-        var file = isReached ? new RobotsFile(visit.IsPage ? visit.Body : default, FetchProblem.None, 0) : old ?? new(default, problem, 0);
+        var file = isReached
+            ? new RobotsFile(visit.IsPage ? visit.Body : default, FetchProblem.None, 0)
+            : old ?? new(Encoding.UTF8.GetBytes(visit.Cause), problem, 0);
         var pace = step.PaceAfter(home, visit, Parse(file));
         var wait = Math.Max(pace.RestMilliseconds, pace.DelayMilliseconds);
         var life = file.Problem == FetchProblem.None ? Limits.RobotsCacheMilliseconds : Limits.RobotsRetryMilliseconds;
@@ -168,6 +170,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             {
                 FinalUrl = page,
                 Problem = problem,
+                Cause = visit.Cause,
                 FetchedAt = now,
             },
             RobotsRules.AllowAll
@@ -195,7 +198,10 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             _sites.Clear();
         }
 
-        return _sites[page.Origin] = new SiteRules(Parse(file), file.Problem, file.FreshUntil, sitemaps);
+        return _sites[page.Origin] = new SiteRules(Parse(file), file.Problem, file.FreshUntil, sitemaps)
+        {
+            Cause = file.Problem == FetchProblem.None ? "" : Encoding.UTF8.GetString(file.Body.Span),
+        };
     }
 
     /// <summary>After too many redirects, or an invalid one, the site has no file (RFC 9309, section 2.3.1.2).</summary>

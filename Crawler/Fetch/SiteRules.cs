@@ -5,4 +5,8 @@ namespace Wetware.Crawler.Fetch;
 /// <param name="Problem">Why the file is unreachable.</param>
 /// <param name="FreshUntil">When it must be fetched again, on the replicated clock.</param>
 /// <param name="Sitemaps">The URLs of the sitemaps that it names; null if the crawl does not ask for them.</param>
-internal sealed record SiteRules(RobotsRules Rules, FetchProblem Problem, ulong FreshUntil, IReadOnlySet<string>? Sitemaps);
+internal sealed record SiteRules(RobotsRules Rules, FetchProblem Problem, ulong FreshUntil, IReadOnlySet<string>? Sitemaps)
+{
+    /// <summary>What has caused the problem, if more is known than its kind.</summary>
+    public string Cause { get; init; } = "";
+}

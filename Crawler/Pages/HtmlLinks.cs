@@ -72,8 +72,8 @@ internal static partial class HtmlLinks
         var tag = scanner.Tag;
         switch (name)
         {
-            case "a" or "area" when !HtmlText.Relations(tag["rel"]).Contains("nofollow"):
-                page.Add(LinkKinds.Pages, tag["href"] ?? tag["xlink:href"]);
+            case "a" or "area":
+                page.Add(LinkKinds.Pages, tag["href"] ?? tag["xlink:href"], HtmlText.Relations(tag["rel"]));
                 break;
             case "frame" or "iframe":
                 page.Add(LinkKinds.Pages, tag["src"]);

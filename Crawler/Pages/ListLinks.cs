@@ -5,25 +5,37 @@ namespace Wetware.Crawler.Pages;
 /// <summary>Reads documents that list pages: sitemaps and their indexes (sitemaps.org), RSS, and Atom (RFC 4287).</summary>
 internal static class ListLinks
 {
+    /// <summary>White space, and byte order marks that scripts have left in their output.</summary>
+    private const string Blank = " \t\r\n\f\uFEFF";
+
     /// <summary>Reads XML if its root is that of a sitemap or feed. Returns whether it is.</summary>
-    public static bool TryReadXml(ReadOnlySpan<char> xml, PageDraft page)
+    /// <param name="xml">The text.</param>
+    /// <param name="page">Takes the links.</param>
+    /// <param name="preambleMax">The tags that may precede the root, such as the warnings of a script.</param>
+    /// <param name="isComplete">Whether the root is closed.</param>
+    public static bool TryReadXml(ReadOnlySpan<char> xml, PageDraft page, int preambleMax, out bool isComplete)
     {
-        var scanner = new HtmlScanner(xml.TrimStart() is ['<', ..] ? xml : [], Markup.Xml);
-        if (!scanner.MoveNext())
+        // Half a URL in a text that breaks off is not a link.
+        xml = preambleMax > 0 ? xml[..(xml.LastIndexOf('>') + 1)] : xml;
+        var scanner = new HtmlScanner(preambleMax > 0 || xml.TrimStart(Blank) is ['<', ..] ? xml : [], Markup.Xml);
+        isComplete = false;
+        do
         {
-            return false;
-        }
+            if (preambleMax-- < 0 || !scanner.MoveNext())
+            {
+                return false;
+            }
+        } while (LocalName(scanner.Tag.Name) is not ("urlset" or "sitemapindex" or "rss" or "feed" or "RDF"));
 
-        var prefix = scanner.Tag.Name[..(scanner.Tag.Name.IndexOf(':') + 1)];
-        if (scanner.Tag.Name[prefix.Length..] is not ("urlset" or "sitemapindex" or "rss" or "feed" or "RDF"))
-        {
-            return false;
-        }
-
-        page.ListsSitemaps = scanner.Tag.Name[prefix.Length..] is "sitemapindex";
+        var prefix = PrefixOf(scanner.Tag.Name);
+        isComplete = scanner.Tag.ClosesItself || xml.LastIndexOf($"</{scanner.Tag.Name}") >= 0;
+        page.ListsSitemaps = LocalName(scanner.Tag.Name) is "sitemapindex";
         var root = page.Base = page.Resolve(scanner.Tag["xml:base"]) ?? page.Base;
+        var isSitemap = LocalName(scanner.Tag.Name) is "urlset" or "sitemapindex";
         while (scanner.MoveNext())
         {
+            // The entries of a sitemap can have another prefix than its root.
+            prefix = isSitemap && LocalName(scanner.Tag.Name) is "url" or "sitemap" ? PrefixOf(scanner.Tag.Name) : prefix;
             var name = scanner.Tag.Name.StartsWith(prefix) ? scanner.Tag.Name[prefix.Length..] : scanner.Tag.Name;
             if (name is "entry")
             {
@@ -37,30 +49,39 @@ internal static class ListLinks
         return true;
     }
 
-    /// <summary>Reads a text if it is a sitemap: most lines besides comments are absolute URLs.</summary>
-    public static void ReadText(ReadOnlySpan<char> text, PageDraft page)
+    /// <summary>Reads a text if it is a sitemap: most lines besides comments are absolute URLs. Returns whether it is.</summary>
+    public static bool ReadText(ReadOnlySpan<char> text, PageDraft page)
     {
         var majority = 0;
         foreach (var line in text.EnumerateLines())
         {
             majority +=
-                IsUrl(line) ? 1
-                : line.TrimStart() is [] or ['#', ..] ? 0
+                IsUrl(line.Trim(Blank)) ? 1
+                : line.Trim(Blank) is [] or ['#', ..] ? 0
                 : -1;
         }
 
         foreach (var line in (majority > 0 ? text : []).EnumerateLines())
         {
-            page.Add(LinkKinds.Pages, IsUrl(line) ? line.ToString() : null);
+            // A URL parser drops tabs, which would join a further column to the URL.
+            var url = HtmlText.Before(line.Trim(Blank), "\t<");
+            page.Add(LinkKinds.Pages, IsUrl(url) ? url.ToString() : null);
         }
+
+        return majority > 0;
     }
 
-    private static bool IsUrl(ReadOnlySpan<char> line) => line.TrimStart().StartsWith("http://") || line.TrimStart().StartsWith("https://");
+    private static ReadOnlySpan<char> PrefixOf(ReadOnlySpan<char> name) => name[..(name.IndexOf(':') + 1)];
+
+    private static ReadOnlySpan<char> LocalName(ReadOnlySpan<char> name) => name[(name.IndexOf(':') + 1)..];
+
+    private static bool IsUrl(ReadOnlySpan<char> line) =>
+        line.StartsWith("http://", StringComparison.OrdinalIgnoreCase) || line.StartsWith("https://", StringComparison.OrdinalIgnoreCase);
 
     private static void ReadElement(ReadOnlySpan<char> name, in HtmlScanner scanner, PageDraft page)
     {
         var tag = scanner.Tag;
-        switch (name[(name.IndexOf(':') + 1)..])
+        switch (LocalName(name))
         {
             case "link" when name is "link" && tag["rel"] is null or "alternate":
                 page.Add(LinkKinds.Pages, tag["href"] ?? scanner.Text());

@@ -15,6 +15,8 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     private readonly HashSet<CanonicalUrl> _known = [];
     private int _room = Limits.LinkCharactersPerPageMax;
     private int _cut;
+    private uint _invalid;
+    private uint _unfollowed;
     private string? _canonical;
     private CanonicalUrl? _refresh;
     private bool _noIndex;
@@ -57,7 +59,10 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
 
         // Every reference is charged, so that short references to a long base cannot multiply the page's cost. Nor can a long
         // URL of the page, which is stored with each link.
-        var link = _room > 0 ? CanonicalUrl.Of(Resolve(reference)) : null;
+        var parsed = _room > 0 ? Resolve(reference) : null;
+        var link = CanonicalUrl.Of(parsed);
+        var isInvalid = _room > 0 && link is null && (parsed is null ? !IsData(reference) : parsed.Value.Scheme is "http" or "https");
+        _invalid += isInvalid ? 1u : 0;
         var cost = link?.Text.Length ?? (Base.Path.Length + (Base.Query?.Length ?? 0));
         _room = Math.Max(_room - Math.Max(cost, url.Text.Length), 0);
         if (_room == 0 || (link is not null && _links.Count == settings.LinksMax && !_known.Contains(link)))
@@ -68,6 +73,14 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         {
             _links.Add(link);
         }
+    }
+
+    /// <summary>Takes a link with its relations, of which nofollow keeps it out.</summary>
+    public void Add(LinkKinds kind, string? reference, string[] relations)
+    {
+        var isBarred = !settings.IgnoreRobotsTags && relations.Contains("nofollow");
+        _unfollowed += isBarred && reference is not null && Follows(kind) ? 1u : 0;
+        Add(isBarred ? LinkKinds.None : kind, reference);
     }
 
     /// <summary>Takes a meta refresh or a Refresh header.</summary>
@@ -93,12 +106,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
             _canonical ??= CanonicalUrl.Of(Resolve(reference))?.Text;
         }
 
-        Add(
-            words.Contains("nofollow") ? LinkKinds.None
-                : kinds.HasFlag(LinkKinds.Assets) ? LinkKinds.Assets
-                : kinds,
-            reference
-        );
+        Add(kinds.HasFlag(LinkKinds.Assets) ? LinkKinds.Assets : kinds, reference, words);
     }
 
     /// <summary>Takes an X-Robots-Tag header or a robots meta element. "name:" limits the directives after it to one crawler.</summary>
@@ -114,7 +122,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
 
             // The first word after a further colon is a value, as in "max-image-preview: none".
             var words = parts.Skip(namesCrawler ? 1 : 0).SelectMany(static (part, i) => HtmlText.Words(part).Skip(i == 0 ? 0 : 1));
-            foreach (var word in isForUs ? words : [])
+            foreach (var word in isForUs && !settings.IgnoreRobotsTags ? words : [])
             {
                 _noIndex |= word is "noindex" or "none";
                 _noFollow |= word is "nofollow" or "none";
@@ -133,11 +141,15 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
             Refresh = _refresh,
             NoArchive = _noArchive,
             LinksCut = _noFollow ? 0 : _cut,
+            Skipped = new() { Invalid = _invalid, NoFollow = _unfollowed },
             Canonical = _canonical ?? "",
             Language = TextCut.At(Language?.Trim().ToLowerInvariant() ?? "", Limits.TextCharactersMax),
             Charset = Encoding?.Name ?? "",
         };
     }
+
+    /// <summary>Such a reference is often too long for a URL, but leads nowhere.</summary>
+    private static bool IsData(string reference) => reference.AsSpan().TrimStart().StartsWith("data:", StringComparison.OrdinalIgnoreCase);
 
     private static LinkKinds KindOf(string relation) =>
         relation switch

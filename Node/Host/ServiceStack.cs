@@ -126,7 +126,11 @@ internal sealed class ServiceStack : IAsyncDisposable
         {
             Alarms = () => consensus.Group.Alarms,
         };
-        var book = new CrawlBook(new CrawlStore(groups.Router, new Outboxes(groups.Router, _logger)));
+        var book = new CrawlBook(new CrawlStore(groups.Router, new Outboxes(groups.Router, _logger)))
+        {
+            Level = () => consensus.Group.Status.Level,
+            Handlers = _options.PageHandlers,
+        };
         Policies = new PolicyBook(queues, groups.ReadAsync);
         Security = new SecurityBook(SecurityRecord.Of(_options), queues, groups.ReadAsync, _logger);
         Copy = new AdmissionCopy(_admission, Revocations, _policy, Policies, () => consensus.Group.Status.IsReady);

@@ -293,6 +293,10 @@ public sealed record WetwareOptions
     /// <summary>The replicated state machines that this node can host.</summary>
     public IReadOnlyList<MachineRegistration> Machines { get; init; } = [];
 
+    /// <summary>The application's code for the pages of crawls, by the name that a crawl asks for. Give every node the same.</summary>
+    public IReadOnlyDictionary<string, Crawler.Fetch.PageHandler> PageHandlers { get; init; } =
+        System.Collections.ObjectModel.ReadOnlyDictionary<string, Crawler.Fetch.PageHandler>.Empty;
+
     /// <summary>The limits for the programs on the node.</summary>
     [Settings]
     public ProcessOptions Processes { get; init; } = ProcessOptions.Default;

@@ -35,11 +35,11 @@ internal sealed class Crawl : IAsyncDisposable
 
     public Recorder Observer { get; }
 
-    public void AddWorker(int parallelism = 4, TimeSpan? visibility = null)
+    public void AddWorker(int parallelism = 4, TimeSpan? visibility = null, IItemProcessor? processor = null)
     {
         var stop = new CancellationTokenSource();
         var options = new CrawlWorkerOptions(parallelism, (uint)(visibility?.TotalMilliseconds ?? 15_000));
-        var worker = new CrawlWorker(Plan, Queue, new Visitor(Plan, Queue, _fetcher, _options), options, Observer);
+        var worker = new CrawlWorker(Plan, Queue, new Visitor(Plan, Queue, _fetcher, _options, processor), options, Observer);
         _workers.Add((stop, worker.RunAsync(stop.Token, stop.Token)));
     }
 
@@ -54,7 +54,12 @@ internal sealed class Crawl : IAsyncDisposable
     }
 
     /// <summary>Runs the crawl to its end, and returns the results by path.</summary>
-    public async Task<Dictionary<string, PageItem>> FinishAsync()
+    public async Task<Dictionary<string, PageItem>> FinishAsync() =>
+        // ToDictionary throws where a URL has two results.
+        (await ListAsync()).ToDictionary(item => new Uri(item.Url).PathAndQuery, StringComparer.Ordinal);
+
+    /// <summary>Runs the crawl to its end, and returns the results.</summary>
+    public async Task<List<PageItem>> ListAsync()
     {
         var patience = TestContext.Current.CancellationToken;
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
@@ -77,8 +82,7 @@ internal sealed class Crawl : IAsyncDisposable
             await StopWorkerAsync();
         }
 
-        // ToDictionary throws where a URL has two results.
-        return Queue.Results(Plan.Results).ToDictionary(item => new Uri(item.Url).PathAndQuery, StringComparer.Ordinal);
+        return Queue.Results(Plan.Results);
     }
 
     public async ValueTask DisposeAsync()

@@ -117,8 +117,14 @@ public class PolicyTests
     public void Patterns_include_and_exclude(string pattern, string match, string other)
     {
         var (include, exclude) = (Scope(Plain with { Include = [pattern] }), Scope(Plain with { Exclude = [pattern] }));
-        Assert.Equal((true, false), (include.Contains(Url(match), 1), include.Contains(Url(other), 1)));
-        Assert.Equal((false, true), (exclude.Contains(Url(match), 1), exclude.Contains(Url(other), 1)));
+        Assert.Equal(
+            (true, false),
+            (include.Judge(Url(match), 1) == LinkVerdict.Follow, include.Judge(Url(other), 1) == LinkVerdict.Follow)
+        );
+        Assert.Equal(
+            (false, true),
+            (exclude.Judge(Url(match), 1) == LinkVerdict.Follow, exclude.Judge(Url(other), 1) == LinkVerdict.Follow)
+        );
     }
 
     [Theory]
@@ -131,7 +137,10 @@ public class PolicyTests
     public void Hosts_ports_and_schemes_decide(string url, bool usually, bool byRules)
     {
         var scope = Scope(Plain with { Subdomains = true, Ports = [81], Schemes = ["https"] });
-        Assert.Equal((usually, byRules), (Scope(Plain).Contains(Url(url), 1), scope.Contains(Url(url), 1)));
+        Assert.Equal(
+            (usually, byRules),
+            (Scope(Plain).Judge(Url(url), 1) == LinkVerdict.Follow, scope.Judge(Url(url), 1) == LinkVerdict.Follow)
+        );
     }
 
     [Fact]

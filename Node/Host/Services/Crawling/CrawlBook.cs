@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Crawler;
+using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 
@@ -24,6 +25,12 @@ internal sealed class CrawlBook(CrawlStore store)
     private long _scarceAt;
 
     public CrawlStore Store => store;
+
+    /// <summary>Returns the cluster level, as far as this node knows it.</summary>
+    public Func<int> Level { get; init; } = static () => Protocol.ClusterLevel.Max;
+
+    /// <summary>The page handlers of the application, by their names.</summary>
+    public IReadOnlyDictionary<string, PageHandler> Handlers { get; init; } = new Dictionary<string, PageHandler>(StringComparer.Ordinal);
 
     /// <summary>Completes at the next call of <see cref="Announce"/>.</summary>
     public Task Announced => Volatile.Read(ref _announced).Task;

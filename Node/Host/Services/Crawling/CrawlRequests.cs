@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
+using Wetware.Crawler.Scraping;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 
@@ -23,6 +24,8 @@ internal static class CrawlRequests
         : CanonicalUrl.TryParse(seed.Url, out var url) ? new UrlTask(url, seed.Depth, seed.Referrer) { Validators = seed.Validators }
         : throw new WetwareException(FailureReason.Invalid, $"'{seed.Url}' is not an http or https URL");
 
+    public static bool HasSelectors(CrawlRequest request) => request.Extract is not { Fields.Count: 0, Each: "", Parts: PageParts.None };
+
     /// <summary>Returns why the options of a request are invalid; null if they are valid.</summary>
     public static string? Reject(CrawlRequest request)
     {
@@ -35,6 +38,7 @@ internal static class CrawlRequests
         {
             _ = new CrawlScope(request, []);
             _ = request.ItemSchema.Length > 0 ? new ItemSchema(request.ItemSchema) : null;
+            _ = HasSelectors(request) ? new Scraper(request.Extract) : null;
         }
         catch (FormatException failure)
         {
@@ -49,6 +53,7 @@ internal static class CrawlRequests
                 ? $"a host gets 1 to {QueueLimits.LeaseCountMax} requests at a time"
             : request.Delay.TotalMilliseconds > QueueLimits.DelayMillisecondsMax ? "the delay is at most one day"
             : request.DelayFactor is not (>= 0 and <= 1000) ? "the factor of the delay is between 0 and 1000"
+            : HasSelectors(request) && request.Extract.Handler.Length > 0 ? "a crawl has selectors or a page handler, not both"
             : FetchRules.Reject(request.Fetch);
     }
 }

@@ -34,15 +34,18 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
                 call.Params.IsLoading
             );
             RequireBatch(request.Seeds.Count, isLoading ? 0 : 1);
+            request = AtLevel(request with { Fetch = request.Fetch.WithCredentialsOf(request.Seeds) });
             var roms = ReadRoms(call.Params);
             RequireRights(request, roms.Count);
             Refuse(roms.Count == 0 && request.ItemSchema.Length > 0 ? "a schema for items needs a program that makes them" : null);
+            Refuse(RejectExtraction(request, roms.Count));
             Refuse(await CrawlRequests.InTurnAsync(() => CrawlRequests.Reject(request), call.Cancellation).ConfigureAwait(false));
             foreach (var rom in roms)
             {
                 await bytecode.LoadProgramAsync(Cid.Of(rom), rom, rights.Account, call.Cancellation).ConfigureAwait(false);
             }
 
+            call.Results.Level = (ushort)request.Level;
             call.Results.Id = await starter.StartAsync(request, roms, isLoading, call.Cancellation).ConfigureAwait(false);
         });
 
@@ -63,6 +66,11 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
                 );
             }
 
+            Refuse(
+                seeds.Exists(static seed => SiteAccess.CredentialsIn(seed.Url) is not null)
+                    ? "a URL in a list cannot have a user or a password; give the crawl the credentials for its site"
+                    : null
+            );
             return OwnAsync(call.Params.Id, id => starter.AddAsync(id, seeds, areLast: false, call.Cancellation), call.Cancellation);
         });
 
@@ -154,6 +162,23 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
         await handler.Capability.WhenStreamIdleAsync().ConfigureAwait(false);
         call.Results.Next = next;
     }
+
+    /// <summary>Nodes of the first level would ignore the options that they do not know, so a crawl cannot have them there.</summary>
+    private CrawlRequest AtLevel(CrawlRequest request) =>
+        book.Level() is >= Protocol.ClusterLevel.Second and var level ? request with { Level = level }
+        : request.NewOption is { } option
+            ? throw new WetwareException(
+                FailureReason.Unsupported,
+                $"a crawl with {option} needs cluster level 2; run 'ww upgrade finalize'"
+            )
+        : request with { Level = 0 };
+
+    private string? RejectExtraction(CrawlRequest request, int programs) =>
+        programs > 0 && (CrawlRequests.HasSelectors(request) || request.Extract.Handler.Length > 0)
+            ? "a crawl with a program has no selectors and no page handler"
+        : programs == 0 && request.Extract.Utf8Body ? "a body in UTF-8 needs a program that reads it"
+        : request.Extract.Handler is { Length: > 0 } name && !book.Handlers.ContainsKey(name) ? $"this node has no page handler '{name}'"
+        : null;
 
     private bool Sees(Protocol.Crawls.CrawlStatus crawl) => crawl.Account == rights.Number || rights.IsOperator;
 

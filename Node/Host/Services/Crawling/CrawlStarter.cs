@@ -79,14 +79,21 @@ internal sealed class CrawlStarter(CrawlBook book)
                 ? last
                 : await book.PlanAsync(id, [], cancellationToken).ConfigureAwait(false);
         _last = areLast ? null : plan;
-        var sitemaps = plan.Request.Fetch.SitemapSources(seeds.Select(static seed => seed.Url)).Select(static url => new CrawlSeed(url));
         var tasks = seeds
-            .Concat(sitemaps)
             .Select(CrawlRequests.TaskOf)
-            .Where(task => task.Referrer.Length == 0 || plan.Scope.Permits(task.Url, task.Depth))
+            .Where(task => task.Referrer.Length == 0 || task.IsSitemap || plan.Scope.Permits(task.Url, task.Depth))
             .ToArray();
+        // A sitemap on another host does not bring that host into the scope.
+        var pages = Array.FindAll(tasks, static task => task.Referrer.Length == 0 || !task.IsSitemap);
+        var sources = plan
+            .Request.Fetch.SitemapSources(pages.Select(static task => task.Url.Text))
+            .Except(tasks.Select(static task => task.Url.Text), StringComparer.Ordinal)
+            .Select(static url => CrawlRequests.TaskOf(new CrawlSeed(url)) with { SitemapLevel = 1 });
+        await new SharedClaims(plan, _store)
+            .AddSitemapsAsync(status.State == CrawlState.Loading ? sources : [], cancellationToken)
+            .ConfigureAwait(false);
         var urls = tasks.Select(plan.Seed).ToArray();
-        var names = tasks.Select(static task => task.Url.Authority).Where(name => !_listed.ContainsKey((id, name)));
+        var names = pages.Select(static task => task.Url.Authority).Where(name => !_listed.ContainsKey((id, name)));
         var hosts = Encoding.UTF8.GetBytes(string.Join(' ', names.Distinct(StringComparer.Ordinal)));
         var changed = status with
         {
@@ -111,7 +118,7 @@ internal sealed class CrawlStarter(CrawlBook book)
             book.Announce();
         }
 
-        Array.ForEach(tasks, task => _listed.TryAdd((id, task.Url.Authority), value: true));
+        Array.ForEach(pages, task => _listed.TryAdd((id, task.Url.Authority), value: true));
         if (_listed.Count > QueueLimits.LanesMax)
         {
             _listed.Clear();
@@ -130,6 +137,7 @@ internal sealed class CrawlStarter(CrawlBook book)
             {
                 Account = request.Account,
                 Partitions = request.Partitions,
+                Fields = request.Extract.Names,
             };
             QueueOperation[] create =
             [

@@ -7,6 +7,19 @@ namespace Wetware.Host.Services.Crawling;
 /// <summary>The input for a crawl's program: lines "name: value", an empty line, and the unchanged body. See docs/items.md.</summary>
 internal static class PageEnvelope
 {
+    /// <summary>A text in UTF-8, with a type that says so. Other bodies stay as they are.</summary>
+    public static Visit InUtf8(Visit visit) =>
+        visit.MediaType is var type
+        && (
+            type.StartsWith("text/", StringComparison.Ordinal) || type.EndsWith("json", StringComparison.Ordinal) || ContentType.IsXml(type)
+        )
+            ? visit with
+            {
+                Body = Encoding.UTF8.GetBytes(visit.ReadText()),
+                ContentType = type + "; charset=utf-8",
+            }
+            : visit;
+
     public static byte[] Encode(UrlTask task, Visit visit)
     {
         var head = new StringBuilder();

@@ -1,5 +1,6 @@
 using Wetware.Core.Multiformats;
 using Wetware.Crawler.Fetch;
+using Wetware.Crawler.Scraping;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Crawls;
@@ -11,9 +12,21 @@ namespace Wetware.Host.Services.Crawling;
 /// <summary>Loads the programs of crawls from the replicated state.</summary>
 internal sealed class RomLoader(CrawlStore store, BytecodeStore bytecode, ProcessTable table, TimeSpan timeMax)
 {
-    /// <summary>Creates the item processor of a crawl; null for a crawl without a program.</summary>
-    public async Task<IItemProcessor?> LoadAsync(ulong id, CrawlRequest request)
+    /// <summary>Creates the item processor of a crawl; null for a crawl without selectors, a page handler or a program.</summary>
+    public async Task<IItemProcessor?> LoadAsync(ulong id, CrawlRequest request, IReadOnlyDictionary<string, PageHandler> handlers)
     {
+        if (CrawlRequests.HasSelectors(request))
+        {
+            return new SelectorProcessor(new Scraper(request.Extract), timeMax, TimeProvider.System);
+        }
+
+        if (request.Extract.Handler is { Length: > 0 } name)
+        {
+            return handlers.TryGetValue(name, out var handler)
+                ? new HandlerProcessor(handler, timeMax, TimeProvider.System)
+                : new NoProcessor($"the node that fetched the page has no page handler '{name}'");
+        }
+
         var stages = new List<(Cid, IModule)>();
         while (
             await store.ListAsync(CrawlNames.Rom(id, stages.Count), isLinear: false).ToListAsync().ConfigureAwait(false) is [_, ..] pieces
@@ -41,6 +54,9 @@ internal sealed class RomLoader(CrawlStore store, BytecodeStore bytecode, Proces
 
         return stages.Count == 0
             ? null
-            : new RomProcessor(table, stages, request.ItemSchema.Length > 0 ? new(request.ItemSchema) : null, limits);
+            : new RomProcessor(table, stages, request.ItemSchema.Length > 0 ? new(request.ItemSchema) : null, limits)
+            {
+                WantsUtf8 = request.Extract.Utf8Body,
+            };
     }
 }

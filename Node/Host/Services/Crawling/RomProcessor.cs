@@ -26,12 +26,15 @@ internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Mo
     private readonly SemaphoreSlim _turns = new(Math.Clamp(limits.CountMax ?? int.MaxValue, 1, 2 * Environment.ProcessorCount));
     private readonly ProcessGroup _group = new(ProcessTable.Root, new SessionBudget { Limits = limits with { CountMax = null } });
 
+    /// <summary>Whether the body of a text is converted to UTF-8 for the first program.</summary>
+    public bool WantsUtf8 { get; init; }
+
     public async ValueTask<ItemExtract> ProcessAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
     {
         await _turns.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            return await PipeAsync(task, visit, cancellationToken).ConfigureAwait(false);
+            return await PipeAsync(task, WantsUtf8 ? PageEnvelope.InUtf8(visit) : visit, cancellationToken).ConfigureAwait(false);
         }
         catch (RpcException refused)
         {

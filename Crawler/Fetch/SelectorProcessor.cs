@@ -1,0 +1,48 @@
+using System.Globalization;
+using Wetware.Crawler.Scraping;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>
+/// Applies the selectors of a crawl to each HTML page, with a timeout. A failure affects only its page. Safe for concurrent use.
+/// </summary>
+internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeProvider time) : IItemProcessor, IDisposable
+{
+    /// <summary>Each page holds a thread and its tree, so the others wait.</summary>
+    private readonly SemaphoreSlim _slots = new(Environment.ProcessorCount);
+
+    public async ValueTask<ItemExtract> ProcessAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)
+    {
+        if (task.IsSitemap || task.SitemapLevel > 0 || !ContentType.IsHtml(visit.MediaType))
+        {
+            return ItemExtract.None;
+        }
+
+        if (visit.IsCut)
+        {
+            return new ItemExtract("", "the body is cut, so its items could be wrong");
+        }
+
+        await _slots.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            using var deadline = new FetchDeadline(timeout, time, cancellationToken);
+            return scraper.Read(visit.ReadText(), visit.FinalUrl, deadline.Token);
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            return new ItemExtract(
+                "",
+                failure is OperationCanceledException
+                    ? string.Create(CultureInfo.InvariantCulture, $"extraction took longer than {timeout.TotalSeconds} s")
+                    : $"the page cannot be parsed: {failure.Message}"
+            );
+        }
+        finally
+        {
+            _slots.Release();
+        }
+    }
+
+    public void Dispose() => _slots.Dispose();
+}

@@ -1,0 +1,214 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Crawler.Fetch;
+
+/// <summary>
+/// Decides for all nodes which task reports a URL that the frontier alone cannot assign: the target of redirects, or a sitemap. Such a URL
+/// has a key with its owner. Safe for concurrent use.
+/// </summary>
+/// <remarks>
+/// A page that is only linked needs no key. So a redirect first writes a tentative claim, then asks the frontier, and confirms the claim
+/// only if the frontier does not have the URL. A task that enters the frontier later finds the claim: it yields to a confirmed one, and
+/// takes over a tentative one.
+/// </remarks>
+internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
+{
+    /// <summary>Sitemaps in one transaction, so that the longest URLs fit.</summary>
+    private const int BatchMax = 128;
+    private const int HashBytes = 16;
+
+    /// <summary>Exists once the crawl has a claim. Until then, tasks need not look for theirs.</summary>
+    private readonly byte[] _marker = Encoding.UTF8.GetBytes(plan.Keys + "claims/");
+    private readonly byte[] _sitemaps = Encoding.UTF8.GetBytes(plan.Keys + "sitemaps");
+    private volatile bool _areUsed;
+
+    /// <summary>The first byte of a claim. The hash of its owner follows.</summary>
+    public enum Kind : byte
+    {
+        None = 0,
+        Tentative = 1,
+        Page = 2,
+        Sitemap = 3,
+    }
+
+    /// <summary>Learns whether the crawl has any claim. Call it once for each batch of leases, before their requests.</summary>
+    /// <exception cref="WetwareException">The queues did not answer.</exception>
+    public async Task CatchUpAsync()
+    {
+        if (!_areUsed && await store.GetAsync(_marker, CancellationToken.None).ConfigureAwait(false) is not null)
+        {
+            _areUsed = true;
+        }
+    }
+
+    /// <summary>For a URL of the frontier: as what another task reports it; none if this task may.</summary>
+    public async ValueTask<Kind> FindRivalAsync(CanonicalUrl url, CancellationToken stop)
+    {
+        while (_areUsed && await store.GetAsync(KeyOf(url), stop).ConfigureAwait(false) is { } claim && !Owns(url, claim))
+        {
+            if (KindOf(claim) != Kind.Tentative)
+            {
+                return KindOf(claim);
+            }
+
+            await TrySetAsync(url, claim.Revision, Kind.Page, url, stop).ConfigureAwait(false);
+        }
+
+        return Kind.None;
+    }
+
+    /// <summary>Whether another task than that of a URL has or will have the target of its redirect.</summary>
+    public async Task<bool> IsTakenAsync(CanonicalUrl target, CanonicalUrl url, CancellationToken stop) =>
+        _areUsed && await store.GetAsync(KeyOf(target), stop).ConfigureAwait(false) is { } claim && KindOf(claim) != Kind.Tentative
+            ? !Owns(url, claim)
+            : await IsInFrontierAsync(target, stop).ConfigureAwait(false);
+
+    /// <summary>
+    /// Whether the task of a URL may report the page to which it redirects. The answer stays the same for a repeated attempt.
+    /// </summary>
+    public async Task<bool> ClaimAsync(CanonicalUrl target, CanonicalUrl url, CancellationToken stop)
+    {
+        var revision = await TrySetAsync(target, 0, Kind.Tentative, url, stop).ConfigureAwait(false);
+        while (true)
+        {
+            if (revision is null)
+            {
+                var claim = await store.GetAsync(KeyOf(target), stop).ConfigureAwait(false) ?? throw Failure(QueueStatus.QueueUnknown);
+                if (KindOf(claim) != Kind.Tentative)
+                {
+                    return Owns(url, claim);
+                }
+
+                // Its writer may have died, so any task may confirm it as its own.
+                revision = claim.Revision;
+            }
+
+            if (await IsInFrontierAsync(target, stop).ConfigureAwait(false))
+            {
+                return false;
+            }
+
+            if (await TrySetAsync(target, revision.Value, Kind.Page, url, stop).ConfigureAwait(false) is not null)
+            {
+                return true;
+            }
+
+            revision = null;
+        }
+    }
+
+    /// <summary>
+    /// Records that a URL leaves its result to the task of another one, and returns whether such records form a loop from there. Each task
+    /// writes before it reads, so the last one of a loop sees all of it.
+    /// </summary>
+    public async Task<bool> TraceAsync(CanonicalUrl url, CanonicalUrl target, int stepsMax, CancellationToken stop)
+    {
+        var (own, next) = (HashOf(url), HashOf(target));
+        await TryAsync([QueueOperation.Put(KeyOf("redirects/", own), next)], stop).ConfigureAwait(false);
+        HashSet<string> seen = new(StringComparer.Ordinal) { Convert.ToHexString(own) };
+        while (seen.Add(Convert.ToHexString(next)))
+        {
+            if (seen.Count > stepsMax + 1 || await store.GetAsync(KeyOf("redirects/", next), stop).ConfigureAwait(false) is not { } step)
+            {
+                return false;
+            }
+
+            next = step.Value.ToArray();
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// Adds the sitemaps that the crawl does not have yet. They enter the frontier without keys, so that its budgets do not count them.
+    /// </summary>
+    /// <returns>The number of those beyond the limit.</returns>
+    public async Task<int> AddSitemapsAsync(IEnumerable<UrlTask> sitemaps, CancellationToken stop)
+    {
+        var refused = 0;
+        foreach (var batch in sitemaps.DistinctBy(task => Frontier.KeyOf(plan.Request, task.Url), StringComparer.Ordinal).Chunk(BatchMax))
+        {
+            int? left;
+            while ((left = await TryAddAsync(batch, stop).ConfigureAwait(false)) is null)
+            {
+                stop.ThrowIfCancellationRequested();
+            }
+
+            refused += left.Value;
+        }
+
+        return refused;
+    }
+
+    private static Kind KindOf(KeyValue claim) => (Kind)claim.Value.Span[0];
+
+    private static WetwareException Failure(QueueStatus status) =>
+        new(FailureReason.Unavailable, $"the queues answered {status} to a claim of a crawl");
+
+    private async Task<int?> TryAddAsync(UrlTask[] batch, CancellationToken stop)
+    {
+        var taken = await Task.WhenAll(batch.Select(IsKnownAsync)).ConfigureAwait(false);
+        var fresh = batch.Where((_, i) => !taken[i]).ToArray();
+        var counter = fresh.Length == 0 ? null : await store.GetAsync(_sitemaps, stop).ConfigureAwait(false);
+        var count = counter is { } known ? BinaryPrimitives.ReadInt32LittleEndian(known.Value.Span) : 0;
+
+        // Each start site has a robots.txt, so only what these lead to counts.
+        var areSources = batch[0].Referrer.Length == 0;
+        var added = fresh[..(areSources ? fresh.Length : Math.Min(fresh.Length, CrawlLimits.SitemapsMax - count))];
+        var total = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(total, count + (areSources ? 0 : added.Length));
+        QueueOperation[] add =
+        [
+            QueueOperation.Expect(_sitemaps, counter?.Revision ?? 0),
+            QueueOperation.Put(_sitemaps, total),
+            QueueOperation.Put(_marker, default),
+            .. added.SelectMany(task => Set(task.Url, 0, Kind.Sitemap, owner: []).Append(plan.Resume(task))),
+        ];
+        return added.Length == 0 || await TryAsync(add, stop).ConfigureAwait(false) is not null ? fresh.Length - added.Length : null;
+
+        async Task<bool> IsKnownAsync(UrlTask task) =>
+            await store.GetAsync(KeyOf(task.Url), stop).ConfigureAwait(false) is not null
+            || await IsInFrontierAsync(task.Url, stop).ConfigureAwait(false);
+    }
+
+    private async Task<bool> IsInFrontierAsync(CanonicalUrl url, CancellationToken stop)
+    {
+        var query = QueueQuery.Lanes(plan.UrlsOf(plan.LaneOf(url)), 0, Encoding.UTF8.GetBytes(Frontier.KeyOf(plan.Request, url)));
+        return await store.AskAsync(query, isLinear: true).WaitAsync(stop).ConfigureAwait(false) is { Lanes.IsKnown: true };
+    }
+
+    /// <summary>Returns the new revision of the claim; null if it has changed meanwhile.</summary>
+    private async Task<ulong?> TrySetAsync(CanonicalUrl url, ulong revision, Kind kind, CanonicalUrl owner, CancellationToken stop)
+    {
+        _areUsed = true;
+        var reply = await TryAsync([QueueOperation.Put(_marker, default), .. Set(url, revision, kind, HashOf(owner))], stop)
+            .ConfigureAwait(false);
+        return reply?.Outcomes[^1].Offset;
+    }
+
+    private QueueOperation[] Set(CanonicalUrl url, ulong revision, Kind kind, byte[] owner) =>
+        [QueueOperation.Expect(KeyOf(url), revision), QueueOperation.Put(KeyOf(url), (byte[])[(byte)kind, .. owner])];
+
+    /// <summary>Returns null if a key has changed.</summary>
+    private async Task<QueueReply?> TryAsync(QueueOperation[] operations, CancellationToken stop)
+    {
+        var reply = await store.ExecuteAsync(QueueCommand.Transact([plan.Guard, .. operations]), stop).ConfigureAwait(false);
+        return reply.Status == QueueStatus.Ok ? reply
+            : reply.Status == QueueStatus.KeyChanged ? null
+            : throw Failure(reply.Status);
+    }
+
+    private bool Owns(CanonicalUrl url, KeyValue claim) => claim.Value.Span[1..].SequenceEqual(HashOf(url));
+
+    private byte[] HashOf(CanonicalUrl url) => SHA256.HashData(Encoding.UTF8.GetBytes(Frontier.KeyOf(plan.Request, url)))[..HashBytes];
+
+    private byte[] KeyOf(CanonicalUrl url) => KeyOf("claims/", HashOf(url));
+
+    private byte[] KeyOf(string folder, byte[] hash) =>
+        Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{plan.Keys}{folder}{Convert.ToHexString(hash)}"));
+}

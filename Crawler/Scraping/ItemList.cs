@@ -1,0 +1,35 @@
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Wetware.Crawler.Scraping;
+
+/// <summary>The items of one page as JSON, within the limits of their number and size.</summary>
+internal sealed class ItemList
+{
+    /// <summary>Items are stored with few escapes. Whoever puts them into a page or a terminal escapes them there.</summary>
+    private static readonly JsonSerializerOptions s_compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private readonly List<string> _items = [];
+    private long _bytes;
+
+    public IReadOnlyList<string> Items => _items;
+
+    public static InvalidDataException TooLarge() =>
+        new(
+            FormattableString.Invariant(
+                $"the items of the page are more than {ScrapeLimits.ItemsMax:N0}, or larger than {ScrapeLimits.ItemBytesMax >> 20} MiB"
+            )
+        );
+
+    /// <exception cref="InvalidDataException">The items exceed a limit.</exception>
+    public void Add(JsonObject item)
+    {
+        _items.Add(item.ToJsonString(s_compact));
+        _bytes += Encoding.UTF8.GetByteCount(_items[^1]);
+        if (_bytes > ScrapeLimits.ItemBytesMax || _items.Count > ScrapeLimits.ItemsMax)
+        {
+            throw TooLarge();
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Wetware.Crawler.Tests.Programs;
+using Wetware.Protocol.Crawls;
+using static Wetware.Crawler.Tests.RawServer;
+
+namespace Wetware.Crawler.Tests;
+
+/// <summary>Each final URL yields one page, however it is reached.</summary>
+public class RedirectTests
+{
+    private const string Html = "Content-Type: text/html";
+
+    private static readonly Gen<(RedirectPage[] Site, int Seed)> s_case =
+        from count in Gen.Choose(2, 9)
+        from site in (
+            from status in Gen.Elements(200, 200, 301, 301, 302)
+            from target in Gen.Choose(0, count - 1)
+            from links in Gen.Choose(0, count - 1).ArrayOf(3)
+            select new RedirectPage(status, target, links)
+        ).ArrayOf(count)
+        from seed in Gen.Choose(0, int.MaxValue)
+        select (site, seed);
+
+    [Fact]
+    public void Each_page_has_one_result_and_each_loop_fails_in_any_order_and_despite_deaths() =>
+        Testing.Property.Check(s_case, one => Check(one.Site, one.Seed, forgetsUrls: false), cases: 500);
+
+    [Fact]
+    public void A_visitor_that_does_not_ask_the_frontier_is_found() =>
+        Assert.ThrowsAny<Exception>(() =>
+        {
+            for (var seed = 0; seed < 20; seed++)
+            {
+                Check([new(200, 0, [1, 2]), new(200, 0, []), new(301, 1, [])], seed, forgetsUrls: true);
+            }
+        });
+
+    [Fact]
+    public async Task A_page_behind_a_redirect_is_not_fetched_again_for_a_link()
+    {
+        using var server = new RawServer(request =>
+            request.Split(' ')[1] switch
+            {
+                "/" => Response(Html, "<a href=/post>"),
+                "/post" => Response("Location: /post/", status: 301),
+                "/post/" => Response(Html, "<link rel=canonical href=/post/><a href=/next>"),
+                _ => Response(Html, "<a href=/post/>"),
+            }
+        );
+        await using var crawl = new Crawl(server.Url());
+        crawl.AddWorker();
+        var results = await crawl.FinishAsync();
+        Assert.Equal((PageOutcome.Page, "already fetched through a redirect"), (results["/post"].Outcome, results["/post/"].Error));
+        Assert.Single(server.Requests, request => request.StartsWith("GET /post/ ", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("site.test", "www.site.test")]
+    [InlineData("www.site.test", "site.test")]
+    public async Task A_site_may_move_between_its_bare_name_and_www(string start, string home)
+    {
+        using var proxy = new RawServer(request =>
+            Samples.Url(request.Split(' ')[1]) is var url && url.Host == start
+                ? Response($"Location: http://{home}{url.Path}", status: 301)
+                : Response(Html, $"<a href=/a><a href=http://{start}/b><a href=http://shop.site.test/c>")
+        );
+        var options = new Fetch.FetcherOptions { Settings = new() { Proxy = proxy.Url().Origin } };
+        await using var crawl = new Crawl(Samples.Url($"http://{start}/"), options);
+        crawl.AddWorker();
+        var results = await crawl.ListAsync();
+        Assert.Equal(
+            [$"http://{home}/", $"http://{home}/a", $"http://{home}/b"],
+            results.Select(item => item.FinalUrl).Order(StringComparer.Ordinal)
+        );
+        Assert.All(results, item => Assert.Equal((PageOutcome.Page, 1u), (item.Outcome, item.Skipped.OutOfScope)));
+    }
+
+    private static void Check(RedirectPage[] site, int seed, bool forgetsUrls)
+    {
+        var (linked, pages, hasLoop) = (new List<int> { 0 }, new SortedSet<int>(), false);
+        for (var i = 0; i < linked.Count; i++)
+        {
+            var last = Enumerable.Range(0, site.Length).Aggregate(linked[i], (at, _) => site[at].Status == 200 ? at : site[at].Target);
+            hasLoop |= site[last].Status != 200;
+            linked.AddRange(site[last].Status == 200 && pages.Add(last) ? site[last].Links : []);
+        }
+
+        // Without a context, each step runs within the call that releases it.
+        var context = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        using var run = new RedirectRun(site) { ForgetsUrls = forgetsUrls };
+        var results = run.Run((ulong)seed);
+        SynchronizationContext.SetSynchronizationContext(context);
+        Assert.Equal(pages, results.Where(item => item.Outcome == PageOutcome.Page).Select(item => Site.Page(item.FinalUrl)).Order());
+        Assert.Equal(hasLoop, results.Exists(item => item is { Outcome: PageOutcome.Failed, Error: "redirects in a circle" }));
+        Assert.Distinct(results.Select(item => item.Url));
+    }
+}
