@@ -96,6 +96,9 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
         var stream = await OpenAsync("stream", new() { RetentionMilliseconds = years });
         await PublishAsync(stream, 4);
         await (await session.Queues.OpenReaderAsync(stream, "audit", cancellationToken: limit)).CommitAsync(1, cancellationToken: limit);
+        var log = await session.Queues.Placed(QueuePlacement.In(new GroupId(1))).OpenLogAsync($"{prefix}/log", default, limit);
+        await log.AppendBatchAsync([Utf8("trimmed"), Utf8("kept")], expectedOffset: 0, limit);
+        await log.TrimAsync(1, limit);
         var deleted = await OpenAsync("deleted");
         await PublishAsync(deleted, 2);
         await deleted.PurgeAsync(limit);

@@ -33,6 +33,18 @@ public class NodeLockTests(QueueNode fixture) : IClassFixture<QueueNode>
         }
     }
 
+    /// <summary>A test cluster does this after a jump of its clock.</summary>
+    [Fact]
+    public async Task A_renewal_out_of_turn_finds_the_lost_locks()
+    {
+        var all = Session.Queues.Commands.Held = new();
+        await using var kept = await Session.Locks.AcquireAsync("kept", s_options, Stop);
+        await using var broken = await Session.Locks.AcquireAsync("broken", s_options, Stop);
+        await Session.Locks.ReleaseAsync("broken", broken.Lease.Id, Stop);
+        await all.RenewAsync();
+        Assert.Equal((false, true), (kept.Lost.IsCancellationRequested, broken.Lost.IsCancellationRequested));
+    }
+
     [Fact]
     public async Task A_transaction_passes_across_renewals_and_fails_without_the_lock()
     {
