@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
@@ -57,7 +59,8 @@ internal static class AuthCommand
     {
         var (key, type) = (Key(), KeyType());
         var command = new Command("init", "Create the key of an authority if it does not exist, and print its id.") { key, type };
-        command.SetAction(parsed => PrintId(IdentityFile.LoadOrCreate(parsed.GetValue(key)!, parsed.GetValue(type))));
+        var result = ResultLine.ByFlag(command);
+        command.SetAction(parsed => PrintId(parsed, result, IdentityFile.LoadOrCreate(parsed.GetValue(key)!, parsed.GetValue(type))));
         return command;
     }
 
@@ -68,15 +71,16 @@ internal static class AuthCommand
             Description = "File of a private key, such as identity.pem in the data folder of a node.",
         };
         var command = new Command("id", "Print the peer id of a key, for --allow.") { file };
-        command.SetAction(parsed => PrintId(IdentityFile.Load(parsed.GetValue(file)!)));
+        var result = ResultLine.ByFlag(command);
+        command.SetAction(parsed => PrintId(parsed, result, IdentityFile.Load(parsed.GetValue(file)!)));
         return command;
     }
 
-    private static int PrintId(PeerKey key)
+    private static int PrintId(ParseResult parsed, ResultLine result, PeerKey key)
     {
         using (key)
         {
-            Console.WriteLine(key.Peer);
+            result.Print(parsed, new { peer = key.Peer.ToString() }, key.Peer.ToString());
         }
 
         return ExitCode.Success;
@@ -91,7 +95,7 @@ internal static class AuthCommand
                 "File of the private key of a node or client. Created if it does not exist. The certificate is written next to it. Or a "
                 + "peer id: then the certificate is printed. Save it next to the key (identity.cert for identity.pem).",
         };
-        var roles = new Option<string[]>("--role", "-r")
+        var roles = new ListOption("--role", "-r")
         {
             Description =
                 "Role of the peer: 'node', 'admin' (an operator), or a name for policies. Repeat for several. [default: those of its last "
@@ -112,6 +116,7 @@ internal static class AuthCommand
             }
         });
         var command = new Command("issue", "Sign a certificate for a node or client.") { who, key, ns, roles, days, type };
+        var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
             using var authority = IdentityFile.Load(parsed.GetValue(key)!);
@@ -129,7 +134,17 @@ internal static class AuthCommand
                 PrivateFile.Write(IdentityFile.CertificateOf(file), certificate);
             }
 
-            Console.WriteLine(file is null ? certificate : peer.ToString());
+            result.Print(
+                parsed,
+                new
+                {
+                    peer = peer.ToString(),
+                    roles = granted,
+                    expires = end,
+                    certificate,
+                },
+                file is null ? certificate : peer.ToString()
+            );
             ledger.Add(peer, end, granted);
             return ExitCode.Success;
         });
@@ -219,6 +234,7 @@ internal static class AuthCommand
             key,
         };
         var connect = ConnectOptions.AddTo(command);
+        var result = ResultLine.ByFlag(command);
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
@@ -234,6 +250,7 @@ internal static class AuthCommand
                     .Session.Members.RevokeAsync(MembershipCertificate.Revoke(authority, connector.Namespace, id), cancellationToken)
                     .ConfigureAwait(false);
                 new AuthorityLedger(parsed.GetValue(key)!).Revoke(id);
+                result.Print(parsed, new { peer = id.ToString(), revoked = true });
                 return ExitCode.Success;
             }
         );
@@ -255,6 +272,7 @@ internal static class AuthCommand
             type,
         };
         var connect = ConnectOptions.AddTo(command);
+        var result = ResultLine.ByFlag(command);
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
@@ -269,7 +287,7 @@ internal static class AuthCommand
                     )
                     .ConfigureAwait(false);
                 new AuthorityLedger(parsed.GetValue(next)!).Inherit(new AuthorityLedger(parsed.GetValue(key)!));
-                Console.WriteLine(successor.Peer);
+                result.Print(parsed, new { peer = successor.Peer.ToString() }, successor.Peer.ToString());
                 return ExitCode.Success;
             }
         );
@@ -279,13 +297,21 @@ internal static class AuthCommand
     private static Command List()
     {
         var key = Key();
-        var command = new Command("list", "List the certificates that a key has signed: peer id, state, last day, roles.") { key };
+        var command = new Command("list", "List the certificates that a key has signed: peer id, state, expiry, roles.") { key };
+        var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
             foreach (var entry in new AuthorityLedger(parsed.GetValue(key)!).Read(TimeProvider.System.GetUtcNow()))
             {
                 var end = entry.End.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
-                Console.WriteLine($"{entry.Peer}  {entry.State, -7}  {end}  {entry.Roles}");
+                var fields = new
+                {
+                    peer = entry.Peer,
+                    state = entry.State,
+                    expires = entry.End,
+                    roles = entry.Roles.Split(',', StringSplitOptions.RemoveEmptyEntries),
+                };
+                result.Print(parsed, fields, $"{entry.Peer}  {entry.State, -7}  {end}  {entry.Roles}");
             }
 
             return ExitCode.Success;

@@ -12,6 +12,9 @@ namespace Wetware.Cli.Access;
 /// <param name="key">The file of the key.</param>
 internal sealed class AuthorityLedger(string key)
 {
+    /// <summary>Room for millions of certificates.</summary>
+    private const int BytesMax = 256 << 20;
+
     public const string Valid = "valid";
     private const string Revoked = "revoked";
     private const string Inherited = "inherited";
@@ -69,5 +72,14 @@ internal sealed class AuthorityLedger(string key)
 
     private HashSet<string> RevokedPeers() => [.. Lines().Where(static line => line is [_, Revoked]).Select(static line => line[0])];
 
-    private string[][] Lines() => File.Exists(_path) ? [.. File.ReadAllLines(_path).Select(static line => line.Split(' ', 3))] : [];
+    private string[][] Lines() =>
+        File.Exists(_path)
+            ?
+            [
+                .. TextFile
+                    .Read(_path, BytesMax)
+                    .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                    .Select(static line => line.Split(' ', 3)),
+            ]
+            : [];
 }

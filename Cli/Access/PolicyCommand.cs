@@ -1,10 +1,13 @@
 using System.CommandLine;
 using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Admission;
+using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Access;
 
@@ -30,24 +33,49 @@ internal static class PolicyCommand
             Description = "Print what this client may do: a peer id, or the file of a key with its certificate next to it.",
             HelpName = "key",
         };
-        var roles = new Option<string[]>("--role", "-r")
+        var roles = new ListOption("--role", "-r")
         {
             Description = "Role of the client of --as, in addition to those in its certificate. Repeat for several.",
             HelpName = "name",
         };
         var ns = SharedOptions.Namespace();
         var command = new Command("check", "Check a policy file without connecting to a node.") { file, who, roles, ns };
+        var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
             var policy = PolicyReader.ReadFile(parsed.GetValue(file)!, ServiceNames.All);
             if (parsed.GetValue(who) is not { } key)
             {
-                Console.WriteLine($"ok: {policy.Count} sections");
+                if (parsed.GetResult(roles) is not null)
+                {
+                    throw new WetwareOptionsException("--role needs --as, which names the client");
+                }
+
+                result.Print(parsed, new { sections = policy.Count }, $"ok: {policy.Count} sections");
                 return ExitCode.Success;
             }
 
             var (peer, shown) = Find(key, parsed.GetValue(ns)!);
             string[] all = [.. shown, .. parsed.GetValue(roles) ?? []];
+            if (result.IsJson(parsed))
+            {
+                var (rule, grants) = GrantRules.HasAll(all)
+                    ? ("its role", [GrantText.All])
+                    : (policy.Explain(peer, all), policy.Decide(peer, all).Describe(ServiceNames.All).ToArray());
+                result.Print(
+                    parsed,
+                    new
+                    {
+                        sections = policy.Count,
+                        peer = peer.ToString(),
+                        roles = all,
+                        rule,
+                        grants,
+                    }
+                );
+                return ExitCode.Success;
+            }
+
             Console.WriteLine($"peer   {peer}");
             Console.WriteLine($"roles  {(all.Length > 0 ? string.Join(", ", all) : "-")}");
             if (GrantRules.HasAll(all))
@@ -67,6 +95,7 @@ internal static class PolicyCommand
     {
         var command = new Command("show", "Print the policy that applies on a node.");
         var connect = ConnectOptions.AddTo(command);
+        var result = ResultLine.ByFlag(command);
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
@@ -75,7 +104,8 @@ internal static class PolicyCommand
                 await Console
                     .Error.WriteLineAsync(source.Length > 0 ? $"ww: {source}" : "ww: there is no policy; clients have the default rights")
                     .ConfigureAwait(false);
-                Console.Write(text);
+                Console.Write(result.IsJson(parsed) ? "" : text);
+                result.Print(parsed, new { source, policy = text });
                 return ExitCode.Success;
             }
         );
@@ -95,12 +125,14 @@ internal static class PolicyCommand
     private static Command Replacing(Command command, Func<ParseResult, string> text)
     {
         var connect = ConnectOptions.AddTo(command);
+        var result = ResultLine.ByFlag(command);
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
                 var policy = text(parsed);
                 await using var client = await connect.Read(parsed).ConnectAsync(cancellationToken).ConfigureAwait(false);
                 await client.Session.Members.SetPolicyAsync(policy, cancellationToken).ConfigureAwait(false);
+                result.Print(parsed, new { policy });
                 return ExitCode.Success;
             }
         );

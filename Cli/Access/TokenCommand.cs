@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Wetware.Cli.Configuration;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Host.Sessions;
@@ -15,7 +16,7 @@ internal static class TokenCommand
     {
         var (identity, ns) = (SharedOptions.Identity(), SharedOptions.Namespace());
         identity.Description = "File with the private key whose rights the token has.";
-        var valid = Durations.Option("--valid", "How long the token works; 12 hours by default.");
+        var valid = Durations.Option("--valid", "Time until the token expires; 12 hours by default.");
         var command = new Command("token", "Print a token for the dashboard and /metrics. Keep it secret.")
         {
             identity,
@@ -23,6 +24,7 @@ internal static class TokenCommand
             valid,
             Contexts.Option,
         };
+        var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
             var time = parsed.GetResult(valid) is null ? TimeSpan.FromHours(12) : parsed.GetValue(valid);
@@ -34,7 +36,18 @@ internal static class TokenCommand
             using var key = IdentityFile.Load(
                 parsed.GetValue(identity) ?? throw new WetwareOptionsException("a token needs your key: add --identity FILE")
             );
-            Console.WriteLine(LoginToken.Sign(key, parsed.GetValue(ns)!, DateTimeOffset.UtcNow + time));
+            var expires = DateTimeOffset.UtcNow + time;
+            var token = LoginToken.Sign(key, parsed.GetValue(ns)!, expires);
+            result.Print(
+                parsed,
+                new
+                {
+                    token,
+                    peer = key.Peer.ToString(),
+                    expires,
+                },
+                token
+            );
         });
         return command;
     }

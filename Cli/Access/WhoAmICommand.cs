@@ -13,7 +13,10 @@ internal static class WhoAmICommand
     public static Command Create()
     {
         var json = SharedOptions.Json();
-        var command = new Command("whoami", "Show your peer id, the roles and the end of your certificate, and what you may do on a node.")
+        var command = new Command(
+            "whoami",
+            "Show your peer id, the roles and the expiry of your certificate, and what you may do on a node."
+        )
         {
             json,
         };
@@ -39,7 +42,9 @@ internal static class WhoAmICommand
                         peer,
                         roles = account.Roles,
                         end,
+                        expires = account.End,
                         node,
+                        nodeName = NodeName.Of(client.Session.Peer),
                         address = address.ToString(),
                         rule = account.Rule,
                         grants = account.Grants,

@@ -28,6 +28,9 @@ internal static class GroupCommand
         new
         {
             group = group.Id.Value,
+            placementGroup = group.Id.Value,
+            leaderName = group.Leader == NodeId.None ? null : group.Leader.ToString(),
+            voterNames = group.Voters.Select(static node => node.ToString()),
             leader = group.Leader == NodeId.None ? null : group.Leader.ToString(),
             voters = group.Voters.Select(static node => node.ToString()),
             wanted = group.Wanted.Select(static node => node.ToString()),
@@ -141,6 +144,7 @@ internal static class GroupCommand
             var fields = new
             {
                 group = into.Value,
+                placementGroup = into.Value,
                 queues = moved,
                 moved = !options.IsDryRun,
             };
@@ -201,7 +205,15 @@ internal static class GroupCommand
             var all = await RequestTimeout.WithinAsync(timeout, client.Session.Members.ListAsync, stop).ConfigureAwait(false);
             NodeId[] wanted = [.. (parsed.GetValue(members) ?? []).Select(name => MemberText.Find(all, name).Node)];
             await client.Session.Groups.MoveAsync(new GroupId(parsed.GetValue(group)), wanted, timeout, stop).ConfigureAwait(false);
-            line.Print(parsed, new { group = parsed.GetValue(group), pinned = wanted.Length > 0 });
+            line.Print(
+                parsed,
+                new
+                {
+                    group = parsed.GetValue(group),
+                    placementGroup = parsed.GetValue(group),
+                    pinned = wanted.Length > 0,
+                }
+            );
         });
     }
 

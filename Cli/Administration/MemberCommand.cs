@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Members;
@@ -57,6 +58,7 @@ internal static class MemberCommand
     {
         var peer = new Argument<string>("node") { Description = "Name or peer id of a running node. 'ww ls' lists them." };
         var command = new Command("add", "Add a node that was removed. New nodes join automatically.") { peer };
+        var result = ResultLine.ByFlag(command);
         return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
             var text = parsed.GetValue(peer)!;
@@ -67,6 +69,7 @@ internal static class MemberCommand
             }
 
             await client.Session.Members.AddAsync(id, timeout, stop);
+            result.Print(parsed, new { nodeName = NodeName.Of(id), peer = id.ToString() });
         });
     }
 
@@ -80,6 +83,7 @@ internal static class MemberCommand
         };
         var dead = new Option<bool>("--dead") { Description = "Replace every dead voter for which there is a running learner." };
         var command = new Command("replace", "Replace a voter by a learner in one step.") { member, with, dead };
+        var line = ResultLine.ByFlag(command);
         command.Validators.Add(result =>
         {
             if (
@@ -95,7 +99,18 @@ internal static class MemberCommand
             var members = await client.ListAsync(stop).ConfigureAwait(false);
             if (parsed.GetValue(dead))
             {
-                await ReplaceDeadAsync(client, members, timeout, stop).ConfigureAwait(false);
+                var down = members.Where(static member => member is { Role: MemberRole.Voter, IsLive: false }).ToArray();
+                foreach (var voter in down)
+                {
+                    await client.ReplaceAsync(voter.Node, NodeId.None, timeout, stop).ConfigureAwait(false);
+                    line.Print(parsed, MemberText.Ids(voter), $"replaced {voter.Node}");
+                }
+
+                if (down.Length == 0 && !line.IsJson(parsed))
+                {
+                    Console.WriteLine("no voter is down");
+                }
+
                 return;
             }
 
@@ -107,36 +122,21 @@ internal static class MemberCommand
 
             var substitute = parsed.GetValue(with) is { } named ? MemberText.Find(members, named).Node : NodeId.None;
             await client.ReplaceAsync(replaced.Node, substitute, timeout, stop).ConfigureAwait(false);
+            line.Print(parsed, MemberText.Ids(replaced));
         });
-    }
-
-    private static async Task ReplaceDeadAsync(
-        MemberClient client,
-        IReadOnlyList<MemberStatus> members,
-        TimeSpan timeout,
-        CancellationToken stop
-    )
-    {
-        var dead = members.Where(static member => member is { Role: MemberRole.Voter, IsLive: false }).ToArray();
-        if (dead.Length == 0)
-        {
-            Console.WriteLine("no voter is down");
-        }
-
-        foreach (var voter in dead)
-        {
-            await client.ReplaceAsync(voter.Node, NodeId.None, timeout, stop).ConfigureAwait(false);
-            Console.WriteLine($"replaced {voter.Node}");
-        }
     }
 
     private static Command OfOne(string name, string description, Func<MemberClient, NodeId, TimeSpan, CancellationToken, Task> order)
     {
         var member = new Argument<string>("member") { Description = Named };
-        return WithClient(new Command(name, description) { member }, async (parsed, client, timeout, stop) =>
+        var command = new Command(name, description) { member };
+        var result = ResultLine.ByFlag(command);
+        return WithClient(command, async (parsed, client, timeout, stop) =>
         {
             var members = await client.ListAsync(stop).ConfigureAwait(false);
-            await order(client, MemberText.Find(members, parsed.GetValue(member)!).Node, timeout, stop).ConfigureAwait(false);
+            var found = MemberText.Find(members, parsed.GetValue(member)!);
+            await order(client, found.Node, timeout, stop).ConfigureAwait(false);
+            result.Print(parsed, MemberText.Ids(found));
         });
     }
 

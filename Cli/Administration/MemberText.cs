@@ -16,11 +16,21 @@ internal static class MemberText
 
     private static string Zone(MemberStatus member) => member.Zone.Length > 0 ? "  zone=" + member.Zone : "";
 
+    /// <summary>The ids of a member as an object for JSON.</summary>
+    public static object Ids(MemberStatus member) =>
+        new
+        {
+            nodeName = member.Node.ToString(),
+            node = member.Node.ToFullString(),
+            peer = member.Peer.ToString(),
+        };
+
     public static string Json(MemberStatus member, NodeNames running) =>
         JsonSerializer.Serialize(
             new
             {
                 name = member.Node.ToString(),
+                nodeName = member.Node.ToString(),
                 node = member.Node.ToFullString(),
                 peer = member.Peer.ToString(),
                 server = running.ServerOf(member.Peer),

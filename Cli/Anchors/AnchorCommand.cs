@@ -108,6 +108,7 @@ internal static class AnchorCommand
         var overwrite = new Option<bool>("--overwrite") { Description = "Replace the value if there is one; otherwise the command fails." };
         var command = new Command("put", "Store data in an anchor.") { path, value, overwrite };
         var connect = ConnectOptions.AddTo(command);
+        var result = ResultLine.ByFlag(command);
         command.SetAction(
             (parsed, cancellationToken) =>
                 WithAsync(
@@ -117,11 +118,13 @@ internal static class AnchorCommand
                         var data = parsed.GetValue(value) is { } text
                             ? Encoding.UTF8.GetBytes(text)
                             : await StandardInput.ReadAllAsync(stop).ConfigureAwait(false);
-                        return await anchors
-                            .StoreAsync(parsed.GetValue(path)!, data, parsed.GetValue(overwrite), stop)
-                            .ConfigureAwait(false)
-                            ? ExitCode.Success
-                            : throw new CommandException($"{parsed.GetValue(path)} already has a value; use --overwrite to replace it");
+                        if (!await anchors.StoreAsync(parsed.GetValue(path)!, data, parsed.GetValue(overwrite), stop).ConfigureAwait(false))
+                        {
+                            throw new CommandException($"{parsed.GetValue(path)} already has a value; use --overwrite to replace it");
+                        }
+
+                        result.Print(parsed, new { path = parsed.GetValue(path), size = data.Length });
+                        return ExitCode.Success;
                     },
                     cancellationToken
                 )
@@ -134,6 +137,7 @@ internal static class AnchorCommand
         var path = Path();
         var command = new Command("rm", "Remove the value of an anchor.") { path };
         var connect = ConnectOptions.AddTo(command);
+        var result = ResultLine.ByFlag(command);
         command.SetAction(
             (parsed, cancellationToken) =>
                 WithAsync(
@@ -141,6 +145,7 @@ internal static class AnchorCommand
                     async (anchors, stop) =>
                     {
                         await anchors.ClearAsync(parsed.GetValue(path)!, stop).ConfigureAwait(false);
+                        result.Print(parsed, new { path = parsed.GetValue(path), deleted = true });
                         return ExitCode.Success;
                     },
                     cancellationToken

@@ -38,7 +38,7 @@ internal static class ChannelCommand
         };
         var bytes = new Option<long>("--bytes")
         {
-            Description = "Bytes that can wait in the channel, including 256 for each value. [default: 16777216]",
+            Description = "Bytes that can wait in the channel, including 256 for each value. [default: 16MiB]",
             HelpName = "bytes",
         };
         var command = new Command(
@@ -51,6 +51,7 @@ internal static class ChannelCommand
             bytes,
         };
         var connect = ConnectOptions.AddTo(command);
+        var line = ResultLine.ByFlag(command);
         command.Validators.Add(result => NotNegative(result, items.Name, result.GetValue(items)));
         command.Validators.Add(result => NotNegative(result, bytes.Name, result.GetValue(bytes)));
         command.SetAction(
@@ -64,6 +65,7 @@ internal static class ChannelCommand
                                     channels.MakeAtAsync(parsed.GetValue(path)!, parsed.GetValue(items), parsed.GetValue(bytes), stop)
                             )
                             .ConfigureAwait(false);
+                        line.Print(parsed, new { path = parsed.GetValue(path) });
                         return ExitCode.Success;
                     },
                     cancellationToken
@@ -90,6 +92,7 @@ internal static class ChannelCommand
             wait,
         };
         var connect = ConnectOptions.AddTo(command);
+        var line = ResultLine.ByFlag(command);
         command.Validators.Add(result =>
         {
             if (result.GetValue(lines) && result.GetValue(value) is not null)
@@ -105,11 +108,14 @@ internal static class ChannelCommand
                     {
                         using var channel = await node.AskAsync((channels, stop) => channels.OpenAsync(parsed.GetValue(path)!, stop))
                             .ConfigureAwait(false);
+                        var sent = 0L;
                         await foreach (var data in ValuesAsync(parsed.GetValue(value), parsed.GetValue(lines), cancellationToken))
                         {
                             await SendAsync(channel, data, parsed.GetValue(wait), cancellationToken).ConfigureAwait(false);
+                            sent++;
                         }
 
+                        line.Print(parsed, new { path = parsed.GetValue(path), sent });
                         return ExitCode.Success;
                     },
                     cancellationToken
@@ -213,6 +219,7 @@ internal static class ChannelCommand
         var path = Path();
         var command = new Command("close", "Close a channel for new values. Values in its buffer can still be received.") { path };
         var connect = ConnectOptions.AddTo(command);
+        var line = ResultLine.ByFlag(command);
         command.SetAction(
             (parsed, cancellationToken) =>
                 WithAsync(
@@ -225,6 +232,7 @@ internal static class ChannelCommand
                                 async (_, stop) =>
                                 {
                                     await channel.CloseAsync(stop).ConfigureAwait(false);
+                                    line.Print(parsed, new { path = parsed.GetValue(path), closed = true });
                                     return ExitCode.Success;
                                 }
                             )
@@ -239,6 +247,12 @@ internal static class ChannelCommand
     private static void Print(ChannelItem item, bool hex, bool json)
     {
         var kind = item.Capability is null ? AnchorKind.Data : AnchorKind.Capability;
+        if (kind == AnchorKind.Data && !hex && !json)
+        {
+            ProgramOutput.WriteLine(item.Data.Span);
+            return;
+        }
+
         var text =
             kind == AnchorKind.Capability ? null
             : hex ? Convert.ToHexStringLower(item.Data.Span)

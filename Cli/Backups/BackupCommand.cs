@@ -47,19 +47,41 @@ internal static class BackupCommand
             resume,
         };
         var connect = ConnectOptions.AddTo(command);
+        var result = ResultLine.ByFlag(command);
+        command.Validators.Add(given =>
+        {
+            if (result.IsJson(given) && given.GetResult(file) is { Tokens: [{ Value: "-" }] })
+            {
+                given.AddError("--json needs a file, because the backup takes standard output.");
+            }
+        });
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
                 var (name, (id, bytes)) = (parsed.GetValue(file)!, PipeTarget.ParseResume(parsed.GetValue(resume)) ?? default);
                 using IBackupTarget target = name == "-" ? new PipeTarget(id, bytes) : new FileTarget(name);
-                await RunAsync(target, connect.Read(parsed), cancellationToken).ConfigureAwait(false);
+                var (index, size) = await RunAsync(target, connect.Read(parsed), cancellationToken).ConfigureAwait(false);
+                result.Print(
+                    parsed,
+                    new
+                    {
+                        file = name,
+                        index,
+                        size,
+                    },
+                    name == "-" ? null : $"backup of index {index}: {size} bytes in {name}"
+                );
                 return ExitCode.Success;
             }
         );
         return command;
     }
 
-    private static async Task RunAsync(IBackupTarget target, Connector connector, CancellationToken cancellationToken)
+    private static async Task<(ulong Index, long Bytes)> RunAsync(
+        IBackupTarget target,
+        Connector connector,
+        CancellationToken cancellationToken
+    )
     {
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         for (var attempt = 1; ; attempt++)
@@ -81,7 +103,7 @@ internal static class BackupCommand
                     await finishing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
 
-                return;
+                return (backup.Index, backup.Bytes);
             }
             catch (IOException failure) when (isBegun)
             {

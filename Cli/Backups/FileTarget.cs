@@ -99,7 +99,6 @@ internal sealed class FileTarget : IBackupTarget
         }
 
         DiskSync.Rename(Partial, _file);
-        Console.WriteLine($"backup of index {backup.Index}: {backup.Bytes} bytes in {_file}");
         return true;
     }
 

@@ -35,34 +35,46 @@ internal static class RecoverCommand
             ns,
             yes,
         };
+        var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
-            Run(parsed.GetValue(data)!, parsed.GetValue(with) ?? [], parsed.GetValue(identity), parsed.GetValue(ns)!, parsed.GetValue(yes))
-        );
+        {
+            var (folder, others) = (parsed.GetValue(data)!, parsed.GetValue(with) ?? []);
+            if (others.Prepend(folder).FirstOrDefault(static one => !Path.Exists(one)) is { } missing)
+            {
+                throw new FileNotFoundException(null, missing);
+            }
+
+            using var recovery = ClusterRecovery.Open(folder, parsed.GetValue(identity), parsed.GetValue(ns)!);
+            Array.ForEach(others, recovery.Include);
+            Run(recovery, parsed.GetValue(yes), result.IsJson(parsed) ? Console.Error : Console.Out);
+            result.Print(
+                parsed,
+                new
+                {
+                    peer = recovery.Peer.ToString(),
+                    dataFolder = folder,
+                    oldLogFolder = recovery.KeptFolder,
+                }
+            );
+        });
         return command;
     }
 
-    private static int Run(string data, string[] others, string? identity, string ns, bool isAgreed)
+    private static void Run(ClusterRecovery recovery, bool isAgreed, TextWriter output)
     {
-        if (others.Prepend(data).FirstOrDefault(static folder => !Path.Exists(folder)) is { } missing)
-        {
-            throw new FileNotFoundException(null, missing);
-        }
-
-        using var recovery = ClusterRecovery.Open(data, identity, ns);
-        Array.ForEach(others, recovery.Include);
         var voters = recovery.Voters.Count;
         var lost = voters - (voters / 2);
-        Console.WriteLine(
+        output.WriteLine(
             $"""
             peer {recovery.Peer}, {(voters == 1 ? "the only voter" : $"one of {voters} voters")}
             It has everything up to entry {recovery.Last}; up to {recovery.Committed} is known to be committed.
             """
         );
-        TellLosses(recovery);
+        TellLosses(recovery, output);
 
         if (voters > 1)
         {
-            Console.WriteLine(
+            output.WriteLine(
                 $"""
 
                 A new cluster will start with this node as its only member, and with all its data.
@@ -76,14 +88,14 @@ internal static class RecoverCommand
         }
         else
         {
-            Console.WriteLine(
+            output.WriteLine(
                 "\nThe node will start with a new log that contains all this data. That is only necessary if it cannot start."
             );
         }
 
         if (!isAgreed)
         {
-            Console.Write("\nType yes to continue: ");
+            output.Write("\nType yes to continue: ");
             if (Console.ReadLine()?.Trim() != "yes")
             {
                 throw new CommandException("nothing was changed");
@@ -91,36 +103,35 @@ internal static class RecoverCommand
         }
 
         recovery.Run();
-        Console.WriteLine(
+        output.WriteLine(
             $"""
 
             Done. The old log is in {recovery.KeptFolder}. Delete it when nothing is missing.
             Start this node as before; other nodes join it with --join and empty data folders.
             """
         );
-        return ExitCode.Success;
     }
 
-    private static void TellLosses(ClusterRecovery recovery)
+    private static void TellLosses(ClusterRecovery recovery, TextWriter output)
     {
         foreach (var (queue, count) in recovery.LostMessages)
         {
-            Console.WriteLine($"{count} messages of queue '{queue}' are damaged, and will be lost.");
+            output.WriteLine($"{count} messages of queue '{queue}' are damaged, and will be lost.");
         }
 
         foreach (var (group, key) in recovery.LostKeys)
         {
-            Console.WriteLine($"The value of key '{Printable.Of(key)}' in group {group} is damaged, and the key will be lost.");
+            output.WriteLine($"The value of key '{Printable.Of(key)}' in group {group} is damaged, and the key will be lost.");
         }
 
         if (recovery.Damaged > 0)
         {
-            Console.WriteLine($"{recovery.Damaged} entries behind that are damaged, and will be lost.");
+            output.WriteLine($"{recovery.Damaged} entries behind that are damaged, and will be lost.");
         }
 
         if (recovery.Groups > 1)
         {
-            Console.WriteLine(
+            output.WriteLine(
                 $"The cluster has {recovery.Groups} groups. Each continues from its longest log in the given folders, so name all "
                     + "that remain with --with. What follows applies to each group and its own voters."
             );
@@ -128,7 +139,7 @@ internal static class RecoverCommand
 
         if (recovery.Missing is [_, ..] missing)
         {
-            Console.WriteLine(
+            output.WriteLine(
                 $"It has no sound replica of the groups {string.Join(", ", missing)}. ALL THEIR QUEUES AND KEYS WILL BE LOST, "
                     + "unless --with names the folder of a node that has them."
             );

@@ -21,11 +21,12 @@ internal static class RestoreCommand
             file,
         };
         var node = NodeOptions.AddTo(command, SharedOptions.DefaultAddress);
-        command.SetAction(parsed => Run(parsed.GetValue(file)!, node.Read(parsed)));
+        var result = ResultLine.ByFlag(command);
+        command.SetAction(parsed => Run(parsed, result, parsed.GetValue(file)!, node.Read(parsed)));
         return command;
     }
 
-    private static int Run(string file, WetwareOptions options)
+    private static int Run(ParseResult parsed, ResultLine result, string file, WetwareOptions options)
     {
         RestoreReport restored;
         using (var progress = new ProgressLine())
@@ -36,7 +37,14 @@ internal static class RestoreCommand
             );
         }
 
-        Console.WriteLine($"restored index {restored.Index} into {options.DataFolder}; {restored.Advice}");
+        var fields = new
+        {
+            index = restored.Index,
+            dataFolder = options.DataFolder,
+            advice = restored.Advice,
+            warnings = restored.Warnings,
+        };
+        result.Print(parsed, fields, $"restored index {restored.Index} into {options.DataFolder}; {restored.Advice}");
         foreach (var warning in restored.Warnings)
         {
             Console.Error.WriteLine($"ww: {warning}");

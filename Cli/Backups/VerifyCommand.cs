@@ -19,11 +19,12 @@ internal static class VerifyCommand
             path,
             identity,
         };
-        command.SetAction(parsed => Run(parsed.GetValue(path)!, parsed.GetValue(identity)));
+        var line = ResultLine.ByFlag(command);
+        command.SetAction(parsed => Run(parsed, line, parsed.GetValue(path)!, parsed.GetValue(identity)));
         return command;
     }
 
-    private static int Run(string path, string? identity)
+    private static int Run(ParseResult parsed, ResultLine line, string path, string? identity)
     {
         if (!File.Exists(path) && !Directory.Exists(path))
         {
@@ -41,17 +42,23 @@ internal static class VerifyCommand
             );
         }
 
-        foreach (var line in result.Found)
-        {
-            Console.WriteLine(line);
-        }
-
-        foreach (var problem in result.Problems)
-        {
-            Console.WriteLine("wrong     " + problem);
-        }
-
-        Console.WriteLine(result.Problems.Count == 0 ? "sound" : "not sound");
-        return result.Problems.Count == 0 ? ExitCode.Success : ExitCode.Failure;
+        var sound = result.Problems.Count == 0;
+        string[] lines =
+        [
+            .. result.Found,
+            .. result.Problems.Select(static problem => "wrong     " + problem),
+            sound ? "sound" : "not sound",
+        ];
+        line.Print(
+            parsed,
+            new
+            {
+                sound,
+                found = result.Found,
+                problems = result.Problems,
+            },
+            string.Join(Environment.NewLine, lines)
+        );
+        return sound ? ExitCode.Success : ExitCode.Failure;
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Core.Text;
 
 namespace Wetware.Cli.Demo;
 
@@ -25,8 +26,15 @@ internal static class DemoCommand
         };
         var delay = new Option<uint>("--delay")
         {
-            Description = "Milliseconds between two requests to the site. Without a delay, requests run in parallel.",
-            HelpName = "ms",
+            Description =
+                "Time between two requests to the site; a bare number is milliseconds. Without a delay, requests run in parallel.",
+            HelpName = "time",
+            CustomParser = static result =>
+                SharedOptions.Read("--delay", result, static text =>
+                    DurationText.Parse(text, TimeSpan.FromMilliseconds(1)) is { TotalMilliseconds: >= 0 and <= uint.MaxValue and var time }
+                        ? (uint)Math.Ceiling(time)
+                        : throw new ValueException("a duration of 0 or more, such as 50ms", text)
+                ) ?? 0,
         };
         pages.Validators.Add(static result =>
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Wetware.Core.Files;
 
 namespace Wetware.Cli.Demo;
 
@@ -25,7 +26,9 @@ internal sealed class SiteBehavior
 
         try
         {
-            return new SiteBehavior(JsonSerializer.Deserialize<Description>(File.ReadAllText(file), s_json) ?? new Description([], []));
+            return new SiteBehavior(
+                JsonSerializer.Deserialize<Description>(TextFile.Read(file, bytesMax: 16 << 20), s_json) ?? new Description([], [])
+            );
         }
         catch (JsonException failure)
         {

@@ -16,6 +16,7 @@ internal static class ClusterCommand
         {
             Description = "The multicast group, or the network whose port is used.",
             HelpName = "multiaddr",
+            Arity = ArgumentArity.ZeroOrOne,
             DefaultValueFactory = _ => BootTarget.Default,
         };
         SharedOptions.RefuseBad(discover, static text => BootWatch.Parse(text));

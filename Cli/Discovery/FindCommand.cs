@@ -93,6 +93,7 @@ internal static class FindCommand
                 capability = provider.Location.Capability is not null,
                 meta = provider.Location.Meta,
                 name = NodeName.Of(provider.Node),
+                nodeName = NodeName.Of(provider.Node),
                 peer = provider.Node.ToString(),
                 // The deprecated name of "peer".
                 node = provider.Node.ToString(),

@@ -1,8 +1,12 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Net;
 using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Core.Multiformats;
+using Wetware.Core.Text;
 using Wetware.Rpc;
 
 namespace Wetware.Cli.Discovery;
@@ -13,10 +17,10 @@ internal static class ProvideCommand
     public static Command Create()
     {
         var service = Service();
-        var addresses = new Option<string[]>("--address")
+        var addresses = new ListOption("--address")
         {
-            Description = "Multiaddr of the service. Repeat for several.",
-            HelpName = "multiaddr",
+            Description = "Address of the service: host:port or a multiaddr. Repeat for several.",
+            HelpName = "address",
             DefaultValueFactory = _ => [],
         };
         var anchor = new Option<string?>("--anchor")
@@ -43,6 +47,7 @@ internal static class ProvideCommand
             ttl,
         };
         var connect = ConnectOptions.AddTo(command);
+        var line = ResultLine.ByFlag(command);
         command.Validators.Add(result =>
             Check(result, result.GetValue(addresses)!, result.GetValue(anchor) is not null, result.GetValue(ttl))
         );
@@ -52,7 +57,7 @@ internal static class ProvideCommand
                 var name = parsed.GetValue(service)!;
                 var location = parsed.GetValue(anchor) is { } path
                     ? ServiceLocation.AtAnchor(name, path)
-                    : ServiceLocation.AtAddresses(name, [.. parsed.GetValue(addresses)!.Select(Multiaddr.Parse)]);
+                    : ServiceLocation.AtAddresses(name, [.. parsed.GetValue(addresses)!.Select(static text => Read(text, out _)!)]);
                 return RunAsync(
                     connect.Read(parsed),
                     location with
@@ -60,6 +65,7 @@ internal static class ProvideCommand
                         Meta = parsed.GetValue(meta)!,
                     },
                     parsed.GetValue(ttl) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+                    () => line.Print(parsed, new { service = name, providing = true }),
                     cancellationToken
                 );
             }
@@ -76,7 +82,7 @@ internal static class ProvideCommand
 
         foreach (var address in addresses)
         {
-            if (!Multiaddr.TryParse(address, out _, out var error))
+            if (Read(address, out var error) is null)
             {
                 result.AddError($"--address {address}: {error}");
             }
@@ -88,6 +94,17 @@ internal static class ProvideCommand
         }
     }
 
+    /// <summary>A service has no default host or port.</summary>
+    private static Multiaddr? Read(string text, out string? error)
+    {
+        error = "write host:port, as in 10.0.0.7:25, or a multiaddr";
+        return
+            (!AddressText.TrySplit(text, out var host, out var port) || (host is not "" && port is not null))
+            && AddressText.TryParse(text, IPAddress.Loopback, out var address, out error)
+            ? address
+            : null;
+    }
+
     internal static Argument<string> Service() =>
         new("service") { Description = "The service: 1 to 255 bytes without control characters." };
 
@@ -95,6 +112,7 @@ internal static class ProvideCommand
         Connector connector,
         ServiceLocation location,
         TimeSpan? ttl,
+        Action registered,
         CancellationToken cancellationToken
     )
     {
@@ -109,6 +127,7 @@ internal static class ProvideCommand
                 .WithinAsync(connector.Timeout, stop => client.Session.Services.ProvideAsync(location, ttl, stop), cancellationToken)
                 .ConfigureAwait(false);
             await Console.Error.WriteLineAsync($"ww: providing {location.Service}").ConfigureAwait(false);
+            registered();
             if (await Task.WhenAny(closed, end).ConfigureAwait(false) == closed)
             {
                 throw new RpcException(RpcErrorType.Disconnected, "the node was lost, and with it the registration");

@@ -15,6 +15,7 @@ internal static class RecordText
         new()
         {
             ["name"] = NodeName.Of(record.Peer),
+            ["nodeName"] = NodeName.Of(record.Peer),
             ["version"] = record.Version,
             ["server"] = record.Server.ToString(),
             ["node"] = members.Of(record.Peer),

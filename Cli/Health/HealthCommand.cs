@@ -5,6 +5,7 @@ using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Http;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Core.Threading;
 using Wetware.Host;
 
@@ -75,6 +76,10 @@ internal static class HealthCommand
 
     private static async Task<(int, string)> AskAsync(string url, TimeSpan timeout, CancellationToken stop)
     {
+        url =
+            AddressText.TrySplit(url, out var host, out var port) && port is not null
+                ? new UriBuilder("http", host is "" ? "localhost" : host, port.Value).ToString()
+                : url;
         if (!Uri.TryCreate(url, UriKind.Absolute, out var root) || root.Scheme is not ("http" or "https"))
         {
             throw new WetwareOptionsException($"'{url}' is not a URL such as http://127.0.0.1:8823; a multiaddr follows --join");

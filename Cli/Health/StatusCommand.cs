@@ -38,6 +38,10 @@ internal static class StatusCommand
                         {
                             group = group.Group.Value,
                             name = group.Node.ToString(),
+                            placementGroup = group.Group.Value,
+                            nodeName = group.Node.ToString(),
+                            leaderName = group.Leader == NodeId.None ? null : group.Leader.ToString(),
+                            voterNames = group.Voters.Select(static voter => voter.ToString()),
                             peer = client.Session.Peer.ToString(),
                             server = client.Session.Server.ToString(),
                             node = group.Node.ToFullString(),

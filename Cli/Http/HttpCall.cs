@@ -1,8 +1,9 @@
-using System.Globalization;
+using System.Numerics;
 using Microsoft.AspNetCore.Http;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Host;
 using Wetware.Host.Sessions;
 
@@ -49,13 +50,24 @@ internal sealed class HttpCall(HttpContext context, WetwareNode node, HeldSessio
         ?? otherwise
         ?? throw new WetwareException(FailureReason.Invalid, $"the parameter '{name}' is missing");
 
-    /// <summary>A parameter that is a number.</summary>
+    /// <summary>A parameter that is a whole number.</summary>
     /// <exception cref="WetwareException">It is missing or malformed.</exception>
     public T Number<T>(string name)
-        where T : IParsable<T> =>
-        T.TryParse(Text(name), CultureInfo.InvariantCulture, out var number)
-            ? number
-            : throw new WetwareException(FailureReason.Invalid, $"the parameter '{name}' must be a number, not '{Text(name)}'");
+        where T : IBinaryInteger<T>, IMinMaxValue<T> => Value(name, NumberText.Whole<T>);
+
+    /// <summary>A parameter, read by one of the shared readers.</summary>
+    /// <exception cref="WetwareException">It is malformed, or missing without a default.</exception>
+    public T Value<T>(string name, Func<string, T> read, string? otherwise = null)
+    {
+        try
+        {
+            return read(Text(name, otherwise));
+        }
+        catch (ValueException failure)
+        {
+            throw new WetwareException(FailureReason.Invalid, $"the parameter '{name}' {failure.Message}");
+        }
+    }
 
     public void Dispose() => held?.Dispose();
 }

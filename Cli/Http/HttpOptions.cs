@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.Net;
+using Wetware.Cli.Parsing;
+using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Host;
 
 namespace Wetware.Cli.Http;
@@ -8,16 +11,20 @@ namespace Wetware.Cli.Http;
 /// <summary>The options of a node's HTTP port. Reading them loads no part of the web server.</summary>
 internal sealed class HttpOptions
 {
+    private const ushort DefaultPort = 8823;
+
     private readonly Option<string?> _url = new("--http")
     {
-        Description = "Serve the dashboard, /healthz, /readyz and /metrics there, such as http://127.0.0.1:8823. Port 0 takes a free one.",
+        Description =
+            "Serve the dashboard, /healthz, /readyz and /metrics there, such as http://127.0.0.1:8823. With :8823 alone, other machines "
+            + "can connect only if they can reach --listen too. Port 0 takes a free one.",
         HelpName = "url",
     };
     private readonly Option<bool> _login = new("--http-login")
     {
         Description = "Ask for a token ('ww auth token') on a loopback address too. Use it behind a proxy, and on a shared machine.",
     };
-    private readonly Option<string[]> _hosts = new("--http-host")
+    private readonly ListOption _hosts = new("--http-host")
     {
         Description = "A DNS name under which requests without a token are served, besides localhost. Repeat for several.",
         HelpName = "name",
@@ -36,7 +43,7 @@ internal sealed class HttpOptions
     /// <summary>Adds the options to a command.</summary>
     public HttpOptions(Command command)
     {
-        SharedOptions.RefuseBad(_url, static text => Parse(text));
+        SharedOptions.RefuseBad(_url, static text => Parse(text, IPAddress.Loopback));
         foreach (var option in All)
         {
             command.Add(option);
@@ -51,13 +58,22 @@ internal sealed class HttpOptions
     {
         if (parsed.GetValue(_url) is not { } url)
         {
+            if (All.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false, Tokens: not [{ Value: "false" }] }) is { } idle)
+            {
+                Console.Error.WriteLine($"ww: {idle.Name} has no effect without --http");
+            }
+
             return null;
         }
 
-        var (endPoint, isSecure) = Parse(url);
+        var isPublic = node.Listen.Any(static text =>
+            Endpoints.ToEndPoint(Endpoints.ParseListen(text)) is IPEndPoint { Address: var address } && !IPAddress.IsLoopback(address)
+        );
+        var (endPoint, isSecure) = Parse(url, isPublic ? IPAddress.Any : IPAddress.Loopback);
         var (isClosed, isLocal) = (node.Authority is not null || node.Allow.Count > 0, IPAddress.IsLoopback(endPoint.Address));
         var (login, certificate) = (parsed.GetValue(_login), parsed.GetValue(_certificate));
         Require(isSecure == (certificate is not null), "an https:// address in --http and --http-certificate need each other");
+        Require(certificate is not null || parsed.GetValue(_key) is null, "--http-key needs --http-certificate");
         Require(isClosed || !login, "--http-login needs --authority or --allow, because an open cluster accepts every key");
         Require(
             isClosed || isLocal || node.Open,
@@ -68,12 +84,14 @@ internal sealed class HttpOptions
         return new HttpSettings(endPoint, needsLogin, parsed.GetValue(_hosts) ?? [], certificate, parsed.GetValue(_key), node.Namespace);
     }
 
-    private static (IPEndPoint EndPoint, bool IsSecure) Parse(string text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out var url)
+    private static (IPEndPoint EndPoint, bool IsSecure) Parse(string text, IPAddress noHost) =>
+        AddressText.TrySplit(text.Trim(), out var host, out var port) && (host is "" ? noHost : AddressText.IpOf(host)) is { } bare
+            ? (new IPEndPoint(bare, port ?? DefaultPort), false)
+        : Uri.TryCreate(text, UriKind.Absolute, out var url)
         && url is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "", Fragment: "" }
         && IPAddress.TryParse(url.Host == "localhost" ? "127.0.0.1" : url.Host, out var address)
             ? (new IPEndPoint(address, url.Port), url.Scheme == "https")
-            : throw new WetwareOptionsException($"'{text}' must be a scheme, an IP address and a port, such as http://127.0.0.1:8823");
+        : throw new WetwareOptionsException($"'{text}' must be an IP address and a port, such as http://127.0.0.1:8823 or :8823");
 
     private static void Require(bool holds, string otherwise)
     {

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Wetware.Core;
+using Wetware.Core.Files;
 
 namespace Wetware.Cli.Http;
 
@@ -11,6 +12,8 @@ namespace Wetware.Cli.Http;
 /// <exception cref="WetwareOptionsException">The files cannot be used.</exception>
 internal sealed class HttpsCertificate(string file, string? key)
 {
+    private const int BytesMax = 1 << 20;
+
     private volatile SslStreamCertificateContext _context = Read(file, key);
 
     /// <summary>The options for a new connection.</summary>
@@ -24,9 +27,10 @@ internal sealed class HttpsCertificate(string file, string? key)
     {
         try
         {
-            using var pem = X509Certificate2.CreateFromPemFile(file, key);
+            var text = TextFile.Read(file, BytesMax);
+            using var pem = X509Certificate2.CreateFromPem(text, key is null ? text : TextFile.Read(key, BytesMax));
             var chain = new X509Certificate2Collection();
-            chain.ImportFromPemFile(file);
+            chain.ImportFromPem(text);
             // TLS on Windows cannot use a key that was read from PEM.
             var certificate = X509CertificateLoader.LoadPkcs12(pem.Export(X509ContentType.Pkcs12), null);
             return SslStreamCertificateContext.Create(certificate, chain, offline: true);

@@ -5,6 +5,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host;
 using Wetware.Host.Sessions;
+using Wetware.Host.Settings;
 
 namespace Wetware.Cli.Http;
 
@@ -33,9 +34,7 @@ internal static class NodeRoutes
             // The log names the accounts, addresses and data of others, so it is for administrators.
             call.Require(ServiceNames.MemberAdmin, GrantText.Change);
             var text = call.Text("text", "");
-            var level = Enum.TryParse<LogLevel>(call.Text("level", "trace"), ignoreCase: true, out var lowest)
-                ? lowest
-                : throw new WetwareException(FailureReason.Invalid, "the level must be trace, debug, information, warning or error");
+            var level = call.Value("level", static name => (LogLevel)SettingText.Read(typeof(LogLevel), name, isSize: false), "trace");
             var lines =
                 from line in log.Read()
                 where line.Level >= level && line.Text.Contains(text, StringComparison.OrdinalIgnoreCase)

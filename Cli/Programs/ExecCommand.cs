@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Wetware.Cli.Connections;
-using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Routing;
@@ -72,9 +71,11 @@ internal static class ExecCommand
         if (on is null)
         {
             var granting = await rom.SessionAsync(parsed, client, client.Session, cancellationToken).ConfigureAwait(false);
-            using var process = await StartAsync(client.Session, program, rom.Request(parsed, granting), cancellationToken)
+            using var run = rom.NewRun(parsed);
+            using var process = await program
+                .StartAsync(client.Session, run.WithStreams(rom.Request(parsed, granting)), cancellationToken)
                 .ConfigureAwait(false);
-            return await ProgramRun.FollowAsync(process, "the program", cancellationToken).ConfigureAwait(false);
+            return await run.FollowAsync(process, "the program", cancellationToken).ConfigureAwait(false);
         }
 
         var records = new List<ClusterRecord>();
@@ -88,7 +89,11 @@ internal static class ExecCommand
             throw new WetwareException(FailureReason.NotFound, "the query selects no peer");
         }
 
-        var codes = await Task.WhenAll(records.Select(record => OnAsync(connector, record, program, RequestAsync, cancellationToken)))
+        var codes = await Task.WhenAll(
+                records.Select(record =>
+                    OnAsync(connector, record, program, name => rom.NewRun(parsed, name), RequestAsync, cancellationToken)
+                )
+            )
             .ConfigureAwait(false);
         return codes.FirstOrDefault(static code => code != ExitCode.Success);
 
@@ -113,32 +118,18 @@ internal static class ExecCommand
             .ConfigureAwait(false);
         var session = host.Session ?? throw new CommandException($"'{path}' does not start with a node; 'ww anchor ls' lists the nodes");
         var granting = await rom.SessionAsync(parsed, client, session, cancellationToken).ConfigureAwait(false);
-        using var process = await StartAsync(session, program, rom.Request(parsed, granting), cancellationToken).ConfigureAwait(false);
+        using var run = rom.NewRun(parsed);
+        using var process = await program
+            .StartAsync(session, run.WithStreams(rom.Request(parsed, granting)), cancellationToken)
+            .ConfigureAwait(false);
         if (!await client.Session.Anchors.StoreAsync(path, process, cancellationToken: cancellationToken).ConfigureAwait(false))
         {
             await process.KillAsync(cancellationToken).ConfigureAwait(false);
             throw new CommandException($"{path} already has a value");
         }
 
-        return await ProgramRun.FollowAsync(process, path, cancellationToken).ConfigureAwait(false);
+        return await run.FollowAsync(process, path, cancellationToken).ConfigureAwait(false);
     }
-
-    private static Task<RemoteProcess> StartAsync(
-        WetwareSession session,
-        Rom program,
-        ProcessRequest request,
-        CancellationToken cancellationToken
-    ) =>
-        program.StartAsync(
-            session,
-            request with
-            {
-                Input = StandardInput.Open(),
-                Output = new ProgramOutput(),
-                Error = new ProgramOutput(isError: true),
-            },
-            cancellationToken
-        );
 
     /// <summary>
     /// Runs the program on one of several peers. Each line of output starts with the peer, and a failing peer does not end the others.
@@ -147,6 +138,7 @@ internal static class ExecCommand
         Connector connector,
         ClusterRecord record,
         Rom program,
+        Func<string, ProgramRun> newRun,
         Func<WetwareClient, Task<ProcessRequest>> request,
         CancellationToken cancellationToken
     )
@@ -156,13 +148,10 @@ internal static class ExecCommand
         {
             await using var client = await connector.ConnectAsync(record, cancellationToken).ConfigureAwait(false);
             client.KeepNode();
-            await using var output = new PrefixedLineWriter(Console.Out, name);
-            await using var error = new PrefixedLineWriter(Console.Error, name);
+            using var run = newRun(NodeName.Of(record.Peer));
             var asked = await request(client).ConfigureAwait(false);
-            using var process = await program
-                .StartAsync(client.Session, asked with { Output = output, Error = error }, cancellationToken)
-                .ConfigureAwait(false);
-            return await ProgramRun.FollowAsync(process, name, cancellationToken).ConfigureAwait(false);
+            using var process = await program.StartAsync(client.Session, run.WithStreams(asked), cancellationToken).ConfigureAwait(false);
+            return await run.FollowAsync(process, name, cancellationToken).ConfigureAwait(false);
         }
         catch (WetwareException failure)
         {

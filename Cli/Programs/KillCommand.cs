@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
 
 namespace Wetware.Cli.Programs;
 
@@ -10,15 +11,11 @@ internal static class KillCommand
     {
         var pid = new Argument<uint>("pid") { Description = "The process id, as 'ww ps' prints it." };
         var command = new Command("kill", "Kill a program on a node, and all programs that it started.") { pid };
-        var connect = ConnectOptions.AddTo(command);
-        command.SetAction((parsed, cancellationToken) => RunAsync(connect.Read(parsed), parsed.GetValue(pid), cancellationToken));
-        return command;
-    }
-
-    private static async Task<int> RunAsync(Connector connector, uint pid, CancellationToken cancellationToken)
-    {
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        await client.Session.Processes.KillAsync(pid, cancellationToken).ConfigureAwait(false);
-        return ExitCode.Success;
+        var result = ResultLine.ByFlag(command);
+        return ConnectOptions.Connected(command, async (parsed, client, _, stop) =>
+        {
+            await client.Session.Processes.KillAsync(parsed.GetValue(pid), stop).ConfigureAwait(false);
+            result.Print(parsed, new { pid = parsed.GetValue(pid), killed = true });
+        });
     }
 }

@@ -3,9 +3,9 @@ using System.Text;
 namespace Wetware.Cli.Programs;
 
 /// <summary>
-/// Writes whole lines to a console that several programs share, each with the name of its program. Not safe for concurrent use.
+/// Writes whole lines to a console that several programs share, each with a label. Not safe for concurrent use.
 /// </summary>
-internal sealed class PrefixedLineWriter(TextWriter console, string label) : Stream
+internal sealed class PrefixedLineWriter(TextWriter console, Func<string, string> label) : Stream
 {
     /// <summary>
     /// The longest line in bytes. A longer one is printed in parts, so that a program without line breaks does not fill the memory.
@@ -75,7 +75,7 @@ internal sealed class PrefixedLineWriter(TextWriter console, string label) : Str
 
     private void WriteLine()
     {
-        console.WriteLine($"{label}  {Encoding.UTF8.GetString(_line.GetBuffer(), 0, (int)_line.Length)}");
+        console.WriteLine(label(Encoding.UTF8.GetString(_line.GetBuffer(), 0, (int)_line.Length)));
         _line.SetLength(0);
     }
 }

@@ -1,17 +1,39 @@
+using System.Text.Json;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 
 namespace Wetware.Cli.Programs;
 
-/// <summary>Follows a program to its end, as a shell follows its child.</summary>
-internal static class ProgramRun
+/// <summary>Connects a program to the console and follows it to its end, as a shell follows its child.</summary>
+/// <param name="isJson">Whether each line of its output, and its outcome, is a JSON object.</param>
+/// <param name="nodeName">Its node, if it is one of several that share the console.</param>
+internal sealed class ProgramRun(bool isJson, string? nodeName = null) : IDisposable
 {
     private const int CodeMask = 0xff;
     private static readonly TimeSpan s_killTimeout = TimeSpan.FromSeconds(5);
 
+    private readonly Stream _output =
+        isJson ? new PrefixedLineWriter(Console.Out, output => JsonSerializer.Serialize(new { nodeName, output }))
+        : nodeName is null ? new ProgramOutput()
+        : new PrefixedLineWriter(Console.Out, line => $"/{nodeName}  {line}");
+
+    private readonly Stream _error = nodeName is null
+        ? new ProgramOutput(isError: true)
+        : new PrefixedLineWriter(Console.Error, line => $"/{nodeName}  {line}");
+
+    /// <summary>Gives a request the streams. One of several programs has no input.</summary>
+    public ProcessRequest WithStreams(ProcessRequest request) =>
+        request with
+        {
+            Input = nodeName is null ? StandardInput.Open() : request.Input,
+            Output = _output,
+            Error = _error,
+        };
+
     /// <summary>
     /// Waits for the program, prints the reason if it was killed or trapped, and returns its exit code. A cancellation kills the program.
     /// </summary>
-    public static async Task<int> FollowAsync(RemoteProcess process, string name, CancellationToken cancellationToken)
+    public async Task<int> FollowAsync(RemoteProcess process, string name, CancellationToken cancellationToken)
     {
         try
         {
@@ -26,14 +48,34 @@ internal static class ProgramRun
     }
 
     /// <summary>Prints the results or the reason, and returns the exit code.</summary>
-    public static int Report(ProcessOutcome outcome, string name)
+    public int Report(ProcessOutcome outcome, string name)
     {
+        _output.Dispose();
         if (outcome.Ending != ProcessEnding.Exited)
         {
             Console.Error.WriteLine($"ww: {name} {(outcome.Ending == ProcessEnding.Killed ? "was killed" : "trapped: " + outcome.Reason)}");
         }
 
-        if (outcome.Results.Length > 0)
+        if (isJson)
+        {
+            var (ending, results) = (
+                outcome.Ending.ToString().ToLowerInvariant(),
+                outcome.Results.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            );
+            Console.WriteLine(
+                JsonSerializer.Serialize(
+                    new
+                    {
+                        nodeName,
+                        exitCode = outcome.ExitCode,
+                        ending,
+                        reason = outcome.Reason,
+                        results,
+                    }
+                )
+            );
+        }
+        else if (outcome.Results.Length > 0)
         {
             Console.WriteLine(outcome.Results);
         }
@@ -47,5 +89,12 @@ internal static class ProgramRun
         }
 
         return code;
+    }
+
+    /// <summary>Prints the lines that have no end.</summary>
+    public void Dispose()
+    {
+        _output.Dispose();
+        _error.Dispose();
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
 
@@ -37,6 +38,7 @@ internal static class RegistryCommand
             node_id = process.Node.Value,
             process_id = process.Process,
             server = process.Node.ToString(),
+            pid = process.Process,
         };
 
     /// <summary>Reads a server id as <c>ww ls --json</c> prints it.</summary>
@@ -53,17 +55,17 @@ internal static class RegistryCommand
             Description = "The node of the process: its name, peer id or server id. [default: the node that answers]",
             HelpName = "node",
         };
-        return ConnectOptions.Connected(
-            new Command("put", "Name a running process, unless another one has the name.") { name, pid, node },
-            async (parsed, client, timeout, stop) =>
-            {
-                var server = parsed.GetValue(node) is { } text
-                    ? (await NodeNames.ReadAsync(client.Session, timeout, stop)).Find(text)?.Server ?? ParseNode(text)
-                    : client.Session.Server;
-                var process = new ProcessAddress(server, parsed.GetValue(pid));
-                await client.Session.Names.PutAsync(parsed.GetValue(name)!, process, parsed.GetValue(environment)!, stop);
-            }
-        );
+        var command = new Command("put", "Name a running process, unless another one has the name.") { name, pid, node };
+        var result = ResultLine.ByFlag(command);
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
+        {
+            var server = parsed.GetValue(node) is { } text
+                ? (await NodeNames.ReadAsync(client.Session, timeout, stop)).Find(text)?.Server ?? ParseNode(text)
+                : client.Session.Server;
+            var process = new ProcessAddress(server, parsed.GetValue(pid));
+            await client.Session.Names.PutAsync(parsed.GetValue(name)!, process, parsed.GetValue(environment)!, stop);
+            result.Print(parsed, Describe(parsed.GetValue(name)!, process));
+        });
     }
 
     private static Command One(

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
@@ -29,12 +30,13 @@ internal sealed class RomOptions
         HelpName = "NAME=value",
     };
 
-    private readonly Option<string[]> _grant = new("--grant", "-g")
+    private readonly ListOption _grant = new("--grant", "-g")
     {
         Description =
             $"Service that the program can use: {string.Join(", ", ServiceNames.All)}, one of the node's own, or all. "
             + "Some can be limited, as in a policy: queues.publish=orders/*. Repeat for several. [default: none]",
         HelpName = "service",
+        Split = SplitGrants,
     };
 
     private readonly Option<string> _invoke = new("--invoke")
@@ -43,6 +45,7 @@ internal sealed class RomOptions
         HelpName = "function",
     };
 
+    private readonly JsonFlag _json = new() { Description = "Print each line of the program's output as JSON, and then its outcome." };
     private readonly Option<bool> _dial = new("--dial") { Description = "The same as --grant all.", Hidden = true };
     private readonly Option<bool> _local = new("--local") { Description = "Grant nothing, which is the default.", Hidden = true };
 
@@ -65,6 +68,7 @@ internal sealed class RomOptions
         command.Add(options._environment);
         command.Add(options._grant);
         command.Add(options._invoke);
+        command.Add(options._json);
         return options;
     }
 
@@ -82,6 +86,11 @@ internal sealed class RomOptions
             }
         });
     }
+
+    /// <summary>The console of a program.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="nodeName">The node of the program, if it is one of several.</param>
+    public ProgramRun NewRun(ParseResult parsed, string? nodeName = null) => new(parsed.GetValue(_json), nodeName);
 
     /// <summary>The program.</summary>
     public Rom Load(ParseResult parsed) =>
@@ -147,6 +156,35 @@ internal sealed class RomOptions
         };
 
     private string[]? Grants(ParseResult parsed) => parsed.GetValue(_dial) ? ["all"] : parsed.GetValue(_grant);
+
+    /// <summary>Behind an equals sign, a comma is a part of the name unless a service follows it.</summary>
+    private static string[] SplitGrants(string text)
+    {
+        var grants = new List<string>();
+        foreach (var part in text.Split(','))
+        {
+            if (
+                grants is [.., var last]
+                && last.Contains('=', StringComparison.Ordinal)
+                && !ServiceNames.All.Contains(part.Trim().Split('.', '=')[0])
+            )
+            {
+                grants[^1] = $"{last},{part}";
+            }
+            else if (part.Trim() is { Length: > 0 } grant)
+            {
+                grants.Add(
+                    IsLimited(grant)
+                        ? part.TrimStart()
+                        : ServiceNames
+                            .All.Append("all")
+                            .FirstOrDefault(name => name.Equals(grant, StringComparison.OrdinalIgnoreCase), grant)
+                );
+            }
+        }
+
+        return [.. grants];
+    }
 
     private static bool IsLimited(string grant) => grant.AsSpan().ContainsAny('.', '=');
 

@@ -46,7 +46,7 @@ internal static class RunCommand
         var settings = NodeOptions.AddTo(command, SharedOptions.DefaultAddress, s_settings);
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(
-            (parsed, cancellationToken) =>
+            async (parsed, cancellationToken) =>
             {
                 var options = settings.Read(parsed).Processes with
                 {
@@ -58,17 +58,24 @@ internal static class RunCommand
                     ],
                 };
                 var program = rom.Load(parsed);
+                using var run = rom.NewRun(parsed);
                 return
                     program.Bytecode is { } bytecode
                     && !rom.IsGranted(parsed)
-                    && StandaloneProgram.Run(bytecode, WithStreams(rom.Request(parsed, null)), options, cancellationToken) is { } code
-                    ? Task.FromResult(code)
-                    : RunHostedAsync(parsed, program, options, cancellationToken);
+                    && StandaloneProgram.Run(bytecode, rom.Request(parsed, null), run, options, cancellationToken) is { } code
+                    ? code
+                    : await RunHostedAsync(parsed, program, run, options, cancellationToken);
             }
         );
         return command;
 
-        async Task<int> RunHostedAsync(ParseResult parsed, Rom program, ProcessOptions options, CancellationToken cancellationToken)
+        async Task<int> RunHostedAsync(
+            ParseResult parsed,
+            Rom program,
+            ProgramRun run,
+            ProcessOptions options,
+            CancellationToken cancellationToken
+        )
         {
             await using var client =
                 rom.IsGranted(parsed) || program.Bytecode is null ? await connect.Read(parsed).ConnectAsync(cancellationToken) : null;
@@ -83,8 +90,8 @@ internal static class RunCommand
             var session = held is null ? null : new WetwareSession(held);
             using var warnings = new WarningLogger();
             await using var host = new ProcessHost(options, warnings);
-            using var process = await host.Processes.StartAsync(bytecode, WithStreams(rom.Request(parsed, session)), cancellationToken);
-            return await ProgramRun.FollowAsync(process, "the program", cancellationToken);
+            using var process = await host.Processes.StartAsync(bytecode, run.WithStreams(rom.Request(parsed, session)), cancellationToken);
+            return await run.FollowAsync(process, "the program", cancellationToken);
         }
     }
 
@@ -110,12 +117,4 @@ internal static class RunCommand
         select Directory.Exists(parts[0])
             ? new Preopen(parts[^1], parts[0], isWritable)
             : throw new WetwareOptionsException($"the folder '{parts[0]}' does not exist");
-
-    private static ProcessRequest WithStreams(ProcessRequest request) =>
-        request with
-        {
-            Input = StandardInput.Open(),
-            Output = new ProgramOutput(),
-            Error = new ProgramOutput(isError: true),
-        };
 }

@@ -17,7 +17,13 @@ internal static class StandaloneProgram
     private static readonly TimeSpan s_grace = TimeSpan.FromMilliseconds(5);
 
     /// <summary>Returns the exit code; null if the program imports the socket, and was not run.</summary>
-    public static int? Run(byte[] bytecode, ProcessRequest request, ProcessOptions options, CancellationToken cancellationToken)
+    public static int? Run(
+        byte[] bytecode,
+        ProcessRequest request,
+        ProgramRun run,
+        ProcessOptions options,
+        CancellationToken cancellationToken
+    )
     {
         using var warnings = new WarningLogger();
         var module = new ProgramCompiler(options, warnings).CompileAlone(bytecode, cancellationToken);
@@ -26,6 +32,7 @@ internal static class StandaloneProgram
             return null;
         }
 
+        request = run.WithStreams(request);
         var entry = EntryPoint.Of(module, request.Function, [.. request.Arguments]);
         var wasi = new WasiOptions
         {
@@ -46,7 +53,7 @@ internal static class StandaloneProgram
         store.Stopping.WaitHandle.WaitOne();
         var last = Volatile.Read(ref hasEnded) || guest.Join(s_grace) ? end : ProcessEnd.Trapped("time exhausted");
         cancellationToken.ThrowIfCancellationRequested();
-        return ProgramRun.Report(new(last.ExitCode, (ProcessEnding)last.Ending, last.Reason) { Results = last.Results }, "the program");
+        return run.Report(new(last.ExitCode, (ProcessEnding)last.Ending, last.Reason) { Results = last.Results }, "the program");
 
         void Execute()
         {

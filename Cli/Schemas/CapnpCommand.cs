@@ -15,8 +15,8 @@ internal static class CapnpCommand
         {
             CompileCommand.Create(),
             MessageCommands.Convert(),
-            MessageCommands.Text("decode", "Print the binary messages of standard input as text.", binary => (binary, "text")),
-            MessageCommands.Text("encode", "Write the text messages of standard input in binary form.", binary => ("text", binary)),
+            MessageCommands.Text("decode", "Print the binary messages of standard input as text.", (binary, text) => (binary, text)),
+            MessageCommands.Text("encode", "Write the text messages of standard input in binary form.", (binary, text) => (text, binary)),
             MessageCommands.Eval(),
             SchemaCommands.Id(),
             SchemaCommands.Format(),

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Compiler;
 using Wetware.Compiler.Emit;
 using Wetware.Compiler.Naming;
@@ -25,6 +26,7 @@ internal static class CompileCommand
         var prefixes = new Option<string[]>("--src-prefix") { Description = "Cut this off the names of the files.", HelpName = "folder" };
         var imports = CapnpCommand.ImportOption();
         var command = new Command("compile", "Generate C# from schemas.") { files, output, name, hidden, check, prefixes, imports };
+        var result = ResultLine.ByFlag(command);
         return CapnpCommand.With(command, parsed =>
         {
             var options = new Options
@@ -38,30 +40,33 @@ internal static class CompileCommand
                 throw new WetwareOptionsException($"'{given}' is not a C# namespace");
             }
 
-            var compiler = new SchemaCompiler(parsed.GetValue(imports)!, parsed.GetValue(prefixes)!);
+            if (options.Output == "-" && result.IsJson(parsed))
+            {
+                throw new WetwareOptionsException("--json and --output - exclude each other");
+            }
+
+            var compiler = SchemaFiles.Compiler(parsed.GetValue(imports)!, parsed.GetValue(prefixes)!);
             var schema = compiler.Compile(parsed.GetValue(files)!);
             compiler.Warnings.ForEach(Console.Error.WriteLine);
-            if (!parsed.GetValue(check))
+            foreach (var file in parsed.GetValue(check) ? [] : Write(RequestWriter.Write(schema), options))
             {
-                Write(RequestWriter.Write(schema), options);
+                result.Print(parsed, new { file }, file);
             }
 
             return ExitCode.Success;
         });
     }
 
-    private static void Write(byte[] request, Options options)
+    /// <returns>The files that were written.</returns>
+    private static string[] Write(byte[] request, Options options)
     {
         if (options.Output == "-")
         {
             using var output = Console.OpenStandardOutput();
             output.Write(request);
-            return;
+            return [];
         }
 
-        foreach (var file in CodeGenerator.Generate(request, options))
-        {
-            Console.WriteLine(file.WriteTo(options.Output));
-        }
+        return [.. CodeGenerator.Generate(request, options).Select(file => file.WriteTo(options.Output))];
     }
 }

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using Wetware.Capnp;
+using Wetware.Cli.Parsing;
 using Wetware.Compiler;
 using Wetware.Compiler.Tools;
 using Wetware.Core;
-using Wetware.Host.Settings;
+using Wetware.Core.Text;
 
 namespace Wetware.Cli.Schemas;
 
@@ -16,26 +17,34 @@ internal static class MessageCommands
     {
         var formats = new Argument<string>("from:to") { Description = $"Two of {Formats}. Text and json need a schema and a type." };
         var command = new Command("convert", "Convert the messages of standard input to another format.") { formats };
-        return Converting(command, ArgumentArity.ZeroOrOne, parsed =>
+        var json = new JsonFlag { Description = "With the format json, print one object per line, as --short does." };
+        return Converting(command, ArgumentArity.ZeroOrOne, json, parsed =>
             parsed.GetValue(formats)!.Split(':') is [var from, var to]
-                ? (Format(from), Format(to))
+                ? (
+                    Format(from),
+                    !parsed.GetValue(json) || Format(to) == "json"
+                        ? Format(to)
+                        : throw new WetwareOptionsException($"--json and the format {to} exclude each other")
+                )
                 : throw new WetwareOptionsException("name two formats with a colon between them, such as binary:json")
         );
     }
 
     /// <summary>A short form of convert, between text and a binary format.</summary>
-    public static Command Text(string name, string description, Func<string, (string From, string To)> direction)
+    public static Command Text(string name, string description, Func<string, string, (string From, string To)> direction)
     {
         var packed = new Option<bool>("--packed", "-p") { Description = "The binary form is packed." };
         var flat = new Option<bool>("--flat") { Description = "The binary form is one segment without a table." };
-        return Converting(new Command(name, description) { packed, flat }, ArgumentArity.ExactlyOne, parsed => direction(
+        var json = new JsonFlag { Description = "The messages are JSON instead of text, one object per line." };
+        return Converting(new Command(name, description) { packed, flat }, ArgumentArity.ExactlyOne, json, parsed => direction(
                 (parsed.GetValue(flat), parsed.GetValue(packed)) switch
                 {
                     (true, true) => "flat-packed",
                     (true, false) => "flat",
                     (false, true) => "packed",
                     _ => "binary",
-                }
+                },
+                parsed.GetValue(json) ? "json" : "text"
             ));
     }
 
@@ -50,18 +59,31 @@ internal static class MessageCommands
             DefaultValueFactory = _ => "text",
         };
         var (oneLine, limit, imports) = (ShortOption(), LimitOption(), CapnpCommand.ImportOption());
-        var command = new Command("eval", "Print a constant of a schema.") { file, name, format, oneLine, limit, imports };
+        var json = new JsonFlag { Description = "Print a struct as JSON in one line." };
+        var command = new Command("eval", "Print a constant of a schema.") { file, name, format, oneLine, limit, imports, json };
+        Conflicts.Refuse(command, format, json);
         return CapnpCommand.With(command, parsed =>
         {
             using var output = Console.OpenStandardOutput();
-            var to = Format(parsed.GetValue(format)!);
-            var converter = new MessageConverter(null, to, parsed.GetValue(oneLine), output, parsed.GetValue(limit));
+            var to = parsed.GetValue(json) ? "json" : Format(parsed.GetValue(format)!);
+            var converter = new MessageConverter(
+                null,
+                to,
+                parsed.GetValue(oneLine) || parsed.GetValue(json),
+                output,
+                parsed.GetValue(limit)
+            );
             converter.Write(Load(parsed.GetValue(file)!, parsed.GetValue(imports)!).Value(parsed.GetValue(name)!));
             return ExitCode.Success;
         });
     }
 
-    private static Command Converting(Command command, ArgumentArity arity, Func<ParseResult, (string From, string To)> formats)
+    private static Command Converting(
+        Command command,
+        ArgumentArity arity,
+        JsonFlag json,
+        Func<ParseResult, (string From, string To)> formats
+    )
     {
         var file = new Argument<string?>("schema") { Description = "The .capnp file.", Arity = arity };
         var name = new Argument<string?>("type") { Description = "The struct at the root of each message.", Arity = arity };
@@ -71,15 +93,17 @@ internal static class MessageCommands
         command.Add(oneLine);
         command.Add(limit);
         command.Add(imports);
+        command.Add(json);
         return CapnpCommand.With(command, parsed =>
         {
             var (from, to) = formats(parsed);
             var type = parsed.GetValue(name) is { } root ? Load(parsed.GetValue(file)!, parsed.GetValue(imports)!).Struct(root) : null;
             using var input = Console.OpenStandardInput();
             using var output = new BufferedStream(Console.OpenStandardOutput());
-            new MessageConverter(type, to, parsed.GetValue(oneLine), output, parsed.GetValue(limit)).Convert(
+            var bytes = SchemaCompiler.ReadAll(input, "the input", CompilerLimits.InputBytesMax);
+            new MessageConverter(type, to, parsed.GetValue(oneLine) || parsed.GetValue(json), output, parsed.GetValue(limit)).Convert(
                 from,
-                SchemaCompiler.ReadAll(input, "the input", CompilerLimits.InputBytesMax)
+                from is "text" or "json" ? SchemaFiles.Messages(bytes) : bytes
             );
             return ExitCode.Success;
         });
@@ -95,24 +119,26 @@ internal static class MessageCommands
             DefaultValueFactory = _ => Limits.TextBytesMax,
             CustomParser = result =>
             {
-                if (SettingText.Parse(typeof(ulong), result.Tokens[0].Value) is ulong limit and > 0 and <= Limits.CodecBytesMax)
+                var limit = SharedOptions.Read("--bytes", result, SizeText.Parse<long>);
+                if (limit is <= 0 or > Limits.CodecBytesMax)
                 {
-                    return (long)limit;
+                    result.AddError($"--bytes must be a size from 1 to {Limits.CodecBytesMax}, such as 200MiB.");
                 }
 
-                result.AddError($"--bytes must be a size from 1 to {Limits.CodecBytesMax}, such as 200MiB.");
-                return 0;
+                return limit ?? 0;
             },
         };
 
     private static LoadedSchema Load(string path, string[] imports)
     {
-        var compiler = new SchemaCompiler(imports, []);
+        var compiler = SchemaFiles.Compiler(imports);
         var schema = compiler.Compile([path], requiresIds: false);
         compiler.Warnings.ForEach(Console.Error.WriteLine);
         return new(schema);
     }
 
     private static string Format(string name) =>
-        Formats.Split(", ").Contains(name) ? name : throw new WetwareOptionsException($"'{name}' is not one of {Formats}");
+        Formats.Split(", ").Contains(name.ToLowerInvariant())
+            ? name.ToLowerInvariant()
+            : throw new WetwareOptionsException($"'{name}' is not one of {Formats}");
 }

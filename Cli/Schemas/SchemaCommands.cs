@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Compiler;
 using Wetware.Compiler.Semantics;
 using Wetware.Compiler.Syntax;
@@ -13,7 +14,12 @@ internal static class SchemaCommands
     public static Command Id()
     {
         var command = new Command("id", "Print a new id, for the first line of a schema.");
-        command.SetAction(_ => Console.WriteLine($"@0x{Ids.Random():x};"));
+        var result = ResultLine.ByFlag(command);
+        command.SetAction(parsed =>
+        {
+            var id = $"0x{Ids.Random():x}";
+            result.Print(parsed, new { id }, $"@{id};");
+        });
         return command;
     }
 
@@ -22,7 +28,12 @@ internal static class SchemaCommands
         var files = new Argument<string[]>("schemas") { Description = "The .capnp files.", Arity = ArgumentArity.OneOrMore };
         var check = new Option<bool>("--check") { Description = "Change nothing. The exit code is 1 if a file would change." };
         var command = new Command("format", "Lay out schemas in place, and print the names of those that change.") { files, check };
-        return CapnpCommand.With(command, parsed => parsed.GetValue(files)!.Max(path => FormatOrReport(path, parsed.GetValue(check))));
+        var result = ResultLine.ByFlag(command);
+        return CapnpCommand.With(command, parsed =>
+            parsed
+                .GetValue(files)!
+                .Max(file => FormatOrReport(file, parsed.GetValue(check), () => result.Print(parsed, new { file }, file)))
+        );
     }
 
     public static Command Diff()
@@ -36,24 +47,29 @@ internal static class SchemaCommands
             newer,
             imports,
         };
+        var result = ResultLine.ByFlag(command);
         return CapnpCommand.With(command, parsed =>
         {
-            var compiler = new SchemaCompiler(parsed.GetValue(imports)!, []);
+            var compiler = SchemaFiles.Compiler(parsed.GetValue(imports)!);
             var changes = new SchemaDiff(
                 compiler.Compile([parsed.GetValue(older)!]),
                 compiler.Compile([parsed.GetValue(newer)!])
             ).Compare();
-            Console.WriteLine(changes.Count == 0 ? "compatible" : string.Join('\n', changes));
+            result.Print(
+                parsed,
+                new { compatible = changes.Count == 0, changes },
+                changes.Count == 0 ? "compatible" : string.Join('\n', changes)
+            );
             return changes.Count == 0 ? ExitCode.Success : ExitCode.Failure;
         });
     }
 
     /// <summary>Reports a bad file, so that the following ones are still formatted.</summary>
-    private static int FormatOrReport(string path, bool check)
+    private static int FormatOrReport(string path, bool check, Action differs)
     {
         try
         {
-            return Format(path, check);
+            return Format(path, check, differs);
         }
         catch (CompileException fault)
         {
@@ -66,16 +82,16 @@ internal static class SchemaCommands
         }
     }
 
-    private static int Format(string path, bool check)
+    private static int Format(string path, bool check, Action differs)
     {
-        var source = new SchemaCompiler([], []).Open(path);
+        var source = SchemaFiles.Compiler([]).Open(path);
         var formatted = Formatter.Format(source);
         if (Encoding.Latin1.GetString(formatted) == source.Text)
         {
             return ExitCode.Success;
         }
 
-        Console.WriteLine(path);
+        differs();
         if (!check)
         {
             File.WriteAllBytes(path, formatted);

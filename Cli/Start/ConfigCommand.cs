@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Text.Json;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Http;
 using Wetware.Host.Admission;
@@ -19,7 +21,11 @@ internal static class ConfigCommand
             {
                 completion().CheckVariables();
                 var count = parsed.CommandResult.Command.Options.Count(option => Origin(option, parsed, completion()) != Default);
-                Console.WriteLine($"ok: {count} options are set");
+                Console.WriteLine(
+                    IsJson(parsed, completion())
+                        ? JsonSerializer.Serialize(new { valid = true, set = count })
+                        : $"ok: {count} options are set"
+                );
             }),
             Create("show", "Print each option, its value, and its source.", (node, http, parsed) =>
             {
@@ -27,8 +33,18 @@ internal static class ConfigCommand
                 var values = node.All.Select(one => (one.Option, string.Join(',', one.Setting.Write(options))));
                 foreach (var (option, value) in values.Concat(http.All.Select(option => (option, Given(option, parsed)))))
                 {
+                    var (name, source) = (option.Name[2..], Origin(option, parsed, completion()));
                     Console.WriteLine(
-                        $"{option.Name[2..], -32} {(value.Length > 0 ? value : "-"), -32} {Origin(option, parsed, completion())}"
+                        IsJson(parsed, completion())
+                            ? JsonSerializer.Serialize(
+                                new
+                                {
+                                    option = name,
+                                    value,
+                                    source,
+                                }
+                            )
+                            : $"{name, -32} {(value.Length > 0 ? value : "-"), -32} {source}"
                     );
                 }
             }),
@@ -40,7 +56,7 @@ internal static class ConfigCommand
         var node = NodeOptions.AddTo(command, SharedOptions.DefaultAddress);
         var http = new HttpOptions(command);
         command.Add(StartCommand.LogOption());
-        command.Add(StartCommand.JsonOption());
+        command.Add(SharedOptions.Json());
         command.Add(SharedOptions.Timeout());
         command.SetAction(parsed =>
         {
@@ -54,6 +70,10 @@ internal static class ConfigCommand
         });
         return command;
     }
+
+    /// <summary>In the environment or a file, json is the format of the node's log.</summary>
+    private static bool IsJson(ParseResult parsed, Completion completion) =>
+        parsed.GetResult("--json") is OptionResult given && given.GetValueOrDefault<bool>() && completion.OriginOf(given.Option) is null;
 
     private static string Given(Option option, ParseResult parsed) =>
         option is Option<bool> flag ? (parsed.GetValue(flag) ? "true" : "false") : string.Join(',', parsed.GetResult(option)?.Tokens ?? []);

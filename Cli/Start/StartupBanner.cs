@@ -28,6 +28,7 @@ internal static class StartupBanner
                     new
                     {
                         name = NodeName.Of(node.Peer),
+                        nodeName = NodeName.Of(node.Peer),
                         peer = node.Peer.ToString(),
                         server = node.Server.ToString(),
                         addresses,

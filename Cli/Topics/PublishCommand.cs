@@ -33,16 +33,29 @@ internal static class PublishCommand
                 result.AddError("--lines reads standard input, so it excludes a message.");
             }
         });
+        var line = ResultLine.ByFlag(command);
         command.SetAction(
-            (parsed, cancellationToken) =>
-                RunAsync(connect.Read(parsed), parsed.GetValue(topic)!, parsed.GetValue(message), parsed.GetValue(lines), cancellationToken)
+            async (parsed, cancellationToken) =>
+            {
+                var name = parsed.GetValue(topic)!;
+                var published = await RunAsync(
+                        connect.Read(parsed),
+                        name,
+                        parsed.GetValue(message),
+                        parsed.GetValue(lines),
+                        cancellationToken
+                    )
+                    .ConfigureAwait(false);
+                line.Print(parsed, new { topic = name, published });
+            }
         );
         return command;
     }
 
     internal static Argument<string> Topic() => new("topic") { Description = "The topic: 1 to 255 bytes without control characters." };
 
-    private static async Task<int> RunAsync(
+    /// <returns>The number of messages.</returns>
+    private static async Task<long> RunAsync(
         Connector connector,
         string topic,
         string? message,
@@ -53,12 +66,14 @@ internal static class PublishCommand
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
         if (lines)
         {
+            var count = 0L;
             await foreach (var line in InputLines.ReadAsync(cancellationToken).SelectMany(static arrived => arrived).ConfigureAwait(false))
             {
                 await PublishAsync(connector, client, topic, line, cancellationToken).ConfigureAwait(false);
+                count++;
             }
 
-            return ExitCode.Success;
+            return count;
         }
 
         await PublishAsync(
@@ -71,7 +86,7 @@ internal static class PublishCommand
                 cancellationToken
             )
             .ConfigureAwait(false);
-        return ExitCode.Success;
+        return 1;
     }
 
     private static Task<bool> PublishAsync(

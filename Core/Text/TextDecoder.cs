@@ -27,7 +27,7 @@ internal sealed class TextDecoder(string name)
     /// <exception cref="IOException">The bytes are no text. The message names the line.</exception>
     public static string Decode(ReadOnlySpan<byte> bytes, string name)
     {
-        var text = new StringBuilder(bytes.Length);
+        var text = new StringBuilder();
         new TextDecoder(name).Decode(bytes, isLast: true, text);
         return text.ToString();
     }

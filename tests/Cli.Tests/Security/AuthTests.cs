@@ -112,7 +112,7 @@ public sealed class AuthTests : IDisposable
         (await Ww.RunAsync("config", "check", "--allow", peer, "--allow", twin.ToString())).Refused(2, "would share one account");
 
         string[] again = ["auth", "issue", alice, "--key", key, "--role"];
-        (await Ww.RunAsync([.. again, "shop,admin"])).Refused(2, "repeat --role");
+        (await Ww.RunAsync([.. again, "shop\tadmin"])).Refused(2, "repeat --role");
         (await Ww.RunAsync([.. again, new string('x', 2_000)])).Refused(2, "at most 16 roles and 1024 bytes");
         var shorter = await Ww.RunAsync([.. again, "shop", "--role", "admin", "--days", "1"]);
         Assert.Contains("ignore this one", shorter.Error, StringComparison.Ordinal);

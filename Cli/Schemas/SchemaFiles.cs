@@ -1,0 +1,23 @@
+using System.Text;
+using Wetware.Compiler;
+using Wetware.Core.Files;
+using Wetware.Core.Text;
+
+namespace Wetware.Cli.Schemas;
+
+/// <summary>Gives the compiler schemas and messages in UTF-8 and with LF, however they were saved.</summary>
+internal static class SchemaFiles
+{
+    public static SchemaCompiler Compiler(string[] importFolders, params string[] sourcePrefixes) =>
+        new(importFolders, sourcePrefixes, static path =>
+            File.Exists(path) ? Encoding.UTF8.GetBytes(TextFile.Read(path, CompilerLimits.FileBytesMax)) : null
+        );
+
+    /// <summary>Messages as text can have any bytes in their strings, as the reference tool prints them. These stay as they are.</summary>
+    /// <exception cref="IOException">The input is marked as Unicode, and cannot be decoded.</exception>
+    public static byte[] Messages(byte[] input) =>
+        input is [0xef, 0xbb, 0xbf, ..] or [0xff, 0xfe, ..] or [0xfe, 0xff, ..] or [0, ..] or [_, 0, ..]
+        || (input.Contains((byte)'\r') && !input.Contains((byte)'\n'))
+            ? Encoding.UTF8.GetBytes(TextDecoder.Decode(input, "the input"))
+            : input;
+}
