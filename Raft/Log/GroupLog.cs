@@ -221,7 +221,9 @@ public sealed class GroupLog : IRaftStorage
         return stored.Bytes > 0 ? stored : null;
     }
 
-    /// <summary>Removes all entries that a complete snapshot replaces, readable or not.</summary>
+    /// <summary>
+    /// Removes all entries that a complete snapshot replaces, readable or not. Followers that need them get this snapshot, or a later one.
+    /// </summary>
     public void CompactUnder(Snapshot snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
@@ -229,6 +231,11 @@ public sealed class GroupLog : IRaftStorage
         Invariant.Check(index > _entries.Offset && index <= StoredLast);
         _log.Add(RecordType.Compact, default, default, this, term, index, 0, default, out _);
         _entries.DropThrough(index, term);
+        if (LacksSnapshot)
+        {
+            LatestSnapshot = snapshot;
+            _log.Snapshots.Completed(Id, snapshot);
+        }
     }
 
     /// <summary>

@@ -233,6 +233,25 @@ public class SnapshotStoreTests
         Assert.Equal(data, reader.ReadChunk(0).ToArray());
     }
 
+    [Fact]
+    public void A_log_that_is_compacted_under_a_snapshot_offers_it_to_followers()
+    {
+        using var log = WriteAheadLog.Open(new SimulatedDisk(1), Logs.Small);
+        var group = log.Group(One);
+        group.Append(1, 1, 20);
+        Store(log, 5, [5], offer: true);
+        using var writer = log.Snapshots.Begin(One, new(new(10), new(1), Members));
+        writer.Write([10]);
+        var later = writer.Complete();
+
+        group.CompactUnder(later);
+        log.Commit();
+        log.Snapshots.Prune(group);
+
+        Assert.Same(later, group.LatestSnapshot);
+        Assert.Equal([10], ReadAll(log, later));
+    }
+
     private static Snapshot Store(WriteAheadLog log, ulong index, byte[] data, bool offer)
     {
         using var writer = log.Snapshots.Begin(One, new(new(index), new(offer ? 1UL : 3), Members));
