@@ -20,7 +20,7 @@ internal static class QueueSnapshot
     /// <summary>The format of level 1, and of the steps of a split. A snapshot starts with "WWQ" and the digit of its format.</summary>
     public const int Format = 7;
 
-    /// <summary>The format from level 2 on. It has the level after the digest, and each queue's progress of steps and dead letters.</summary>
+    /// <summary>The format from level 2 on. It adds the level, and each queue's progress of steps and dead letters.</summary>
     public const int FormatWithLevel = 8;
 
     public const int QueueBytesMin = 80;

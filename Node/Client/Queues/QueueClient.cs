@@ -26,7 +26,7 @@ public sealed class QueueClient
 
     /// <summary>Creates a queue, or finds an existing one.</summary>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
-    /// <param name="options">The options. They cannot change after the creation.</param>
+    /// <param name="options">The options. An existing queue must have the same ones.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">
     /// A queue with this name has other options (a conflict), the name is too long, or there are too many queues.
@@ -41,7 +41,7 @@ public sealed class QueueClient
     /// <summary>Creates a queue of values, or finds an existing one.</summary>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
     /// <param name="serializer">Converts values to payloads and back.</param>
-    /// <param name="options">The options. They cannot change after the creation.</param>
+    /// <param name="options">The options. An existing queue must have the same ones.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <inheritdoc cref="OpenAsync(string, QueueOptions, CancellationToken)" path="/exception"/>
     public async Task<MessageQueue<T>> OpenAsync<T>(
@@ -144,6 +144,45 @@ public sealed class QueueClient
         ArgumentException.ThrowIfNullOrEmpty(name);
         QueueFailures.RequireName(name);
         return await Commands.RetryAsync(commands => commands.DescribeAsync(name, cancellationToken)).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Changes the options of a queue that is in use, in all its partitions. They apply to the messages that it has too. Handles keep the
+    /// <see cref="MessageQueue.Options"/> with which they were opened.
+    /// </summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="change">Returns the new options for the current ones. It is called again if these change meanwhile.</param>
+    /// <param name="cancellationToken">Stops waiting. Another call changes the remaining partitions.</param>
+    /// <returns>The new options.</returns>
+    /// <exception cref="WetwareException">
+    /// There is no such queue, the options are invalid or change <see cref="QueueOptions.Dedupe"/>, a new dead-letter queue cannot take
+    /// messages, the cluster has level 1, or no quorum answered.
+    /// </exception>
+    public async Task<QueueOptions> UpdateAsync(
+        string name,
+        Func<QueueOptions, QueueOptions> change,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        var queue = await FindPartitionedAsync(name, cancellationToken).ConfigureAwait(false);
+        return await QueueUpdate.RunAsync(queue.Partitions[0].Binding.Commands, queue, change, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Lists, retries and removes the dead letters of a queue.</summary>
+    public DeadLetterClient DeadLettersOf(MessageQueue queue)
+    {
+        ArgumentNullException.ThrowIfNull(queue);
+        return new(queue);
+    }
+
+    /// <summary>Finds the settings under which dead letters cannot move from a queue, or to it.</summary>
+    /// <returns>A sentence for each; none if all is well.</returns>
+    /// <inheritdoc cref="FindPartitionedAsync" path="/exception"/>
+    public async Task<IReadOnlyList<string>> CheckDeadLettersAsync(string name, CancellationToken cancellationToken = default)
+    {
+        var first = (await FindPartitionedAsync(name, cancellationToken).ConfigureAwait(false)).Partitions[0];
+        return await DeadLetterCheck.RunAsync(first.Binding.Commands, first, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>All queues, by their placement groups, the oldest of each first.</summary>
@@ -264,6 +303,11 @@ public sealed class QueueClient
         if (reply is null or { Status: QueueStatus.QueueElsewhere or QueueStatus.QueuesFull or QueueStatus.AccountFull })
         {
             reply = await commands.CreateAsync(command, placement, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (reply.Status == QueueStatus.QueueDiffers)
+        {
+            throw QueueUpdate.Differs(name, (await commands.DescribeAsync(name, cancellationToken).ConfigureAwait(false)).Options, options);
         }
 
         QueueFailures.ThrowUnlessOk(reply.Status, name);

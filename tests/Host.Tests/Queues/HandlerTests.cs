@@ -139,6 +139,59 @@ public sealed class HandlerTests(QueueNode shared) : IClassFixture<QueueNode>, I
             new(message.Offset == 0 ? queue.RemoveAsync(0, lost) : _stop.CancelAsync());
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task The_messages_of_a_dead_consumer_are_handled_alone_and_have_lost_no_attempt(int partitions)
+    {
+        var queue = await Queues.OpenPartitionedAsync($"suspects-{partitions}", partitions, new(AttemptsMax: 1), Limit);
+        var first = queue.Partitions[0];
+        await Task.WhenAll(Enumerable.Range(0, 12).Select(i => first.PublishAsync(Bytes(i), default, Limit).AsTask()));
+        await Queues.Commands.ExecuteAsync(QueueCommand.Lease(first.Id, 4, 1) with { Sharing = LeaseSharing.Batch }, Limit);
+        var (running, seen) = (0, new ConcurrentQueue<(uint Deliveries, uint Attempts, int Running)>());
+        await queue.ProcessAsync(HandleAsync, Options with { Concurrency = 8 }, _stop.Token);
+
+        Assert.Equal(Enumerable.Repeat((2u, 1u, 1), 4), seen.Where(static one => one.Deliveries > 1));
+        Assert.True(await first.StatsAsync(Limit) is { Acked: 12, Dead: 0 });
+
+        async ValueTask HandleAsync(QueueMessage message, CancellationToken lost)
+        {
+            var before = Interlocked.Increment(ref running);
+            await first.StatsAsync(lost);
+            seen.Enqueue((message.Deliveries, message.Attempts, Math.Max(before, Interlocked.Decrement(ref running) + 1)));
+            await (seen.Count == 12 ? _stop.CancelAsync() : Task.CompletedTask);
+        }
+    }
+
+    [Fact]
+    public async Task A_handler_that_hangs_does_not_keep_a_message_that_is_leased_alone_from_its_turn()
+    {
+        var (queue, began, deliveries) = (await FilledAsync("hangs", 1), NewSignal(), 0u);
+        var options = Options with { Concurrency = 4, Visibility = TimeSpan.FromSeconds(1), DrainTimeout = TimeSpan.Zero };
+        await queue.PublishAsync(Bytes(1), new() { Priority = 7 }, Limit);
+        var lease = QueueCommand.Lease(queue.Id, 1, 600_000) with { Sharing = LeaseSharing.Idle };
+        var token = (await Queues.Commands.ExecuteAsync(lease, Limit)).Messages[0].Token;
+        var processing = queue.ProcessAsync(HandleAsync, options, _stop.Token);
+        await began.Task.WaitAsync(Limit);
+        await Queues.Commands.ExecuteAsync(QueueCommand.Transact(QueueOperation.Extend(queue.Id, token, 1)), Limit);
+        await processing;
+        Assert.InRange(deliveries, 2u, uint.MaxValue);
+
+        async ValueTask HandleAsync(QueueMessage message, CancellationToken lost)
+        {
+            began.TrySetResult();
+            if (message.Offset == 1)
+            {
+                deliveries = message.Deliveries;
+                await _stop.CancelAsync();
+            }
+            else if (message.Deliveries == 1)
+            {
+                await Task.Delay(Timeout.Infinite, lost);
+            }
+        }
+    }
+
     [Fact]
     public async Task A_handler_can_end_its_lease_in_a_transaction_and_cannot_use_its_message_later()
     {

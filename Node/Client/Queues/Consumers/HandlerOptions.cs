@@ -36,6 +36,9 @@ public sealed record HandlerOptions
     /// </summary>
     public Action<WetwareException>? OnError { get; init; }
 
+    /// <summary>Ends the drain before its timeout.</summary>
+    internal CancellationToken DrainLimit { get; init; }
+
     /// <summary>The delay after a failed attempt. The first is 1.</summary>
     internal TimeSpan DelayAfter(uint attempt)
     {

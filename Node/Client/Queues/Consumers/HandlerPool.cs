@@ -146,7 +146,7 @@ internal sealed class HandlerPool : IDisposable
             }
         }
 
-        if (!await WaitIdleAsync(Options.DrainTimeout, CancellationToken.None).ConfigureAwait(false))
+        if (!await WaitIdleAsync(Options.DrainTimeout, Options.DrainLimit).ConfigureAwait(false))
         {
             Leases().ForEach(static lease => lease.Interrupt());
             await WaitIdleAsync(s_interruptMax, CancellationToken.None).ConfigureAwait(false);

@@ -20,7 +20,7 @@ internal static class CommandEffects
             {
                 Wire.Command.Which.Purge or Wire.Command.Which.Discard or Wire.Command.Which.DeleteQueue => SpaceEffect.Clears,
                 Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession => SpaceEffect.Clears,
-                Wire.Command.Which.RaiseLevel => SpaceEffect.Clears,
+                Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
                 // A consumer opens its queue with the command that would create it.
                 Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
                 Wire.Command.Which.Transact => OfTransaction(wire),

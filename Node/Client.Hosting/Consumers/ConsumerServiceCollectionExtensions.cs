@@ -1,0 +1,76 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>Adds consumers of queues to a host that has a node or a client.</summary>
+public static class ConsumerServiceCollectionExtensions
+{
+    /// <summary>
+    /// Runs a handler for each message of a queue, as long as the host runs. The consumer logs its errors, waits through outages, and
+    /// drains when the host stops. The handler is added as a scoped service, unless it is already registered.
+    /// </summary>
+    /// <param name="services">The host's services.</param>
+    /// <param name="queue">The name of the queue.</param>
+    /// <param name="options">How; the defaults if null.</param>
+    /// <exception cref="WetwareOptionsException">The message names the first invalid option.</exception>
+    public static IServiceCollection AddQueueConsumer<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler
+    >(this IServiceCollection services, string queue, QueueConsumerOptions? options = null)
+        where THandler : class, IQueueHandler
+    {
+        Add(services, queue, options, static (scope, message, stop) => scope.GetRequiredService<THandler>().HandleAsync(message, stop));
+        services.TryAddScoped<THandler>();
+        return services;
+    }
+
+    /// <summary>Runs a handler for each value of a queue. A payload that is not a valid value fails only its own message.</summary>
+    /// <param name="services">The host's services.</param>
+    /// <param name="queue">The name of the queue.</param>
+    /// <param name="serializer">Reads the values.</param>
+    /// <param name="options">How; the defaults if null.</param>
+    /// <exception cref="WetwareOptionsException">The message names the first invalid option.</exception>
+    public static IServiceCollection AddQueueConsumer<
+        T,
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler
+    >(this IServiceCollection services, string queue, IPayloadSerializer<T> serializer, QueueConsumerOptions? options = null)
+        where THandler : class, IQueueHandler<T>
+    {
+        ArgumentNullException.ThrowIfNull(serializer);
+        Add(services, queue, options, Handle);
+        services.TryAddScoped<THandler>();
+        return services;
+
+        ValueTask Handle(IServiceProvider scope, QueueMessage message, CancellationToken stop) =>
+            scope.GetRequiredService<THandler>().HandleAsync(new(message, serializer.Deserialize(message.Payload.Span)), stop);
+    }
+
+    private static void Add(
+        IServiceCollection services,
+        string queue,
+        QueueConsumerOptions? options,
+        Func<IServiceProvider, QueueMessage, CancellationToken, ValueTask> handle
+    )
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentException.ThrowIfNullOrEmpty(queue);
+        QueueFailures.RequireName(queue);
+        options ??= QueueConsumerOptions.Default;
+        options.Handling.Validate();
+
+        // AddHostedService would keep only the first consumer.
+        services.AddSingleton<IHostedService>(provider => new HostedConsumer(
+            provider.GetRequiredService<WetwareSession>(),
+            queue,
+            options,
+            handle,
+            provider.GetRequiredService<IServiceScopeFactory>(),
+            provider.GetRequiredService<IHostApplicationLifetime>(),
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware.Consumer")
+        ));
+    }
+}

@@ -1,0 +1,10 @@
+namespace Wetware.Client.Hosting;
+
+/// <summary>Handles the messages of a queue. Each message has its own scope of services, from which the handler is resolved.</summary>
+public interface IQueueHandler
+{
+    /// <summary>Handles a message. It is acked when this returns, and nacked with a backoff when this throws.</summary>
+    /// <param name="message">Valid until this method returns.</param>
+    /// <param name="cancellationToken">Cancelled when the lease is lost, or the drain at shutdown times out.</param>
+    ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken);
+}

@@ -1,0 +1,19 @@
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client.Hosting;
+
+/// <summary>How a hosted consumer opens and processes its queue. Immutable. Use a <c>with</c> expression to change an option.</summary>
+public sealed record QueueConsumerOptions
+{
+    /// <summary>The defaults.</summary>
+    public static QueueConsumerOptions Default { get; } = new();
+
+    /// <summary>Its concurrency, retries and drain. Errors go to the host's log, and to <see cref="HandlerOptions.OnError"/>.</summary>
+    public HandlerOptions Handling { get; init; } = HandlerOptions.Default;
+
+    /// <summary>
+    /// The options with which the queue is created, if it does not exist when the consumer starts; null to wait for it. An existing queue
+    /// is used as it is, with its partitions.
+    /// </summary>
+    public QueueOptions? CreateWith { get; init; } = QueueOptions.Default;
+}

@@ -1,0 +1,128 @@
+using System.Runtime.CompilerServices;
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// The dead letters of a queue: those that have stayed in it, and those that have moved from it to its dead-letter queue. Each is named by
+/// its offset in this queue. A queue without a limit on attempts also counts the dead letters that it has received. Safe for concurrent
+/// use.
+/// </summary>
+public sealed class DeadLetterClient
+{
+    private readonly MessageQueue _queue;
+
+    internal DeadLetterClient(MessageQueue queue) => _queue = queue;
+
+    /// <summary>Reads the dead letters, those in the queue itself first.</summary>
+    /// <exception cref="WetwareException">The queue was deleted, the session may not consume a queue, or no quorum answered.</exception>
+    public async IAsyncEnumerable<ScannedMessage> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var search = await DeadLetterSearch.BeginAsync(_queue, cancellationToken).ConfigureAwait(false);
+        await foreach (var page in search.PagesAsync(cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var letter in page)
+            {
+                yield return letter.Message with
+                {
+                    State = MessageState.Dead,
+                };
+            }
+        }
+    }
+
+    /// <summary>
+    /// Delivers all dead letters in their source queue again, each exactly once, also if several callers retry. Their attempts start from
+    /// zero, and they keep their headers, priority and group. One that has moved gets a new offset.
+    /// </summary>
+    /// <exception cref="WetwareException">
+    /// The source queue is full or was deleted, the session may not manage it, or no quorum answered. Some may have been retried, and the
+    /// call can be repeated.
+    /// </exception>
+    public Task<RetryResult> RetryAllAsync(CancellationToken cancellationToken = default) =>
+        RetryAllAsync(progress: null, cancellationToken);
+
+    /// <summary>Like <see cref="RetryAllAsync(CancellationToken)"/>, for some dead letters.</summary>
+    /// <param name="offsets">Their offsets, as <see cref="ListAsync"/> returns them.</param>
+    /// <param name="cancellationToken">Stops waiting. Some may have been retried.</param>
+    /// <exception cref="WetwareException">An offset names no dead letter, and none was retried; or as for all.</exception>
+    public async Task<RetryResult> RetryAsync(IEnumerable<ulong> offsets, CancellationToken cancellationToken = default)
+    {
+        var (binding, pages) = await FindAsync(offsets, cancellationToken).ConfigureAwait(false);
+        var redrive = new Redrive(binding);
+        foreach (var page in pages)
+        {
+            await redrive.RetryAsync(page, cancellationToken).ConfigureAwait(false);
+        }
+
+        return redrive.Result;
+    }
+
+    /// <summary>Removes some dead letters, wherever they are.</summary>
+    /// <param name="offsets">Their offsets, as <see cref="ListAsync"/> returns them.</param>
+    /// <param name="cancellationToken">Stops waiting. Some may have been removed.</param>
+    /// <returns>The number of removed messages.</returns>
+    /// <exception cref="WetwareException">
+    /// An offset names no dead letter, the session may not manage the queue that has it, or no quorum answered.
+    /// </exception>
+    public async Task<long> DropAsync(IEnumerable<ulong> offsets, CancellationToken cancellationToken = default)
+    {
+        var (binding, pages) = await FindAsync(offsets, cancellationToken).ConfigureAwait(false);
+        var count = 0L;
+        foreach (var page in pages)
+        {
+            var dead = page.Where(static letter => letter.Source is null).Select(letter => QueueOperation.Drop(binding.Id, letter.Offset));
+            var commands = page.Where(static letter => letter.Source is not null)
+                .Select(static letter => QueueCommand.Discard(letter.Queue.Id, letter.Offset))
+                .Concat(dead.ToArray() is [_, ..] drops ? [QueueCommand.Transact(drops)] : []);
+            foreach (var command in commands)
+            {
+                var reply = await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+                QueueFailures.ThrowUnlessOk(reply.Status, page[0].Queue.Name);
+                count += reply.Purged + reply.Outcomes.Count;
+            }
+        }
+
+        return count;
+    }
+
+    /// <summary>Retries all, and tells the number so far after each page.</summary>
+    internal async Task<RetryResult> RetryAllAsync(Action<long>? progress, CancellationToken cancellationToken)
+    {
+        var search = await DeadLetterSearch.BeginAsync(_queue, cancellationToken).ConfigureAwait(false);
+        var redrive = new Redrive(search.Binding);
+        await foreach (var page in search.PagesAsync(cancellationToken).ConfigureAwait(false))
+        {
+            await redrive.RetryAsync(page, cancellationToken).ConfigureAwait(false);
+            progress?.Invoke(redrive.Result.Retried);
+        }
+
+        return redrive.Result with
+        {
+            WithoutSource = redrive.Result.WithoutSource + search.Unrecorded,
+        };
+    }
+
+    private async Task<(QueueBinding Binding, List<List<FoundLetter>> Pages)> FindAsync(IEnumerable<ulong> offsets, CancellationToken stop)
+    {
+        ArgumentNullException.ThrowIfNull(offsets);
+        var (missing, pages) = (offsets.ToHashSet(), new List<List<FoundLetter>>());
+        var search = await DeadLetterSearch.BeginAsync(_queue, stop).ConfigureAwait(false);
+        await foreach (var page in search.PagesAsync(stop).ConfigureAwait(false))
+        {
+            pages.Add([.. page.Where(letter => missing.Remove(letter.Message.Offset))]);
+            if (missing.Count == 0)
+            {
+                break;
+            }
+        }
+
+        return missing.Count == 0
+            ? (search.Binding, pages)
+            : throw new WetwareException(
+                FailureReason.NotFound,
+                $"message {missing.Min()} of queue '{_queue.Name}' is not dead, or does not exist"
+            );
+    }
+}
