@@ -33,7 +33,7 @@ internal static class QueueRoutes
         api.Action("/api/queue/retry", async (call, stop) =>
         {
             var queue = await call.Session.Queues.FindAsync(call.Text("name"), stop);
-            var count = await DeadCommand.RetryAllAsync(call.Session.Queues, queue, stop);
+            var count = (await call.Session.Queues.DeadLettersOf(queue).RetryAllAsync(stop)).Retried;
             return $"dead letters of '{queue.Name}' that are delivered again: {count}";
         });
         api.View("/api/keys", async (call, stop) =>

@@ -3,106 +3,152 @@ using System.Diagnostics;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Queues;
 
 /// <summary><c>ww queue dead</c>: messages that have used all their attempts.</summary>
 internal static class DeadCommand
 {
-    /// <summary>Messages of a transaction.</summary>
-    private const int BatchCountMax = 1024;
+    /// <summary>Messages of a transaction. Work on fewer shows no progress.</summary>
+    private const int BatchCountMax = QueueLimits.RedriveCountMax;
 
     public static Command Create() =>
-        new("dead", "Show, deliver again or remove dead messages, which have used all their attempts.")
-        {
-            List(),
-            Change(
-                "retry",
-                "Deliver dead messages again. Their attempts start from zero.",
-                "delivered again",
-                static (batch, queue, offset) => batch.Revive(queue, offset)
-            ),
-            Change("drop", "Remove dead messages.", "removed", static (batch, queue, offset) => batch.Drop(queue, offset)),
-        };
+        new("dead", "Show, deliver again or remove dead messages, which have used all their attempts.") { List(), Retry(), Drop() };
 
     private static Command List()
     {
         var queue = QueuesCommand.Queue();
         var count = QueuePeekCommand.Count("Print at most this many messages. [default: all]");
         var (hex, json) = (QueuePeekCommand.Hex(), SharedOptions.Json());
-        var command = new Command("ls", "Print the dead messages of a queue.") { queue, count, hex, json };
+        var command = new Command(
+            "ls",
+            "Print the dead messages of a queue, also those in its dead-letter queue. --json adds their offsets, attempts and errors."
+        )
+        {
+            queue,
+            count,
+            hex,
+            json,
+        };
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             var text = new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
-            var dead = QueuePeekCommand.ScanAsync(found, default, deadOnly: true, timeout, stop);
+            var dead = found
+                .Partitions.ToAsyncEnumerable()
+                .SelectMany(one => RequestTimeout.WithinAsync(timeout, queues.DeadLettersOf(one).ListAsync, stop));
             await QueuePeekCommand.PrintAsync(dead, parsed.GetValue(count), text).ConfigureAwait(false);
         });
     }
 
-    private static Command Change(string name, string description, string done, Action<QueueTransaction, MessageQueue, ulong> change)
+    private static Command Retry()
     {
-        var queue = QueuesCommand.Queue();
-        var offsets = new Argument<ulong[]>("offset")
+        var (queue, offsets) = (QueuesCommand.Queue(), Offsets("all"));
+        var command = new Command(
+            "retry",
+            "Deliver dead messages again, and move those in a dead-letter queue back to their source. Their attempts start from zero."
+        )
         {
-            Description = "The offsets of messages, as printed by 'ww queue dead ls --json'. [default: all]",
-            Arity = ArgumentArity.ZeroOrMore,
+            queue,
+            offsets,
         };
-        var command = new Command(name, description) { queue, offsets };
         var result = new ResultLine(command);
-        return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
+        return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, _, stop) =>
         {
-            var (named, count) = (parsed.GetValue(offsets)!, 0L);
+            var (named, sum, clock) = (parsed.GetValue(offsets)!, default(RetryResult), Stopwatch.StartNew());
             using var progress = new ProgressLine();
-            var clock = Stopwatch.StartNew();
             foreach (var one in named.Length > 0 ? [QueuesCommand.Only(found)] : found.Partitions)
             {
-                var all =
-                    named.Length > 0
-                        ? named.ToAsyncEnumerable()
-                        : RequestTimeout.WithinAsync(timeout, limit => DeadAsync(one, limit), stop);
-                await ChangeAsync(queues, one, all, change, Count, stop).ConfigureAwait(false);
+                var letters = queues.DeadLettersOf(one);
+                var part = await (named.Length > 0 ? letters.RetryAsync(named, stop) : letters.RetryAllAsync(Show, stop)).ConfigureAwait(
+                    false
+                );
+
+                // Partitions share their dead-letter queue.
+                sum = new(sum.Retried + part.Retried, sum.Leased + part.Leased, Math.Max(sum.WithoutSource, part.WithoutSource));
             }
 
             progress.Clear();
-            result.Print(parsed, new { queue = found.Name, messages = count }, $"{done}: {count} messages");
-
-            void Count(int changed)
-            {
-                count += changed;
-                if (changed == BatchCountMax)
+            var holder = Printable.Of(found.Partitions[0].Options.DeadLetters is [_, ..] other ? other : found.Name);
+            Warn(sum.Leased, $"stay in queue '{holder}', because a consumer holds them");
+            Warn(sum.WithoutSource, $"stay in queue '{holder}', because their source is unknown or gone; see 'ww queue peek'");
+            result.Print(
+                parsed,
+                new
                 {
-                    progress.Show($"{done}: {count} messages so far", clock.Elapsed);
-                }
-            }
+                    queue = found.Name,
+                    messages = sum.Retried,
+                    leased = sum.Leased,
+                    withoutSource = sum.WithoutSource,
+                },
+                $"delivered again: {sum.Retried} messages"
+            );
+
+            void Show(long count) => ShowProgress(progress, "delivered again", sum.Retried + count, clock);
         });
     }
 
-    /// <summary>Delivers all dead messages of a queue again, and returns their number.</summary>
-    public static Task<long> RetryAllAsync(QueueClient queues, MessageQueue queue, CancellationToken stop) =>
-        ChangeAsync(queues, queue, DeadAsync(queue, stop), static (batch, found, offset) => batch.Revive(found, offset), null, stop);
-
-    private static IAsyncEnumerable<ulong> DeadAsync(MessageQueue queue, CancellationToken stop) =>
-        queue.ScanAsync(0, deadOnly: true, stop).Select(static message => message.Offset);
-
-    private static async Task<long> ChangeAsync(
-        QueueClient queues,
-        MessageQueue queue,
-        IAsyncEnumerable<ulong> offsets,
-        Action<QueueTransaction, MessageQueue, ulong> change,
-        Action<int>? progress,
-        CancellationToken stop
-    )
+    private static Command Drop()
     {
-        var count = 0L;
-        await foreach (var part in offsets.Chunk(BatchCountMax).WithCancellation(stop).ConfigureAwait(false))
+        var (queue, offsets) = (QueuesCommand.Queue(), Offsets("all that have not moved to a dead-letter queue"));
+        var command = new Command("drop", "Remove dead messages.") { queue, offsets };
+        var result = new ResultLine(command);
+        return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
-            var batch = queues.Transaction();
-            Array.ForEach(part, offset => change(batch, queue, offset));
-            await batch.CommitAsync(stop).ConfigureAwait(false);
-            count += part.Length;
-            progress?.Invoke(part.Length);
+            var count = parsed.GetValue(offsets) is [_, ..] named
+                ? await queues.DeadLettersOf(QueuesCommand.Only(found)).DropAsync(named, stop).ConfigureAwait(false)
+                : await DropAllAsync(queues, found, timeout, stop).ConfigureAwait(false);
+            result.Print(parsed, new { queue = found.Name, messages = count }, $"removed: {count} messages");
+        });
+    }
+
+    private static async Task<long> DropAllAsync(QueueClient queues, PartitionedQueue queue, TimeSpan timeout, CancellationToken stop)
+    {
+        var (count, clock) = (0L, Stopwatch.StartNew());
+        using var progress = new ProgressLine();
+        foreach (var one in queue.Partitions)
+        {
+            var dead = RequestTimeout.WithinAsync(timeout, limit => one.ScanAsync(0, deadOnly: true, limit), stop);
+            await foreach (var part in dead.Select(static message => message.Offset).Chunk(BatchCountMax).ConfigureAwait(false))
+            {
+                await part.Aggregate(queues.Transaction(), (batch, offset) => batch.Drop(one, offset))
+                    .CommitAsync(stop)
+                    .ConfigureAwait(false);
+                ShowProgress(progress, "removed", count += part.Length, clock);
+            }
+        }
+
+        progress.Clear();
+        if (queue.Partitions[0].Options.DeadLetters is [_, ..] other)
+        {
+            await Console
+                .Error.WriteLineAsync($"ww: those that have moved to queue '{Printable.Of(other)}' stay; name their offsets, or purge it")
+                .ConfigureAwait(false);
         }
 
         return count;
+    }
+
+    private static Argument<ulong[]> Offsets(string byDefault) =>
+        new("offset")
+        {
+            Description = $"The offsets of messages, as printed by 'ww queue dead ls --json'. [default: {byDefault}]",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+
+    private static void ShowProgress(ProgressLine progress, string done, long count, Stopwatch clock)
+    {
+        if (count >= BatchCountMax)
+        {
+            progress.Show($"{done}: {count} messages so far", clock.Elapsed);
+        }
+    }
+
+    private static void Warn(long count, string text)
+    {
+        if (count > 0)
+        {
+            Console.Error.WriteLine($"ww: {count} messages {text}");
+        }
     }
 }

@@ -22,7 +22,7 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
     /// <summary>The line for a message that is consumed.</summary>
     public ReadOnlySpan<byte> Line(Lease lease) =>
         IsJson
-            ? Json(lease.Offset, lease.Attempts, state: null, lease.Priority, () => lease.Headers, lease.Payload)
+            ? Json(lease.Offset, lease.Attempts, state: null, lease.Priority, () => lease.Headers, lease.Payload, letter: null)
             : Content(lease.Payload);
 
     /// <summary>The line for a message that stays in its queue.</summary>
@@ -36,7 +36,8 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
                 message.State.ToString().ToLowerInvariant(),
                 message.Priority,
                 () => HeaderCodec.Decode(headers),
-                message.Payload
+                message.Payload,
+                message.DeadLetter
             )
             : Content(message.Payload);
     }
@@ -48,7 +49,8 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
         string? state,
         int priority,
         Func<IReadOnlyDictionary<string, string>> read,
-        ReadOnlyMemory<byte> payload
+        ReadOnlyMemory<byte> payload,
+        DeadLetter? letter
     )
     {
         IReadOnlyDictionary<string, string>? headers = null;
@@ -73,6 +75,16 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
                 malformedHeaders = areMalformed ? true : (bool?)null,
                 message = Encoding.UTF8.GetString(Content(payload)),
                 hex = IsHex ? null : HexUnlessText(payload.Span),
+                deadLetter = letter is null
+                    ? null
+                    : new
+                    {
+                        queue = letter.Queue,
+                        offset = letter.Offset,
+                        attempts = letter.Attempts,
+                        error = letter.Error,
+                        time = letter.Time,
+                    },
             },
             s_options
         );

@@ -1,9 +1,10 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Queues;
 
-/// <summary>The options of <c>ww queue create</c>.</summary>
+/// <summary>The options of <c>ww queue create</c> and <c>update</c>.</summary>
 internal sealed class QueueSettings
 {
     private readonly Option<bool> _dedupe = new("--dedupe")
@@ -45,34 +46,56 @@ internal sealed class QueueSettings
 
     private readonly Option<TimeSpan> _retention = Durations.Limit("--retention", "Remove messages after this time, whatever their state.");
 
+    private readonly Option<bool> _noDeadLetters = new("--no-dead-letters") { Description = "Leave dead messages in this queue." };
+
     /// <summary>Adds the options to a command.</summary>
-    public QueueSettings(Command command)
+    /// <param name="command">The command.</param>
+    /// <param name="isUpdate">Whether it changes an existing queue.</param>
+    public QueueSettings(Command command, bool isUpdate = false)
     {
-        foreach (
-            var option in new Option[]
-            {
-                _dedupe,
-                _dedupeFor,
-                _attempts,
-                _deadLetters,
-                _accepted,
-                _messages,
-                _bytes,
-                _dropOldest,
-                _retention,
-            }
-        )
+        Option[] shared = [_dedupeFor, _attempts, _deadLetters, _accepted, _messages, _bytes, _dropOldest, _retention];
+        Option[] all = isUpdate ? [.. shared, _noDeadLetters] : [_dedupe, .. shared];
+        Array.ForEach(all, command.Add);
+        if (isUpdate)
         {
-            command.Add(option);
+            Array.ForEach(shared, static option => option.Description = option.Description!.Split(" [default")[0]);
+            _dedupeFor.Description = "Forget each key after this time. The queue must have deduplication.";
+            _dropOldest.Description += " 'false' refuses them instead.";
+            Array.ForEach([_attempts, _accepted, _messages, _bytes], AllowNone);
+            Array.ForEach([_dedupeFor, _retention], AllowNone);
         }
 
         command.Validators.Add(result =>
         {
-            if (result.GetValue(_dropOldest) && result.GetResult(_messages) is null && result.GetResult(_bytes) is null)
+            if (isUpdate && !Array.Exists(all, option => IsGiven(result, option)))
+            {
+                result.AddError("Name an option to change, such as --attempts 5.");
+            }
+            else if (isUpdate && IsGiven(result, _deadLetters) && IsGiven(result, _noDeadLetters))
+            {
+                result.AddError("--dead-letters and --no-dead-letters exclude each other.");
+            }
+            else if (!isUpdate && result.GetValue(_dropOldest) && result.GetResult(_messages) is null && result.GetResult(_bytes) is null)
             {
                 result.AddError("--drop-oldest needs --messages or --bytes, which say when the queue is full.");
             }
         });
+    }
+
+    /// <summary>The options of a queue, with those that a user has entered.</summary>
+    public QueueOptions Change(ParseResult parsed, QueueOptions before)
+    {
+        var entered = Read(parsed);
+        return new(before.Dedupe, From(_accepted).AcceptedMax, From(_attempts).AttemptsMax, From(_messages).MessagesMax)
+        {
+            BytesMax = From(_bytes).BytesMax,
+            DropsOldest = From(_dropOldest).DropsOldest,
+            RetentionMilliseconds = From(_retention).RetentionMilliseconds,
+            DedupeMilliseconds = From(_dedupeFor).DedupeMilliseconds,
+            DeadLetters = parsed.GetValue(_noDeadLetters) ? "" : From(_deadLetters).DeadLetters,
+        };
+
+        QueueOptions From(Option option) => IsGiven(parsed.CommandResult, option) ? entered : before;
     }
 
     /// <summary>The options that a user has entered.</summary>
@@ -90,6 +113,14 @@ internal sealed class QueueSettings
             DedupeMilliseconds = (ulong)parsed.GetValue(_dedupeFor).TotalMilliseconds,
             DeadLetters = parsed.GetValue(_deadLetters)!,
         };
+
+    private static bool IsGiven(CommandResult result, Option option) => result.GetResult(option) is { Implicit: false };
+
+    private static void AllowNone<T>(Option<T> limit)
+    {
+        var parse = limit.CustomParser!;
+        limit.CustomParser = result => result.Tokens[0].Value.ToUpperInvariant() is "NONE" or "UNLIMITED" ? default : parse(result);
+    }
 
     private static Option<ulong> Limit(string name, string description) => SharedOptions.Limit(name, description, "number");
 }

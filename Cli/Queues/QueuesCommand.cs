@@ -18,6 +18,7 @@ internal static class QueuesCommand
         )
         {
             New(),
+            QueueUpdateCommand.Create(),
             List(),
             Info(),
             QueuePublishCommand.Create(),
@@ -88,6 +89,11 @@ internal static class QueuesCommand
                     .WithinAsync(timeout, limit => queues.OpenPartitionedAsync(name, count, settings.Read(parsed), limit), stop)
                     .ConfigureAwait(false)
                 : throw new CommandException($"--partitions must be between 1 and {PartitionedQueue.PartitionsMax}");
+            if (opened.Partitions[0].Options is { Dedupe: true } or { DeadLetters.Length: > 0 })
+            {
+                await QueueUpdateCommand.WarnAsync(queues, name, timeout, stop).ConfigureAwait(false);
+            }
+
             foreach (var partition in opened.Partitions)
             {
                 result.Print(
