@@ -11,8 +11,9 @@ if (args.Length == 0)
 await using var client = await WetwareClient.ConnectAsync(args, WetwareClientOptions.Default);
 var orders = await client.Session.Queues.OpenAsync("orders");
 await orders.PublishAsync("tea"u8.ToArray());
-await foreach (var lease in orders.ConsumeAsync())
+await foreach (var next in orders.ConsumeAsync())
 {
+    await using var lease = next;
     Console.WriteLine(Encoding.UTF8.GetString(lease.Payload.Span));
     await lease.AckAsync();
     break;

@@ -11,8 +11,9 @@ var replies = await node.Session.Queues.OpenAsync("replies");
 await greetings.PublishAsync("hello"u8.ToArray());
 
 // A message belongs to its consumer until it is acked. If the consumer stops, another one receives the message.
-await foreach (var lease in greetings.ConsumeAsync())
+await foreach (var next in greetings.ConsumeAsync())
 {
+    await using var lease = next;
     Console.WriteLine(Encoding.UTF8.GetString(lease.Payload.Span));
 
     // Either both operations take effect or none.

@@ -20,20 +20,19 @@ public static class GuideSnippets
         var orders = await client.Session.Queues.OpenAsync("orders");
         var bills = await client.Session.Queues.OpenAsync("bills");
         await orders.PublishAsync("tea"u8.ToArray());
-        await foreach (var lease in orders.ConsumeAsync())
-        {
-            await client.Session.Queues.Transaction().Ack(lease).Publish(bills, Bill(lease.Payload)).CommitAsync();
-        }
+        await orders.ProcessAsync(
+            async (order, token) =>
+            {
+                await client.Session.Queues.Transaction().Ack(order.Lease).Publish(bills, Bill(order.Payload)).CommitAsync(token);
+            }
+        );
     }
 
     public static async Task PartitionAsync(WetwareClient client, byte[] order, string customer)
     {
         var orders = await client.Session.Queues.OpenPartitionedAsync("orders", partitions: 8);
         await orders.PublishAsync(order, new PublishOptions { Group = customer });
-        await foreach (var lease in orders.ConsumeAsync())
-        {
-            await lease.AckAsync();
-        }
+        await orders.ProcessAsync(async (message, token) => await Console.Out.WriteLineAsync($"{message.Offset}".AsMemory(), token));
     }
 
     public static async Task ReadAsync(WetwareClient client, MessageQueue bills)

@@ -1,0 +1,41 @@
+using Microsoft.Extensions.DependencyInjection;
+using Wetware.Client;
+using Wetware.Client.Hosting;
+
+namespace Wetware.Cli.Tests.Packages;
+
+/// <summary>The code in <c>docs/consumers.md</c>. It is compiled, and not run.</summary>
+internal static class ConsumerSnippets
+{
+    public static async Task ProcessAsync(MessageQueue orders, CancellationToken stopping)
+    {
+        var options = new HandlerOptions { Concurrency = 16 };
+        await orders.ProcessAsync(async (message, token) => await ShipAsync(message.Payload, token), options, stopping);
+    }
+
+    public static void Register(IServiceCollection services)
+    {
+        services.AddQueueConsumer<BillingHandler>("orders", new() { Handling = new() { Concurrency = 16 } });
+    }
+
+    public static async Task LoopAsync(MessageQueue orders, CancellationToken stopping)
+    {
+        await foreach (var next in orders.ConsumeAsync(cancellationToken: stopping))
+        {
+            await using var lease = next;
+            await ShipAsync(lease.Payload, stopping);
+            await lease.TryAckAsync();
+        }
+    }
+
+    private static ValueTask ShipAsync(ReadOnlyMemory<byte> order, CancellationToken cancellationToken) =>
+        Stream.Null.WriteAsync(order, cancellationToken);
+
+    internal sealed class BillingHandler(WetwareSession session) : IQueueHandler
+    {
+        public async ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken)
+        {
+            await session.Keys.PutAsync($"bills/{message.Offset}", message.Payload, default, cancellationToken);
+        }
+    }
+}
