@@ -219,6 +219,7 @@ internal static class Commands
             new(Access, "auth", AuthCommand.Create),
             new(Access, "policy", PolicyCommand.Create),
             new(Access, "whoami", WhoAmICommand.Create),
+            new(Tools, "check", Histories.CheckCommand.Create),
             new(Tools, "capnp", Schemas.CapnpCommand.Create),
             new(Tools, "completion", CompletionCommand.Create, NeedsAll: true),
             new(Tools, "help", () => HelpCommand.Create(Tasks), NeedsAll: true),

@@ -20,6 +20,9 @@ internal static class ExitCode
     /// <summary>The node knows no leader.</summary>
     public const int NoQuorum = 5;
 
+    /// <summary>A check of a history has reached its limit of time or memory.</summary>
+    public const int Undecided = 6;
+
     /// <summary>The user interrupted the command, as shells report SIGINT.</summary>
     public const int Interrupted = 130;
 }

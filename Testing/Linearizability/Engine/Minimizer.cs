@@ -30,15 +30,26 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         var quick = budget with { StepsMax = Limits.QuickSteps(others.Length) + (10 * checker.Steps) };
         var early = wrong with { Invoked = long.MinValue };
         var isStale = checker.Search(With(others, early), quick) == Verdict.Linearizable;
-        var kept = DeltaDebugging.Minimize(
-            others,
-            some =>
-                checker.Search(With(some, right), quick) == Verdict.Linearizable
-                && (!isStale || checker.Search(With(some, early), quick) == Verdict.Linearizable)
-                && checker.Search(With(some, wrong), quick) == Verdict.NotLinearizable,
-            budget
-        );
+        var kept = DeltaDebugging.Minimize(others, FailsAlike, budget);
+
+        // The right output may be owed to an operation with an unknown outcome, which would then stay for no other reason.
+        if (
+            Corrected(With(Array.FindAll(kept, at => cut[at].IsKnown), wrong)) is { IsKnown: true } plainer
+            && FailsAlikeWith(kept, plainer)
+        )
+        {
+            right = plainer;
+            kept = DeltaDebugging.Minimize(kept, FailsAlike, budget);
+        }
+
         return ([.. kept, culprit], culprit);
+
+        bool FailsAlike(int[] some) => FailsAlikeWith(some, right);
+
+        bool FailsAlikeWith(int[] some, Operation<TInput, TOutput> corrected) =>
+            checker.Search(With(some, corrected), quick) == Verdict.Linearizable
+            && (!isStale || checker.Search(With(some, early), quick) == Verdict.Linearizable)
+            && checker.Search(With(some, wrong), quick) == Verdict.NotLinearizable;
 
         Operation<TInput, TOutput>[] With(int[] some, Operation<TInput, TOutput> last) => [.. some.Select(at => cut[at]), last];
     }
