@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
+using Wetware.Testing.Simulations;
 using Wetware.Tooling;
 
 namespace Wetware.Fuzz;
@@ -101,7 +102,7 @@ internal static class RaftArea
         Simulation? simulation = null;
         try
         {
-            simulation = new Simulation(seed, kind: kind);
+            simulation = Worlds.Start(seed, kind: kind);
             simulation.Run(steps);
             simulation.Heal();
         }
@@ -167,7 +168,7 @@ internal static class RaftArea
         var hashes = new ulong[2];
         for (var i = 0; i < hashes.Length; i++)
         {
-            var simulation = new Simulation(seed);
+            var simulation = Worlds.Start(seed);
             simulation.Run(SmokeSteps);
             hashes[i] = simulation.Agenda.Hash;
         }
@@ -202,7 +203,7 @@ internal static class RaftArea
             var hasWitness = drawn.Witness != NodeId.None && nodes > 2;
             var options = drawn with { Nodes = nodes, Voters = nodes, Groups = 1, Witness = hasWitness ? new((ulong)nodes) : NodeId.None };
             clock.Start();
-            var simulation = new Simulation(seed + i, options);
+            var simulation = Worlds.Start(seed + i, options);
             simulation.Run(StepsDefault);
             simulation.Heal();
             clock.Stop();

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Core;
+using Wetware.Fuzz.Raft;
 using Wetware.Linearizability;
 using Wetware.Tooling;
 
@@ -68,7 +69,8 @@ internal static class CheckerBench
             & Map(1_000_000 / scale)
             & Queue(100_000 / scale)
             & Queue(1_000_000 / scale)
-            & CertificateOf(10_000_000 / scale);
+            & CertificateOf(10_000_000 / scale)
+            & Simulator(1_000 / scale);
         return isRight ? 0 : 1;
     }
 
@@ -176,6 +178,16 @@ internal static class CheckerBench
         var (a, b) = (Array.FindIndex(history, one => one.Output is not null), Array.FindLastIndex(history, one => one.Output is not null));
         (history[a], history[b]) = (history[a] with { Output = history[b].Output }, history[b] with { Output = history[a].Output });
         return holds && Model.Queue<long>().Check(history).Verdict == Verdict.NotLinearizable;
+    }
+
+    /// <summary>The whole test of a user's machine: generation, the cluster, the replays of its log, and the check of each history.</summary>
+    private static bool Simulator(int scenarios)
+    {
+        _ = LedgerScenario.Run(new() { Seed = 1, Scenarios = scenarios / 5 });
+        var clock = Stopwatch.StartNew();
+        var summary = LedgerScenario.Run(new() { Seed = 2, Scenarios = scenarios });
+        Row($"simulator, {scenarios} scenarios of a ledger, one thread", $"{summary.Events / clock.Elapsed.TotalSeconds:#,0} events/s");
+        return summary.Calls > 0;
     }
 
     private static bool Measure(string what, Func<CheckResult> check)

@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Fuzz.Raft;
 using Wetware.Linearizability;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Programs;
 
@@ -54,7 +55,7 @@ internal static class ProgramRun
         Simulation? simulation = null;
         try
         {
-            simulation = new Simulation(seed, options, _ => workload);
+            simulation = Worlds.Start(seed, options, workload);
             simulation.Run(StepsMax);
             simulation.Heal();
             return null;

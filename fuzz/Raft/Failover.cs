@@ -1,4 +1,5 @@
 using Wetware.Raft;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft;
 
@@ -30,7 +31,7 @@ internal static class Failover
 
     private static double One(ulong seed)
     {
-        var simulation = new Simulation(seed, Options);
+        var simulation = Worlds.Start(seed, Options);
         var members = simulation.Members(0);
         SimMember? Leader() => Array.Find(members, member => member.IsUp && member.Raft.SoftState.Role == Role.Leader);
         Until(simulation, () =>

@@ -6,6 +6,7 @@ using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft;
 

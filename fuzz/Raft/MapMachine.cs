@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Linearizability;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft;
 

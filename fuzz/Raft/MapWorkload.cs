@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Linearizability;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft;
 

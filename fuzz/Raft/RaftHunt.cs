@@ -1,3 +1,5 @@
+using Wetware.Testing.Simulations;
+
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>Finds the seed of a simulated cluster that detects a planted bug.</summary>
@@ -13,7 +15,7 @@ internal static class RaftHunt
             Simulation? simulation = null;
             try
             {
-                simulation = new Simulation(seed + i, kind: (World)kind);
+                simulation = Worlds.Start(seed + i, kind: (World)kind);
                 simulation.Run(steps);
                 simulation.Heal();
             }

@@ -1,12 +1,29 @@
 using Wetware.Core;
 using Wetware.Raft;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>Draws worlds of a kind.</summary>
 internal static class Worlds
 {
-    public static SimulationOptions Draw(World kind, ref Prng random)
+    /// <param name="seed">The seed of all random numbers.</param>
+    /// <param name="options">The world; null to draw it from the seed.</param>
+    /// <param name="workload">The clients' workload; null to draw one for each group.</param>
+    /// <param name="kind">The kind of world to draw.</param>
+    public static Simulation Start(ulong seed, SimulationOptions? options = null, IWorkload? workload = null, World kind = World.Any)
+    {
+        var agenda = new Agenda(seed);
+        var drawn = Draw(kind, ref agenda.Random);
+        return new(agenda, options ?? drawn, () => workload ?? DrawWorkload(ref agenda.Random));
+    }
+
+    private static IWorkload DrawWorkload(ref Prng random) =>
+        random.Chance(0.3)
+            ? new QueueWorkload(QueueWorkload.Endless(random.Next()))
+            : new MapWorkload(MapWorkload.Endless(random.Next(), keys: random.Between(1, 8)));
+
+    private static SimulationOptions Draw(World kind, ref Prng random)
     {
         var drawn = SimulationOptions.Draw(ref random);
         return kind switch

@@ -8,6 +8,7 @@ using Wetware.Protocol.Queues;
 using Wetware.Queue.Tests;
 using Wetware.Queue.Tests.Programs;
 using Wetware.Testing;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Tests;
 

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Protocol.Queues;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft.Placed;
 

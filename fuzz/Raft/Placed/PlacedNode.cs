@@ -13,6 +13,7 @@ using Wetware.Protocol;
 using Wetware.Queue;
 using Wetware.Raft;
 using Wetware.Raft.Log;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft.Placed;
 

@@ -9,6 +9,7 @@ using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Queue;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft.Placed;
 

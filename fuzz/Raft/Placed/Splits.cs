@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft.Placed;
 

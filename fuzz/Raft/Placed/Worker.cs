@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Queues;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft.Placed;
 

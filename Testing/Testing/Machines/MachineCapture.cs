@@ -1,0 +1,63 @@
+using System.Buffers;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Testing.Machines;
+
+/// <summary>A snapshot of a user's machine. A copy is written as late as possible, and any other state at once.</summary>
+internal sealed class MachineCapture : IStateCapture
+{
+    private readonly Lazy<byte[]> _bytes;
+
+    /// <exception cref="MachineStoppedException">The machine has thrown.</exception>
+    public MachineCapture(MachineCore core)
+    {
+        // The simulator founds a group with a snapshot. The machine is not asked for one before it has a version.
+        var (write, isCopy) = core.Applied == default ? (static _ => { }, false) : Guard(() => (core.Capture(out var copies), copies));
+        _bytes = new(() =>
+            Guard(() =>
+            {
+                using var output = new MemoryStream();
+                write(output);
+                return output.ToArray();
+            })
+        );
+        IsCopy = isCopy;
+        _ = isCopy ? null : _bytes.Value;
+    }
+
+    public bool IsCopy { get; }
+
+    public byte[] Bytes => _bytes.Value;
+
+    /// <exception cref="MachineStoppedException">The machine has thrown.</exception>
+    public static MachineCore Load(MachineRegistration registration, byte[] snapshot)
+    {
+        using var input = new MemoryStream(snapshot, writable: false);
+        return snapshot.Length == 0 ? new(registration) : MachineCore.Load(registration, input);
+    }
+
+    public void WriteTo(IBufferWriter<byte> output) => output.Write(Bytes);
+
+    public void Dispose()
+    {
+        // It holds only managed memory.
+    }
+
+    // The simulated node would take an IOException for a fault of its disk.
+    private static T Guard<T>(Func<T> save)
+    {
+        try
+        {
+            return save();
+        }
+        catch (Exception failure)
+        {
+            throw new MachineStoppedException(
+                $"the machine cannot save its snapshot: {failure.GetType().Name}: {failure.Message}",
+                failure
+            );
+        }
+    }
+}

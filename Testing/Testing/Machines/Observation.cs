@@ -1,0 +1,21 @@
+using Wetware.Queue.Applications;
+
+namespace Wetware.Testing.Machines;
+
+/// <summary>All that others can see of a replica after an entry.</summary>
+/// <param name="Reply">The reply to the entry; empty after a snapshot was loaded.</param>
+/// <param name="Answers">The answers to all queries of the scenario; none if it was not asked.</param>
+/// <param name="Messages">The published messages that wait.</param>
+/// <param name="NextDue">The time of the next timer.</param>
+/// <param name="Digest">The machine's digest.</param>
+internal sealed record Observation(byte[] Reply, byte[][] Answers, PublishedMessage[] Messages, ulong NextDue, ulong? Digest)
+{
+    public static Observation Of(MachineCore core, ReadOnlySpan<byte> reply, byte[][] queries) =>
+        new(
+            reply.ToArray(),
+            Array.ConvertAll(queries, query => core.Query(query)),
+            [.. core.Unpublished],
+            core.NextDue,
+            core.Machine.Digest()
+        );
+}

@@ -1,0 +1,110 @@
+using Wetware.Linearizability;
+using Wetware.Queue.Applications;
+using Wetware.Testing.Simulations;
+
+namespace Wetware.Testing.Machines;
+
+/// <summary>Runs scenarios, says what is wrong with one, and shrinks it.</summary>
+internal sealed class ScenarioRunner<TState, TInput, TOutput>(
+    Model<TState, TInput, TOutput> model,
+    SimulatedMachine<TInput, TOutput> machine,
+    CheckOptions budgets,
+    CancellationToken cancellationToken
+)
+{
+    /// <summary>Events for each call and fault, while faults last and again afterwards. A call takes about a hundred.</summary>
+    private const long EventsPerCallMax = 2_000;
+
+    /// <summary>Runs a scenario, and adds it to the summary. Returns null if it passes.</summary>
+    public Defect? Run(Scenario<TInput> scenario, ref SimulationSummary summary)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var workload = new MachineWorkload<TInput, TOutput>(scenario, machine, model.IsReadOnly);
+        var stopped = Simulate(scenario, workload);
+        if (workload.Journal.Failure is var (entry, thrown))
+        {
+            var (who, cause) =
+                thrown is MachineStoppedException ? ("the machine", thrown.InnerException ?? thrown) : ("the invariant", thrown);
+            var text = $"{who} threw at {workload.Describe(entry)}: {cause.GetType().Name}: {cause.Message}";
+            return Defect.Of(SimulationProblem.MachineFailed, text, cause);
+        }
+
+        var result = stopped is null ? model.Check(workload.History, budgets, cancellationToken) : null;
+        if (new Replay<TInput, TOutput>(workload).FindDefect(hasFailed: result?.Verdict != Verdict.Linearizable) is { } defect)
+        {
+            return defect;
+        }
+
+        if (stopped is not null)
+        {
+            var problem = stopped is SimulationFailure or Core.InvariantException
+                ? SimulationProblem.ClusterFailed
+                : SimulationProblem.MachineFailed;
+            return Defect.Of(problem, $"the simulation stopped: {stopped.GetType().Name}: {stopped.Message}", stopped);
+        }
+
+        summary = Add(summary, workload.World!, workload.Journal);
+        return result!.Verdict == Verdict.Linearizable ? null : new(SimulationProblem.NotLinearizable, new(null, result));
+    }
+
+    /// <summary>The simplest scenario that has the same kind of defect.</summary>
+    public (Scenario<TInput>, Defect) Shrink(
+        Scenario<TInput> scenario,
+        Defect defect,
+        Func<TInput, IEnumerable<TInput>> simpler,
+        int triesMax
+    )
+    {
+        var ignored = new SimulationSummary(0);
+        for (var hasShrunk = defect.Finding.Result?.Verdict != Verdict.Undecided; hasShrunk; )
+        {
+            hasShrunk = false;
+            foreach (var candidate in scenario.Shrink(simpler).TakeWhile(_ => triesMax-- > 0))
+            {
+                // A nondeterministic machine can look like any other defect.
+                if (
+                    Run(candidate, ref ignored) is { } again
+                    && (again.Problem == defect.Problem || again.Problem == SimulationProblem.NondeterministicApply)
+                )
+                {
+                    (scenario, defect, hasShrunk) = (candidate, again, true);
+                    break;
+                }
+            }
+        }
+
+        return (scenario, defect);
+    }
+
+    private static SimulationSummary Add(SimulationSummary sum, Simulation world, Journal journal) =>
+        sum with
+        {
+            Events = sum.Events + world.Agenda.Events,
+            Calls = sum.Calls + world.Answered,
+            Elections = sum.Elections + world.Oracles[0].Elections,
+            Crashes = sum.Crashes + world.Faults.Crashes,
+            MemberChanges = sum.MemberChanges + world.Oracles[0].MemberChanges,
+            SnapshotsLoaded = sum.SnapshotsLoaded + journal.SnapshotsLoaded,
+            VersionSwitches = sum.VersionSwitches + journal.VersionSwitches,
+            Published = sum.Published + journal.Published,
+            Hash = (sum.Hash * 31) + world.Agenda.Hash,
+        };
+
+    /// <summary>Returns what has stopped the run, or null.</summary>
+    private static Exception? Simulate(Scenario<TInput> scenario, MachineWorkload<TInput, TOutput> workload)
+    {
+        try
+        {
+            var world = workload.World = new Simulation(new(scenario.Seed), scenario.World, () => workload);
+            var events = EventsPerCallMax * (scenario.Program.Count + scenario.Faults.Length + 5);
+            world.Run(events);
+            world.Heal();
+            world.Run(events);
+            return world.IsQuiet ? null : new SimulationFailure("calls did not end after all faults had\n" + world.Describe());
+        }
+        catch (Exception failure)
+        {
+            return failure;
+        }
+    }
+}

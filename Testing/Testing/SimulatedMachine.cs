@@ -1,0 +1,23 @@
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Testing;
+
+/// <summary>A replicated state machine, and how the calls of a model reach it. Calls that the model declares read-only are queries.</summary>
+/// <param name="Registration">The machine, as nodes register it.</param>
+/// <param name="Encode">Turns a call into a command or a query.</param>
+/// <param name="Decode">Turns the reply to a call into its output.</param>
+public sealed record SimulatedMachine<TInput, TOutput>(
+    MachineRegistration Registration,
+    Func<TInput, byte[]> Encode,
+    Func<TInput, byte[], TOutput> Decode
+)
+{
+    /// <summary>The output of a call that the machine rejects, from the reason. By default, such a call must have no effect.</summary>
+    public Func<TInput, string, TOutput>? Rejected { get; init; }
+
+    /// <summary>Checks the machine after each log entry, and throws if its state is wrong.</summary>
+    public Action<IReplicatedMachine>? Invariant { get; init; }
+
+    /// <summary>The version at which the group starts. It then switches to the later ones in turn. By default, the latest.</summary>
+    public int? FirstVersion { get; init; }
+}

@@ -1,0 +1,33 @@
+namespace Wetware.Testing;
+
+/// <summary>What the scenarios of a passing simulation have done, in total. The same seed and code give an equal summary.</summary>
+/// <param name="Seed">The seed.</param>
+public sealed record SimulationSummary(ulong Seed)
+{
+    /// <summary>Simulated events: messages, ticks, disk writes and calls.</summary>
+    public long Events { get; init; }
+
+    /// <summary>Calls with a known output.</summary>
+    public long Calls { get; init; }
+
+    /// <summary>Elections that somebody won.</summary>
+    public long Elections { get; init; }
+
+    /// <summary>Nodes that crashed.</summary>
+    public long Crashes { get; init; }
+
+    /// <summary>Snapshots with commands in them that a replica loaded.</summary>
+    public long SnapshotsLoaded { get; init; }
+
+    /// <summary>Entries that changed the members.</summary>
+    public long MemberChanges { get; init; }
+
+    /// <summary>Switches to a later version of the machine.</summary>
+    public long VersionSwitches { get; init; }
+
+    /// <summary>Messages that the machine published.</summary>
+    public long Published { get; init; }
+
+    /// <summary>A hash of all events in their order.</summary>
+    public ulong Hash { get; init; }
+}

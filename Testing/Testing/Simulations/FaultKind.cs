@@ -1,0 +1,62 @@
+namespace Wetware.Testing.Simulations;
+
+/// <summary>The faults of a simulated cluster, and the actions of its operators.</summary>
+internal enum FaultKind
+{
+    /// <summary>The nodes are split into two parts that cannot reach each other, or only in one direction.</summary>
+    Split,
+
+    /// <summary>All nodes can reach each other again.</summary>
+    Mend,
+
+    /// <summary>A process ends, mostly because of a power failure.</summary>
+    Crash,
+
+    /// <summary>Rarely, the power fails everywhere.</summary>
+    CrashAll,
+
+    /// <summary>A node is paused for a while.</summary>
+    Pause,
+
+    /// <summary>No sync of a node completes for a while.</summary>
+    Stall,
+
+    /// <summary>The leader must transfer its leadership.</summary>
+    Transfer,
+
+    /// <summary>Members change at random.</summary>
+    Members,
+
+    /// <summary>The leader and another voter are removed together, and later added again.</summary>
+    LeaderLeaves,
+
+    /// <summary>Syncs of a disk fail.</summary>
+    FailSyncs,
+
+    /// <summary>A disk fills up.</summary>
+    FillUp,
+
+    /// <summary>Reads of a disk fail.</summary>
+    FailReads,
+
+    /// <summary>Some or all data on a node's disk is lost.</summary>
+    Damage,
+
+    /// <summary>A write lands somewhere else.</summary>
+    Misdirect,
+
+    /// <summary>An operator orders a change of the members.</summary>
+    Order,
+
+    /// <summary>The leader is paused for longer than an election takes.</summary>
+    FreezeLeader,
+
+    /// <summary>A machine loses its disk, and restarts with an empty one.</summary>
+    Wipe,
+
+    /// <summary>A disk is replaced by an older copy of it.</summary>
+    OldCopy,
+
+    /// <summary>A follower is lost permanently, at a moment when its leader and a witness can continue without it.</summary>
+    FollowerGone,
+}

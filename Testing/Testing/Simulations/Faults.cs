@@ -1,0 +1,385 @@
+using Wetware.Core;
+using Wetware.Fuzz.Disk;
+using Wetware.Host.Consensus;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+
+namespace Wetware.Testing.Simulations;
+
+/// <summary>Causes the faults of a simulated cluster, and repairs them.</summary>
+internal sealed class Faults(Simulation world)
+{
+    private readonly MemberFaults _members = new(world);
+
+    public long Crashes { get; private set; }
+
+    /// <summary>The number of disks that lost acknowledged data.</summary>
+    public long Damages { get; private set; }
+
+    /// <summary>The number of machines that continued with an empty disk.</summary>
+    public long Replacements { get; private set; }
+
+    /// <summary>The number of nodes that stopped because of their disk.</summary>
+    public long Deaths { get; private set; }
+
+    /// <summary>The number of groups that started with damaged entries, which their peers had to send again.</summary>
+    public long Repairs { get; set; }
+
+    /// <summary>The operator who manages the members.</summary>
+    public SimOperator Operator { get; } = new(world);
+
+    public void Begin()
+    {
+        world.Agenda.After(world.Options.FaultMicrosMean, Strike);
+        Operator.Begin();
+    }
+
+    /// <summary>Ends all temporary faults. Lost data stays lost.</summary>
+    public void End()
+    {
+        world.Network.Heal();
+        foreach (var node in world.Nodes)
+        {
+            (node.StalledUntil, node.Disk.Capacity, node.Disk.IsNextAstray) = (0, long.MaxValue, false);
+            node.Disk.Faults = node.Disk.Faults with { SyncFailChance = 0, ReadFailChance = 0 };
+            if (node.IsUp)
+            {
+                node.Wake();
+            }
+            else
+            {
+                Restart(node);
+            }
+        }
+    }
+
+    /// <summary>A node stopped by itself.</summary>
+    public void Died(SimNode node, Exception failure)
+    {
+        Deaths++;
+        node.Crash(isPowerLost: failure is LogFailedException && world.Agenda.Random.Chance(0.3));
+        world.Network.Disconnect(node);
+        PlanRestart(node);
+    }
+
+    private void Strike()
+    {
+        if (world.IsHealing)
+        {
+            Lead(MemberFaults.LeaveJoint);
+            world.Agenda.After(1_000_000, Strike);
+            return;
+        }
+
+        world.Agenda.After(world.Options.FaultMicrosMean, Strike);
+        if (world.Agenda.Now < Operator.CalmUntil)
+        {
+            return;
+        }
+
+        ref var random = ref world.Agenda.Random;
+        var node = world.Nodes[random.Below((ulong)world.Nodes.Length)];
+        if (world.Options.Faults is { Count: > 0 } kinds)
+        {
+            Strike(kinds[(int)random.Below((ulong)kinds.Count)], node);
+        }
+    }
+
+    /// <summary>Causes a fault, if the world allows it now. Some kinds choose their own node.</summary>
+    public void Strike(FaultKind kind, SimNode node)
+    {
+        ref var random = ref world.Agenda.Random;
+        switch (kind)
+        {
+            case FaultKind.Split:
+                world.Network.Split();
+                break;
+            case FaultKind.Mend:
+                world.Network.Heal();
+                break;
+            case FaultKind.Crash:
+                Crash(node);
+                break;
+            case FaultKind.CrashAll:
+                CrashAll();
+                break;
+            case FaultKind.Pause:
+                node.Pause((long)random.Below(5_000_000));
+                break;
+            case FaultKind.Stall:
+                node.StalledUntil = world.Agenda.Now + (long)random.Below(5_000_000);
+                break;
+            case FaultKind.Transfer:
+                Lead(member => member.Raft.TransferLeader(new(world.Agenda.Random.Below((ulong)world.Nodes.Length) + 1)));
+                break;
+            case FaultKind.Members when world.Options.HasMembershipChanges:
+                Lead(_members.ChangeMembers);
+                break;
+            case FaultKind.LeaderLeaves when world.Options.HasMembershipChanges:
+                Lead(_members.RemoveLeader);
+                break;
+            case FaultKind.FailSyncs when world.Options.HasDiskFaults:
+                FailFor(node, node.Disk.Faults with { SyncFailChance = 0.3 });
+                break;
+            case FaultKind.FillUp when world.Options.HasDiskFaults:
+                FillUp(node);
+                break;
+            case FaultKind.FailReads when world.Options.HasDiskFaults:
+                FailFor(node, node.Disk.Faults with { ReadFailChance = 0.05 });
+                break;
+            case FaultKind.Damage when world.Options.HasDamage:
+                Damage(node);
+                break;
+            case FaultKind.Misdirect when world.Options.HasDamage:
+                Misdirect(node);
+                break;
+            case FaultKind.Order:
+                Operator.Order();
+                break;
+            case FaultKind.FreezeLeader:
+                Freeze();
+                break;
+            case FaultKind.Wipe when node.IsUp && Operator.CanLose(node):
+                Break(node);
+                Lose(node);
+                break;
+            case FaultKind.OldCopy when node.IsUp:
+                Operator.CopyOrRestore(node, () => Crash(node));
+                break;
+            case FaultKind.FollowerGone when world.Options.Witness != NodeId.None:
+                LoseFollower(node);
+                break;
+            default:
+                break;
+        }
+    }
+
+    /// <summary>Ends a node if it is running. It is started again later.</summary>
+    public void Crash(SimNode node)
+    {
+        if (node.IsUp)
+        {
+            Crashes++;
+            node.Crash(isPowerLost: world.Agenda.Random.Chance(0.8));
+            world.Network.Disconnect(node);
+            PlanRestart(node);
+        }
+    }
+
+    /// <summary>Pauses the leader for longer than an election takes, while clients write.</summary>
+    private void Freeze()
+    {
+        for (var group = 0; group < world.Options.Groups; group++)
+        {
+            if (SimOperator.LeaderOf(world.Members(group)) is { } leader)
+            {
+                world.Nodes[leader.Id.Value - 1].Pause(1_000_000 + (long)world.Agenda.Random.Below(6_000_000));
+            }
+        }
+    }
+
+    private void CrashAll()
+    {
+        if (world.Agenda.Random.Chance(0.2))
+        {
+            Array.ForEach(world.Nodes, Crash);
+        }
+    }
+
+    private void PlanRestart(SimNode node)
+    {
+        var life = node.Life;
+        world.Agenda.At(world.Agenda.Now + 1 + (long)world.Agenda.Random.Below((ulong)world.Options.RestartMicrosMax), () =>
+        {
+            if (life == node.Life && !node.IsUp)
+            {
+                Restart(node);
+            }
+        });
+    }
+
+    /// <summary>Starts a node if it is down and can be started.</summary>
+    public void Restart(SimNode node)
+    {
+        var isUnused = node.Index >= world.Options.Nodes && node.Former is null;
+        if (node.IsLost || node.IsUp || isUnused)
+        {
+            return;
+        }
+
+        try
+        {
+            node.Start();
+        }
+        catch (Exception failure) when (failure is LogException or IOException or StorageException or { InnerException: IOException })
+        {
+            node.Disk.Restart();
+            var isPassing = node.Disk.Faults is not { SyncFailChance: 0, ReadFailChance: 0 } || node.Disk.Capacity != long.MaxValue;
+            if (isPassing)
+            {
+                PlanRestart(node);
+                return;
+            }
+
+            world.Members(0)[node.Index].Oracle.Require(node.IsDamaged, $"node {node.Id} cannot start: {failure.Message}");
+            Lose(node);
+        }
+    }
+
+    private void FailFor(SimNode node, DiskFaults faults)
+    {
+        node.Disk.Faults = faults;
+        world.Agenda.After(2_000_000, () => node.Disk.Faults = node.Disk.Faults with { SyncFailChance = 0, ReadFailChance = 0 });
+    }
+
+    private void FillUp(SimNode node)
+    {
+        node.Disk.Capacity = 0;
+        world.Agenda.After(5_000_000, () => node.Disk.Capacity = long.MaxValue);
+    }
+
+    /// <summary>Deletes some or all of the data on a stopped node's disk. Only on so few nodes that the others can continue.</summary>
+    private void Damage(SimNode node)
+    {
+        if (!MayDamage(node) || !node.IsUp)
+        {
+            return;
+        }
+
+        Break(node);
+        ref var random = ref world.Agenda.Random;
+        if (random.Chance(0.2))
+        {
+            Lose(node);
+            return;
+        }
+
+        if (random.Chance(0.7))
+        {
+            RotOneOfEach(node.Disk);
+        }
+        else
+        {
+            // Damages many records, but not all of the last batch, because this would look like a torn write.
+            var chance = 0.1 * random.NextDouble();
+            node.Disk.CorruptAtRest(name => IsSegment(name) || world.Agenda.Random.Chance(0.1), chance, sparesLastSynced: true);
+        }
+
+        PlanRestart(node);
+    }
+
+    private void Break(SimNode node)
+    {
+        Crashes++;
+        node.Crash(isPowerLost: true);
+        world.Network.Disconnect(node);
+        node.IsDamaged = true;
+        Damages++;
+    }
+
+    /// <summary>
+    /// Loses a voter that is not the leader, in a group with a witness. The leader must then continue with only the witness.
+    /// </summary>
+    private void LoseFollower(SimNode node)
+    {
+        if (
+            MayDamage(node)
+            && node.IsUp
+            && node.Id != world.Options.Witness
+            && Enumerable.Range(0, world.Options.Groups).All(group => CanLose(node, group))
+        )
+        {
+            Break(node);
+            Lose(node);
+        }
+    }
+
+    /// <summary>
+    /// Whether the group's leader has the latest term and a durable entry of it. Everything that a witness has from other leaders is older,
+    /// so the witness will vote for this leader after every power failure, provided that the leader's messages are on its disk.
+    /// </summary>
+    private bool CanLose(SimNode node, int group)
+    {
+        var latest = world
+            .Members(group)
+            .Where(member => member.Raft is not null)
+            .MaxBy(member => (member.Raft.HardState.Term, member.Raft.SoftState.Role == Role.Leader));
+        return latest is { IsUp: true, Raft.SoftState.Role: Role.Leader }
+            && latest.Id != node.Id
+            && latest.Stored.Term(latest.Stored.DurableIndex, out var durable) == LogRead.Ok
+            && durable == latest.Raft.HardState.Term;
+    }
+
+    /// <summary>All data of a node is lost permanently. If there is a spare disk, its machine restarts with it as another member.</summary>
+    private void Lose(SimNode node)
+    {
+        node.IsLost = true;
+        var spare = Array.Find(world.Nodes, other => other.Index >= world.Options.Nodes && other.Former is null);
+        if (spare is not null && !world.IsHealing)
+        {
+            Replacements++;
+            spare.Former = node;
+            world.Agenda.After(world.Options.RestartMicrosMax, () => Restart(spare));
+            AskToJoin(spare);
+        }
+    }
+
+    private void AskToJoin(SimNode node)
+    {
+        if (Array.Exists(world.Nodes, other => other.Former == node))
+        {
+            return;
+        }
+
+        world.Agenda.After(1_000_000, () => AskToJoin(node));
+        for (var group = 1; group <= world.Options.Groups && node.IsUp; group++)
+        {
+            Array.ForEach(world.Nodes, other => other.Hear(new RaftEvent(RaftEventKind.Join, new((ulong)group)) { Subject = node.Member }));
+        }
+    }
+
+    /// <summary>Damages a used sector in most of the segments.</summary>
+    private void RotOneOfEach(SimulatedDisk disk)
+    {
+        foreach (var name in disk.List().Where(IsSegment))
+        {
+            var bytes = disk.Contents(name);
+            var written = Enumerable
+                .Range(1, Math.Max(0, (bytes.Length / SimNode.SectorBytes) - 1))
+                .Where(sector => bytes.AsSpan(sector * SimNode.SectorBytes, SimNode.SectorBytes).ContainsAnyExcept((byte)0))
+                .ToArray();
+            if (written.Length > 0 && world.Agenda.Random.Chance(0.8))
+            {
+                disk.CorruptSector(name, written[world.Agenda.Random.Below((ulong)written.Length)] * (long)SimNode.SectorBytes);
+            }
+        }
+    }
+
+    private static bool IsSegment(string name) => name.EndsWith(".log", StringComparison.Ordinal);
+
+    /// <summary>The next write is written to another position.</summary>
+    private void Misdirect(SimNode node)
+    {
+        if (MayDamage(node) && node.IsUp)
+        {
+            Damages++;
+            node.IsDamaged = true;
+            node.Disk.IsNextAstray = true;
+        }
+    }
+
+    private bool MayDamage(SimNode node) => !node.IsDamaged && world.Nodes.Count(other => other.IsDamaged) < (world.Options.Nodes - 1) / 2;
+
+    /// <summary>Applies an action to the member that considers itself the leader of a group.</summary>
+    private void Lead(Action<SimMember> action)
+    {
+        for (var group = 0; group < world.Options.Groups; group++)
+        {
+            var leader = Array.Find(world.Members(group), member => member.IsUp && member.Raft.SoftState.Role == Role.Leader);
+            if (leader is not null)
+            {
+                world.Nodes[leader.Id.Value - 1].Call(leader, () => action(leader));
+            }
+        }
+    }
+}

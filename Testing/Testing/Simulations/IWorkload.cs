@@ -1,0 +1,42 @@
+using Wetware.Core;
+using Wetware.Host.Consensus.StateMachines;
+
+namespace Wetware.Testing.Simulations;
+
+/// <summary>
+/// The requests of clients to one group, the answers, and the check for linearizability. An operation keeps its number when it is repeated.
+/// Numbers start at 1; 0 stands for a command without a client.
+/// </summary>
+internal interface IWorkload
+{
+    /// <summary>Whether commands use a session, so that a repeated command takes effect once.</summary>
+    bool HasSessions { get; }
+
+    /// <summary>The number of answered operations.</summary>
+    long Answered { get; }
+
+    /// <summary>Whether all clients are done.</summary>
+    bool IsDone { get; }
+
+    IStateMachine NewMachine();
+
+    /// <summary>Returns a client's next request; false if there is none now.</summary>
+    bool TryBegin(int client, out ClientRequest request);
+
+    /// <summary>The first replica applied the command, at this index of the log.</summary>
+    void Applied(ulong number, LogIndex index, ReadOnlySpan<byte> reply);
+
+    /// <summary>The client received the answer. For a query, <paramref name="index"/> is the one that the replica had applied.</summary>
+    void Answer(ulong number, LogIndex index, ReadOnlySpan<byte> reply);
+
+    /// <summary>The client gives up. The request may have taken effect, or may still do so.</summary>
+    void Abandon(ulong number);
+
+    /// <summary>Starts no more operations, unless the number of operations is limited.</summary>
+    void End();
+
+    /// <summary>
+    /// Checks the answers when no operation is in progress. Returns null if they are linearizable, and otherwise the reason.
+    /// </summary>
+    string? Check();
+}

@@ -1,0 +1,58 @@
+using Wetware.Raft;
+
+namespace Wetware.Testing.Simulations;
+
+/// <summary>Unreasonable changes of members, without the checks of the host.</summary>
+internal sealed class MemberFaults(Simulation world)
+{
+    /// <summary>Removes the leader and another voter together. If too few would remain, adds all nodes instead.</summary>
+    public void RemoveLeader(SimMember leader)
+    {
+        var voters = leader.Raft.ConfState.Voters;
+        ConfChangeSingle[] changes;
+        if (voters.Length > 3 && voters.Contains(leader.Id))
+        {
+            var others = voters.Where(id => id != leader.Id).ToArray();
+            var other = others[world.Agenda.Random.Below((ulong)others.Length)];
+            changes = [new(ConfChangeType.RemoveNode, leader.Id), new(ConfChangeType.RemoveNode, other)];
+        }
+        else
+        {
+            changes = [.. world.Nodes.Select(node => new ConfChangeSingle(ConfChangeType.AddNode, node.Id))];
+        }
+
+        _ = leader.Raft.ProposeConfChange(new ConfChangeV2(ConfChangeTransition.Auto, [.. changes], default));
+    }
+
+    public static void LeaveJoint(SimMember leader)
+    {
+        if (leader.Raft.ConfState.IsJoint)
+        {
+            _ = leader.Raft.ProposeConfChange(ConfChangeV2.Leave);
+        }
+    }
+
+    public void ChangeMembers(SimMember leader)
+    {
+        ref var random = ref world.Agenda.Random;
+        if (leader.Raft.ConfState.IsJoint && random.Chance(0.7))
+        {
+            LeaveJoint(leader);
+            return;
+        }
+
+        var changes = new ConfChangeSingle[random.Between(1, 3)];
+        for (var i = 0; i < changes.Length; i++)
+        {
+            var type = random.Below(5) switch
+            {
+                0 => ConfChangeType.RemoveNode,
+                1 => ConfChangeType.AddLearnerNode,
+                _ => ConfChangeType.AddNode,
+            };
+            changes[i] = new(type, new(random.Below((ulong)world.Nodes.Length) + 1));
+        }
+
+        _ = leader.Raft.ProposeConfChange(new ConfChangeV2((ConfChangeTransition)random.Below(3), [.. changes], default));
+    }
+}

@@ -1,0 +1,54 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+
+namespace Wetware.Testing.Simulations;
+
+/// <summary>The real log writer. The oracle observes its input.</summary>
+internal sealed class SimLog(LogWriter inner, SimMember[] members) : ILogWriter
+{
+    public SnapshotStore Snapshots => inner.Snapshots;
+
+    public void Append(AppendJob job)
+    {
+        var member = members[(int)job.Group.Id.Value - 1];
+        foreach (ref readonly var entry in job.Ready.Entries.Span)
+        {
+            var previous = member.TermAt(entry.Index.Previous);
+            if (previous != Term.Zero || !member.Stored.HasUnknown)
+            {
+                // Otherwise, the disk has just failed to read the entry, and the node will stop.
+                member.Oracle.Appended(entry, previous, member.IsWitness);
+            }
+        }
+
+        inner.Append(job);
+    }
+
+    public void StoreSnapshot(GroupId group, in SnapshotMetadata metadata, Action<IBufferWriter<byte>> write, Action<Snapshot?> then) =>
+        inner.StoreSnapshot(group, metadata, write, then);
+
+    public bool Offer(GroupId group, Snapshot stored, LogRetention keep) => inner.Offer(group, stored, keep);
+
+    public LogSpace Space => inner.Space;
+
+    public DiskFault Trouble => inner.Trouble;
+
+    public long BytesOf(GroupId group) => inner.BytesOf(group);
+
+    public LogIndex FirstCached(GroupId group) => inner.FirstCached(group);
+
+    public void ReadSnapshot(GroupId group, Snapshot snapshot, Action<IStoredBytes> load) => inner.ReadSnapshot(group, snapshot, load);
+
+    public void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load) =>
+        inner.LoadSnapshot(group, snapshot, load);
+
+    public void Tick() => inner.Tick();
+
+    public bool Pump() => inner.Pump();
+
+    public void Flushed() => inner.Flushed();
+}

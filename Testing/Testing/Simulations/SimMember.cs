@@ -1,0 +1,251 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using Wetware.Core;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Raft;
+using Wetware.Raft.Consensus;
+using Wetware.Raft.Log;
+
+namespace Wetware.Testing.Simulations;
+
+/// <summary>
+/// A node's member of one group, over all restarts: its core and its log (after a crash, the last ones), and a state machine that reports
+/// its input to the oracle.
+/// </summary>
+internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkload workload, SimulationOptions options) : IStateMachine
+{
+    private readonly ArrayBufferWriter<byte> _answer = new();
+    private IStateMachine _machine = workload.NewMachine();
+    private LogIndex _seenApplied;
+    private LogIndex _seenCommit;
+    private ConfState _seenConfiguration = ConfState.Empty;
+    private Term _termLed;
+    private bool _isAsleep;
+
+    public int Group { get; } = group;
+
+    public NodeId Id { get; } = id;
+
+    public GroupOracle Oracle { get; } = oracle;
+
+    public bool IsUp { get; set; }
+
+    public RawNode Raft { get; private set; } = null!;
+
+    public GroupLog Stored { get; private set; } = null!;
+
+    public LogIndex Applied => Raft.Applied;
+
+    /// <summary>Whether it is a witness whenever it is a member.</summary>
+    public bool IsWitness { get; } = id == options.Witness;
+
+    /// <summary>The highest index that damage has removed from this member and that is not yet restored.</summary>
+    public LogIndex LostUpTo { get; private set; }
+
+    /// <summary>
+    /// What it had promised when its disk was replaced by an older copy, until a leader tells it so; null if there is nothing to tell.
+    /// </summary>
+    public Promises? Forgotten { get; set; }
+
+    /// <summary>Until when it may vote although it has forgotten something, because a member that has it answers its questions.</summary>
+    public long AsksUntil { get; set; }
+
+    /// <summary>What a leader has told it, until it has the entries back. It must remember that as soon as it is on its disk.</summary>
+    public Promises? Told { get; set; }
+
+    /// <summary>What others may count on.</summary>
+    public Promises Promised => new(Stored.DurableIndex, StoredTermAt(Stored.DurableIndex), Raft.HardState.Term);
+
+    /// <summary>How often the member went to sleep.</summary>
+    public long Sleeps { get; private set; }
+
+    /// <summary>The last vote that the node sent.</summary>
+    public (Term Term, NodeId Candidate) LastVote { get; set; }
+
+    ulong IStateMachine.Digest => _machine.Digest;
+
+    long IStateMachine.Bytes => _machine.Bytes;
+
+    long IStateMachine.BytesHeld => _machine.BytesHeld;
+
+    /// <summary>A new life begins.</summary>
+    public void Start(RawNode raft, GroupLog stored, LogIndex lostUpTo)
+    {
+        (Raft, Stored, LostUpTo) = (raft, stored, lostUpTo);
+        (_seenApplied, _seenCommit, _termLed) = (raft.Applied, raft.HardState.Commit, default);
+        _seenConfiguration = raft.ConfState;
+        if (Told is { } told && (raft.RepairsUpTo == LogIndex.Zero || HoldsDurably(told.Last, told.LastTerm)))
+        {
+            (Forgotten, Told) = (HoldsDurably(told.Last, told.LastTerm) ? null : told, null);
+        }
+    }
+
+    /// <summary>Drops the state machine, as a restart does.</summary>
+    public void Forget() => _machine = workload.NewMachine();
+
+    /// <summary>Whether the entry would survive a crash now, or is reported as lost.</summary>
+    public bool HoldsDurably(LogIndex index, Term term) =>
+        Stored is not null
+        && (
+            index < Stored.FirstIndex
+            || index <= LostUpTo
+            || (
+                index <= Stored.DurableIndex
+                && (IsReportedUnknown(index) || (Stored.Term(index, out var here) == LogRead.Ok && here == term))
+            )
+        );
+
+    /// <summary>
+    /// Before a node stops because of a failed read, it reports the entry as unknown. Until its peers have sent the entries again, it does
+    /// not vote or acknowledge.
+    /// </summary>
+    public bool IsReportedUnknown(LogIndex index) => Stored.HasUnknown && index > Stored.LastIndex;
+
+    /// <summary>The term of a stored entry; zero if the entry is missing or cannot be read.</summary>
+    public Term StoredTermAt(LogIndex index) => Stored.Term(index, out var term) == LogRead.Ok ? term : default;
+
+    /// <summary>The term of an entry in the log, durable or not; zero if it is missing.</summary>
+    public Term TermAt(LogIndex index) => Raft.Core.Log.TryTerm(index, out var term) ? term : default;
+
+    public byte[] Query(ReadOnlySpan<byte> query)
+    {
+        _answer.ResetWrittenCount();
+        _machine.Query(query, _answer);
+        return _answer.WrittenSpan.ToArray();
+    }
+
+    /// <summary>Reports the changes of the last turn to the oracle.</summary>
+    public void Observe(SimMember[] all)
+    {
+        var before = _seenApplied;
+        for (var index = _seenApplied.Next; index <= Applied; index = index.Next)
+        {
+            if (TermAt(index) is var term && term != Term.Zero)
+            {
+                Oracle.Applied(Id, Raft.HardState.Term, index, term);
+            }
+        }
+
+        if (Applied > _seenApplied)
+        {
+            _seenApplied = Applied;
+            if (!IsWitness)
+            {
+                Oracle.Reached(Id, Applied, _machine.Digest);
+            }
+        }
+
+        // While a snapshot is on its way to the disk, its configuration is in force before its state is there.
+        if ((Applied > before || _seenConfiguration != Raft.ConfState) && Raft.Core.Log.Unstable.Snapshot is null)
+        {
+            Oracle.Configured(Id, Applied, Raft.ConfState);
+        }
+
+        if (Raft.SoftState.Role == Role.Leader)
+        {
+            if (Raft.HardState.Term != _termLed)
+            {
+                _termLed = Raft.HardState.Term;
+                Oracle.Led(this);
+            }
+
+            if (options.HasOperator && _seenConfiguration != Raft.ConfState)
+            {
+                Oracle.Promoted(_seenConfiguration, Raft.ConfState, all);
+            }
+
+            if (Raft.HardState.Commit > _seenCommit)
+            {
+                Oracle.Committed(this, ConfigurationsSince(before), all);
+            }
+        }
+
+        Sleeps += Raft.IsQuiescent && !_isAsleep ? 1 : 0;
+        _isAsleep = Raft.IsQuiescent;
+        (_seenCommit, _seenConfiguration) = (Raft.HardState.Commit, Raft.ConfState);
+    }
+
+    /// <summary>The configuration that was active after an index, and all later ones.</summary>
+    private List<ConfState> ConfigurationsSince(LogIndex applied)
+    {
+        var configurations = new List<ConfState> { _seenConfiguration, Raft.ConfState };
+        var (entries, config) = (new EntryBuffer(), _seenConfiguration);
+        if (_seenConfiguration == Raft.ConfState || !Raft.Core.Log.TryRead(applied.Next, Applied.Next, ulong.MaxValue, entries))
+        {
+            return configurations;
+        }
+
+        foreach (ref readonly var entry in entries.Span)
+        {
+            if (
+                entry.Type != EntryType.Normal
+                && ConfChangeV2.TryDecode(entry, out var change)
+                && Configuration.Draft(config, change, out var draft) is null
+            )
+            {
+                config = draft.ToConfState();
+                configurations.Add(config);
+            }
+        }
+
+        return configurations;
+    }
+
+    ulong IStateMachine.Clock => _machine.Clock;
+
+    void IStateMachine.Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
+    {
+        var number = BinaryPrimitives.ReadUInt64LittleEndian(command);
+        _answer.ResetWrittenCount();
+        if (number != 0)
+        {
+            _machine.Apply(index, time, command[sizeof(ulong)..], _answer);
+        }
+
+        if (Oracle.Executed(Id, index, GroupOracle.Content(command), GroupOracle.Content(_answer.WrittenSpan)) && number != 0)
+        {
+            workload.Applied(number, index, _answer.WrittenSpan);
+        }
+
+        reply.Write(_answer.WrittenSpan);
+    }
+
+    void IStateMachine.Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
+
+    IStateCapture IStateMachine.Capture()
+    {
+        var padding = new byte[sizeof(int) + options.SnapshotPadding];
+        BinaryPrimitives.WriteInt32LittleEndian(padding, options.SnapshotPadding);
+        padding.AsSpan(sizeof(int)).Fill((byte)Id.Value);
+        return new PaddedCapture(padding, _machine.Capture());
+    }
+
+    Action IStateMachine.Load(IStoredBytes snapshot)
+    {
+        var padding = new byte[options.SnapshotPadding];
+        snapshot.Read(sizeof(int), padding);
+        if (padding.AsSpan().ContainsAnyExcept(padding.AsSpan().IsEmpty ? default : padding[0]))
+        {
+            throw new SimulationFailure($"group {Group + 1}: node {Id} restores a snapshot that was pieced together from two");
+        }
+
+        var place = _machine.Load(new StoredTail(snapshot, sizeof(int) + options.SnapshotPadding));
+        return () =>
+        {
+            place();
+            _seenApplied = Raft is null ? LogIndex.Zero : _seenApplied;
+        };
+    }
+
+    private sealed class PaddedCapture(byte[] padding, IStateCapture inner) : IStateCapture
+    {
+        public void WriteTo(IBufferWriter<byte> output)
+        {
+            output.Write(padding);
+            inner.WriteTo(output);
+        }
+
+        public void Dispose() => inner.Dispose();
+    }
+}

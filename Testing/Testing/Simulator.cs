@@ -1,0 +1,68 @@
+using FsCheck;
+using Wetware.Core;
+using Wetware.Linearizability;
+using Wetware.Linearizability.Fuzzing;
+using Wetware.Protocol.Machines;
+using Wetware.Testing.Machines;
+
+namespace Wetware.Testing;
+
+/// <summary>
+/// Runs a replicated state machine on the production Raft loop, log and snapshot code, with a simulated network, disks, clocks and
+/// operator. One thread runs everything in virtual time, so the same seed gives the same run.
+/// </summary>
+public static class Simulator
+{
+    /// <summary>Generates scenarios of calls and faults, runs them, and checks the machine. A failure is shrunk and thrown.</summary>
+    /// <param name="model">What the machine does, as its clients see it.</param>
+    /// <param name="calls">Generates and shrinks the calls.</param>
+    /// <param name="machine">The machine, and the encoding of its calls.</param>
+    /// <param name="options">The number and the size of the scenarios.</param>
+    /// <param name="cancellationToken">Cancels the test.</param>
+    /// <exception cref="SimulationException">A scenario has failed.</exception>
+    /// <exception cref="WetwareOptionsException">The registration is invalid.</exception>
+    public static SimulationSummary Simulate<TState, TInput, TOutput>(
+        this Model<TState, TInput, TOutput> model,
+        Arbitrary<TInput> calls,
+        SimulatedMachine<TInput, TOutput> machine,
+        SimulatorOptions? options = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        ArgumentNullException.ThrowIfNull(calls);
+        ArgumentNullException.ThrowIfNull(machine);
+        MachineRegistration.Validate([machine.Registration]);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(machine.FirstVersion ?? 1, nameof(machine));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(machine.FirstVersion ?? 1, machine.Registration.Version, nameof(machine));
+        options ??= SimulatorOptions.Default;
+        options.Validate();
+        var seed = FuzzOptions.SeedOr(options.Seed);
+        var (random, runner) = (
+            new Prng(seed),
+            new ScenarioRunner<TState, TInput, TOutput>(model, machine, options.Check, cancellationToken)
+        );
+        var summary = new SimulationSummary(seed);
+        for (var number = 0; number < options.Scenarios; number++)
+        {
+            var scenario = Scenario<TInput>.Draw(calls.Generator, random.Fork(), options, (double)number / options.Scenarios);
+            if (runner.Run(scenario, ref summary) is { } first)
+            {
+                var (smallest, defect) = runner.Shrink(scenario, first, calls.Shrinker, options.ShrinksMax);
+                var text = $"scenario {number + 1}, shrunk from {scenario.Size} to {smallest.Size}:\n{smallest}";
+                var report = defect.Finding.Report(text, seed, options.ReportFolder);
+                throw new SimulationException(defect.Problem, report, defect.Finding.Exception)
+                {
+                    Result = defect.Finding.Result,
+                    Seed = seed,
+                    Calls = smallest.Program.Count,
+                    Faults = smallest.Faults.Length,
+                };
+            }
+        }
+
+        return summary.Calls > 0
+            ? summary
+            : throw new SimulationException(SimulationProblem.MachineFailed, "the machine rejected every call") { Seed = seed };
+    }
+}

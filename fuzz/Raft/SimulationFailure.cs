@@ -1,4 +1,0 @@
-namespace Wetware.Fuzz.Raft;
-
-/// <summary>A forbidden event happened during a run.</summary>
-internal sealed class SimulationFailure(string message) : Exception(message);

@@ -1,0 +1,68 @@
+using Wetware.Linearizability;
+
+namespace Wetware.Testing.Tests.Tutorial;
+
+/// <summary>The three planted bugs of docs/tutorials/find-bugs.md. Each is found, and shrunk to at most six calls.</summary>
+public sealed class TutorialTests(ITestOutputHelper output)
+{
+    [Fact]
+    public void A_lost_update_is_found()
+    {
+        var options = new FuzzOptions
+        {
+            Seed = 1,
+            Runs = 3,
+            ShrinkTimeout = TimeSpan.FromMinutes(2),
+        };
+        var failure = Assert.Throws<LinearizabilityException>(() =>
+        {
+            Ledger.Spec.Fuzz(Ledger.Calls, () => new SharedBank(), (bank, call) => bank.Execute(call), options);
+        });
+        Expect(failure, "not linearizable");
+    }
+
+    [Fact]
+    public async Task A_stale_read_is_found()
+    {
+        var options = new FuzzOptions
+        {
+            Seed = 1,
+            Runs = 3,
+            ShrinkTimeout = TimeSpan.FromMinutes(2),
+        };
+        var failure = await Assert.ThrowsAsync<LinearizabilityException>(async () =>
+        {
+            await Ledger.Spec.FuzzAsync(
+                Ledger.Calls,
+                () => Task.FromResult(new CachedBank()),
+                (bank, call) => bank.ExecuteAsync(call),
+                options
+            );
+        });
+        Expect(failure, "not linearizable");
+    }
+
+    [Fact]
+    public void A_forgotten_field_is_found_and_named()
+    {
+        var options = new SimulatorOptions { Seed = 1 };
+        var failure = Assert.Throws<SimulationException>(() =>
+        {
+            var machine = new SimulatedMachine<Call, int>(
+                new("bank", () => new ReplicatedBank()),
+                Encode: call => [(byte)call.From, (byte)call.To, (byte)call.Amount],
+                Decode: (_, reply) => BitConverter.ToInt32(reply)
+            );
+            Ledger.Spec.Simulate(Ledger.Calls, machine, options);
+        });
+        Assert.Equal(SimulationProblem.IncompleteSnapshot, failure.Problem);
+        Expect(failure, "field Receipts was 1, and is 0 after Load");
+    }
+
+    private void Expect(LinearizabilityException failure, string text)
+    {
+        output.WriteLine(failure.Message);
+        Assert.Contains(text, failure.Message, StringComparison.Ordinal);
+        Assert.InRange(failure.Calls, 2, 6);
+    }
+}
