@@ -54,7 +54,7 @@ internal sealed class GroupStack : IAsyncDisposable
         Homes = new QueueHomes(keys, Router, FindLedAsync);
         Admin = new GroupAdmin(_directory, peers, sites, Homes, Router);
         Backups = new ClusterBackups(consensus.Backups, _directory, peers, Router);
-        Desk = new GroupDesk(loop, Router, _directory, Backups);
+        Desk = new GroupDesk(loop, consensus.StoredLog, Router, _directory, Backups);
         Upgrade = new ClusterUpgrade(first, consensus.Folder, peers, Router, _directory, logger);
         Digests = new DigestExchange(loop, peers, options.Release);
         _levels = new LevelSync(loop.Groups, consensus.Folder, Upgrade, logger);

@@ -206,6 +206,26 @@ public sealed class GroupLog : IRaftStorage
                 && SegmentRecords.CorrectBit(_log.SegmentOf(position), position)
             );
 
+    /// <summary>Reads a durable entry from its segment, also one behind a damaged entry; null if there is no intact record.</summary>
+    public Entry? ReadStored(LogIndex index) =>
+        index > _entries.Offset
+        && index <= DurableIndex
+        && _entries[index] is { Offset: not 0 } position
+        && SegmentRecords.TryRead(_log.SegmentOf(position), Id, index, position, out var entry)
+            ? entry
+            : null;
+
+    /// <summary>
+    /// Repairs a damaged entry with a copy of its payload, if that matches the checksum of its record. It can be read after the log is
+    /// opened again.
+    /// </summary>
+    /// <returns>Whether the copy was written.</returns>
+    public bool TryRestore(LogIndex index, ReadOnlySpan<byte> payload) =>
+        index > _entries.Offset
+        && index <= StoredLast
+        && _entries[index] is { State: EntryState.Damaged, Offset: not 0 } position
+        && SegmentRecords.TryRestore(_log.SegmentOf(position), position, payload);
+
     /// <summary>Says where the durable entries from an index on are stored; null if there are none.</summary>
     /// <param name="from">The first index. Entries that were compacted are skipped.</param>
     /// <param name="bytesMax">The size of the records at which no more are added. There is at least one.</param>

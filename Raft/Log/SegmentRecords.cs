@@ -27,6 +27,36 @@ internal static class SegmentRecords
         }
     }
 
+    /// <summary>Overwrites the payload of a record in the file, if the record is intact with it. Returns whether it has.</summary>
+    public static bool TryRestore(Segment segment, in EntryPosition position, ReadOnlySpan<byte> payload)
+    {
+        if (payload.Length != position.Length)
+        {
+            return false;
+        }
+
+        var bytes = new byte[RecordHeader.Bytes + position.Length];
+        payload.CopyTo(bytes.AsSpan(RecordHeader.Bytes));
+        try
+        {
+            if (
+                segment.File.ReadAt(bytes.AsSpan(0, RecordHeader.Bytes), position.Offset) < RecordHeader.Bytes
+                || !RecordHeader.IsIntact(bytes, segment.Salt)
+            )
+            {
+                return false;
+            }
+
+            segment.File.WriteDurably(payload, position.Offset + RecordHeader.Bytes);
+            return true;
+        }
+        catch (IOException)
+        {
+            // The entry stays unknown.
+            return false;
+        }
+    }
+
     /// <summary>Reads an entry.</summary>
     /// <returns>Whether the record is that entry, undamaged.</returns>
     public static bool TryRead(Segment segment, GroupId group, LogIndex index, in EntryPosition position, out Entry entry)

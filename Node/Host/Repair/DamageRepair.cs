@@ -78,6 +78,18 @@ internal sealed class DamageRepair : IAsyncDisposable
     /// <summary>Repairs until the node stops.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
+        try
+        {
+            if (await new EntryFetcher(_loop, _log, _router, _logger).RunAsync(stop).ConfigureAwait(false))
+            {
+                _ended.TrySetException(new RestartException("damaged entries of the log are repaired, and a start reads them", null));
+            }
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            // The loop has ended, and reports why.
+        }
+
         await Task.Delay(Timeout.InfiniteTimeSpan, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await DisposeAsync().ConfigureAwait(false);
     }

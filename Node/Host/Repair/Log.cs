@@ -43,4 +43,7 @@ internal static partial class Log
 
     [LoggerMessage(338, LogLevel.Warning, "corrected a flipped bit in the snapshot of group {Group} by its checksum")]
     public static partial void BitCorrected(ILogger logger, ulong group);
+
+    [LoggerMessage(339, LogLevel.Information, "repaired entry {Index} of group {Group} with the copy of member {Member}")]
+    public static partial void EntryRepaired(ILogger logger, ulong index, ulong group, string member);
 }

@@ -77,6 +77,10 @@ interface Consensus {
   payload @17 (group :UInt64, queue :Int32, offset :UInt64, key :Data) -> (bytes :Data);
   # Returns a stored message, a block of a packed queue (negative `queue`) or the value of `key` (`queue` 0, with the revision as `offset`)
   # for a member whose own copy is damaged. Empty if the callee has no sound copy. It needs no leader: the caller knows the hash.
+
+  storedEntry @18 (group :UInt64, index :UInt64) -> (bytes :Data);
+  # Returns the payload of a log entry for a member whose own record is damaged. Empty if the callee has no sound record. It needs no
+  # leader: the caller knows the checksum.
 }
 
 struct ReplicaDigest {

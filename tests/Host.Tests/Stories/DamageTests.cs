@@ -46,6 +46,38 @@ public sealed class DamageTests
     }
 
     [Fact]
+    public async Task Three_nodes_that_each_lack_another_entry_repair_their_logs_without_a_leader()
+    {
+        await using var cluster = new RestartedCluster(s_options with { ScrubInterval = TimeSpan.Zero });
+        await cluster.FoundAsync();
+        for (var node = 0; node < 3; node++)
+        {
+            await cluster[0].Session.Keys.PutAsync($"key{node}", Payload(node), default, Limit);
+        }
+
+        await cluster.PutAsync(0, "last");
+        Assert.True(await cluster.HasAsync(1, "last") && await cluster.HasAsync(2, "last"));
+        await cluster.StopAsync(0, 1, 2);
+        for (var node = 0; node < 3; node++)
+        {
+            Flip(Directory.GetFiles(cluster.Log(node), "*.log").Single(file => Find(file, Payload(node)) >= 0), Payload(node), bits: 0xFF);
+        }
+
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(node => cluster.StartAsync(node)));
+        await Processes.Dialogue.UntilAsync(async () =>
+        {
+            await cluster.StartAsync([
+                .. Enumerable.Range(0, 3).Where(node => cluster[node].Completion.Exception?.InnerException is RestartException),
+            ]);
+            return Enumerable.Range(0, 3).All(node => cluster[node] is { Completion.IsCompleted: false, Groups: [{ IsReady: true }, ..] });
+        });
+        for (var key = 0; key < 3; key++)
+        {
+            Assert.Equal(Payload(key), (await cluster[0].Session.Keys.GetAsync($"key{key}", Limit))!.Value.ToArray());
+        }
+    }
+
+    [Fact]
     public async Task At_level_1_a_consumer_gets_every_message_although_each_node_lacks_another_one()
     {
         await using var cluster = new RestartedCluster(At(level: 1) with { ScrubInterval = TimeSpan.Zero });
@@ -259,10 +291,10 @@ public sealed class DamageTests
         return bytes.AsSpan(0, RandomAccess.Read(handle, bytes, 0)).IndexOf(payload.AsSpan(0, 16));
     }
 
-    private static void Flip(string file, byte[] payload)
+    private static void Flip(string file, byte[] payload, byte bits = 1)
     {
         var position = Find(file, payload);
         using var handle = File.OpenHandle(file, access: FileAccess.Write, share: FileShare.ReadWrite | FileShare.Delete);
-        RandomAccess.Write(handle, [(byte)(payload[0] ^ 1)], position);
+        RandomAccess.Write(handle, [(byte)(payload[0] ^ bits)], position);
     }
 }

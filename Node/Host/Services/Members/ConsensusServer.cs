@@ -268,6 +268,10 @@ internal sealed class ConsensusServer(
     public ValueTask PayloadAsync(CallContext<Wire.Consensus.PayloadParams.Reader, Wire.Consensus.PayloadResults.Builder> call) =>
         groups.PayloadAsync(peer, call);
 
+    public ValueTask StoredEntryAsync(
+        CallContext<Wire.Consensus.StoredEntryParams.Reader, Wire.Consensus.StoredEntryResults.Builder> call
+    ) => groups.StoredEntryAsync(peer, call);
+
     public ValueTask AdmissionAsync(CallContext<Wire.Consensus.AdmissionParams.Reader, Wire.Consensus.AdmissionResults.Builder> call) =>
         copy.AnswerAsync(call);
 

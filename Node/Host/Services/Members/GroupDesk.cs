@@ -6,13 +6,14 @@ using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
+using Wetware.Raft.Log;
 using Wetware.Rpc;
 using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Members;
 
 /// <summary>Answers the calls of other members about this node's replicas of placement groups. Safe for concurrent use.</summary>
-internal sealed class GroupDesk(RaftLoop loop, GroupRouter router, GroupDirectory directory, ClusterBackups backups)
+internal sealed class GroupDesk(RaftLoop loop, WriteAheadLog log, GroupRouter router, GroupDirectory directory, ClusterBackups backups)
 {
     public async ValueTask RelayAsync(PeerId peer, CallContext<Wire.Consensus.RelayParams.Reader, Wire.Consensus.RelayResults.Builder> call)
     {
@@ -65,6 +66,19 @@ internal sealed class GroupDesk(RaftLoop loop, GroupRouter router, GroupDirector
         var replica = router.FindLocal(new GroupId(call.Params.Group))
             ?? throw new WetwareException(FailureReason.NotFound, $"this node has no group {call.Params.Group}");
         call.Results.SetBytes(await replica.CallAsync(machine => machine.Repair.Read(queue, offset, key)).ConfigureAwait(false));
+    }
+
+    /// <summary>Also for the first group.</summary>
+    public async ValueTask StoredEntryAsync(
+        PeerId peer,
+        CallContext<Wire.Consensus.StoredEntryParams.Reader, Wire.Consensus.StoredEntryResults.Builder> call
+    )
+    {
+        RequireMember(peer);
+        var (id, index) = (new GroupId(call.Params.Group), new LogIndex(call.Params.Index));
+        var entry = await loop.CallAsync(GroupInfo.First, () => log.Groups.FirstOrDefault(group => group.Id == id)?.ReadStored(index))
+            .ConfigureAwait(false);
+        call.Results.SetBytes(entry.GetValueOrDefault().Data.Span);
     }
 
     /// <summary>After a recovery, the history is another one, and the replicas of former members may be all that is left.</summary>
