@@ -5,6 +5,7 @@ Area[] areas =
 [
     new(Wetware.Bench.Capnp.AddressBookBench.Command(), "--smoke"),
     new(Wetware.Bench.Raft.RaftBench.Command(), "--smoke"),
+    new(Wetware.Bench.StateMachines.MachineBench.Command(), "--smoke"),
     new(Wetware.Bench.Membership.MembershipBench.Command(), "--smoke"),
     new(Wetware.Bench.Start.StartBench.Command(), "--smoke"),
     new(Wetware.Bench.Machines.ClusterBench.Command(), "--smoke") { HasOwnNetwork = true },

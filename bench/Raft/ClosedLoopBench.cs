@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using DotNext.Net.Cluster.Consensus.Raft;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Raft.Log;
@@ -29,12 +28,12 @@ internal static class ClosedLoopBench
         var budget = TimeSpan.FromSeconds(isSmoke ? 0.2 : 2);
         Console.WriteLine($"\nthree nodes of the host's loop in one process, 16-byte commands, closed loop, {budget.TotalSeconds} s each");
         Console.WriteLine(MachineSpeed.Legend);
-        Console.WriteLine("| log | clients | op/s | p50 us | p99 us | times as fast as DotNext | units/op |");
-        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- |");
+        Console.WriteLine("| log | clients | op/s | p50 us | p99 us | units/op |");
+        Console.WriteLine("| --- | --- | --- | --- | --- | --- |");
         var isRight = true;
         foreach (var clients in s_memory.Take(isSmoke ? 1 : int.MaxValue))
         {
-            isRight &= await MeasureAsync(folder: null, clients, rival: null, budget).ConfigureAwait(false);
+            isRight &= await MeasureAsync(folder: null, clients, budget).ConfigureAwait(false);
         }
 
         var folder = Directory.CreateTempSubdirectory("ww-bench-raft-").FullName;
@@ -42,12 +41,7 @@ internal static class ClosedLoopBench
         {
             foreach (var clients in s_synced.Take(isSmoke ? 1 : int.MaxValue))
             {
-                isRight &= await MeasureAsync(
-                        Path.Combine(folder, clients.ToString(CultureInfo.InvariantCulture)),
-                        clients,
-                        isSmoke ? null : await RivalAsync(Path.Combine(folder, $"rival{clients}"), clients, budget).ConfigureAwait(false),
-                        budget
-                    )
+                isRight &= await MeasureAsync(Path.Combine(folder, clients.ToString(CultureInfo.InvariantCulture)), clients, budget)
                     .ConfigureAwait(false);
             }
 
@@ -61,7 +55,7 @@ internal static class ClosedLoopBench
         return isRight;
     }
 
-    private static async Task<bool> MeasureAsync(string? folder, int clients, double? rival, TimeSpan budget)
+    private static async Task<bool> MeasureAsync(string? folder, int clients, TimeSpan budget)
     {
         NodeId[] voters = [new(1), new(2), new(3)];
         var members = new LoopMember[voters.Length];
@@ -88,7 +82,7 @@ internal static class ClosedLoopBench
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"| {(folder is null ? "memory" : "synced")} | {clients} | {rate:0} | {Micros(0.5):0} | {Micros(0.99):0} | "
-                        + $"{rate / rival:0.0} | {1e9 / rate / MachineSpeed.MeasureUnit():0} |"
+                        + $"{1e9 / rate / MachineSpeed.MeasureUnit():0} |"
                 )
             );
             return latencies.Count > 0;
@@ -96,29 +90,6 @@ internal static class ClosedLoopBench
         finally
         {
             Array.ForEach(members, member => member.Dispose());
-        }
-    }
-
-    /// <summary>Commands per second of DotNext under the same load.</summary>
-    private static async Task<double> RivalAsync(string folder, int clients, TimeSpan budget)
-    {
-        await using var cluster = new DotNextCluster();
-        var (leader, clock, count) = (await cluster.StartAsync(folder), new Stopwatch(), 0L);
-        foreach (var time in new[] { budget / 2, budget })
-        {
-            count = 0;
-            clock.Restart();
-            await Task.WhenAll(Enumerable.Range(0, clients).Select(_ => Task.Run(() => ProposeAsync(time))));
-        }
-
-        return count / clock.Elapsed.TotalSeconds;
-
-        async Task ProposeAsync(TimeSpan time)
-        {
-            for (ReadOnlyMemory<byte> payload = new byte[16]; clock.Elapsed < time; Interlocked.Increment(ref count))
-            {
-                await leader.ReplicateAsync(payload);
-            }
         }
     }
 

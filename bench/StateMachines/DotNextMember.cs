@@ -1,0 +1,81 @@
+using System.Net;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using DotNext.Net.Cluster.Consensus.Raft;
+using DotNext.Net.Cluster.Consensus.Raft.Membership;
+using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
+using DotNext.Net.Security;
+
+namespace Wetware.Bench.StateMachines;
+
+/// <summary>
+/// A member of DotNext.Net.Cluster over TCP with mutual TLS 1.3, whose log is always flushed before a commit returns. Its state machine does
+/// nothing, and it has no command sessions.
+/// </summary>
+internal sealed class DotNextMember(RaftCluster member, WriteAheadLog log) : IMember
+{
+    private const string CertificateFile = "member.pfx";
+
+    /// <summary>Writes the certificate that all members use.</summary>
+    public static void Prepare(string folder)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            DateTimeOffset.UtcNow.AddDays(-1),
+            DateTimeOffset.UtcNow.AddDays(1)
+        );
+        File.WriteAllBytes(Path.Combine(folder, CertificateFile), certificate.Export(X509ContentType.Pkcs12));
+    }
+
+    public static async Task<IMember> StartAsync(string folder, int[] ports, int index)
+    {
+        var addresses = Array.ConvertAll(ports, static port => new IPEndPoint(IPAddress.Loopback, port));
+        // Longer timeouts than the default, so that a busy machine keeps its leader.
+        var options = new RaftCluster.TcpConfiguration(addresses[index])
+        {
+            ConfigurationStorage = null,
+            ColdStart = false,
+            LowerElectionTimeout = 1_000,
+            UpperElectionTimeout = 2_000,
+            RequestTimeout = TimeSpan.FromSeconds(5),
+            TransmissionBlockSize = 64 << 10,
+            SslOptions = Secure(X509CertificateLoader.LoadPkcs12FromFile(Path.Combine(folder, CertificateFile), password: null)),
+        };
+        var members = ((InMemoryClusterConfigurationStorage<EndPoint>)options.ConfigurationStorage!).CreateInitialConfigurationBuilder();
+        Array.ForEach(addresses, one => members.Add(one));
+        members.Build();
+        var log = new WriteAheadLog(
+            new() { Location = Path.Combine(folder, $"{index}"), ChunkSize = 16 << 20 },
+            IStateMachine.CreateNoOp(1L << 40)
+        );
+        var member = new RaftCluster(options) { AuditTrail = log };
+        await member.StartAsync(default);
+        return new DotNextMember(member, log);
+    }
+
+    public Task LeadAsync() => member.WaitForLeadershipAsync(default);
+
+    public Func<ValueTask> NewCaller(byte[] command) => () => member.ReplicateAsync((ReadOnlyMemory<byte>)command);
+
+    public Task<long?> CountAsync() => Task.FromResult<long?>(null);
+
+    public async ValueTask DisposeAsync()
+    {
+        await member.StopAsync(default);
+        await member.DisposeAsync();
+        await log.DisposeAsync();
+    }
+
+    private static SslOptions Secure(X509Certificate2 own)
+    {
+        var options = new SslOptions();
+        var (server, client) = (options.ServerOptions, options.ClientOptions);
+        (server.ServerCertificate, server.ClientCertificateRequired) = (own, true);
+        (client.ClientCertificates, client.TargetHost) = ([own], "localhost");
+        server.EnabledSslProtocols = client.EnabledSslProtocols = SslProtocols.Tls13;
+        server.RemoteCertificateValidationCallback = client.RemoteCertificateValidationCallback = (_, other, _, _) =>
+            other is not null && other.GetRawCertData().AsSpan().SequenceEqual(own.RawData);
+        return options;
+    }
+}

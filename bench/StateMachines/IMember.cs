@@ -1,0 +1,14 @@
+namespace Wetware.Bench.StateMachines;
+
+/// <summary>One of three processes that replicate a state machine.</summary>
+internal interface IMember : IAsyncDisposable
+{
+    /// <summary>Completes when this member leads all three. That may never happen.</summary>
+    Task LeadAsync();
+
+    /// <summary>Returns a function with which one caller executes a command, and waits until it is committed and applied.</summary>
+    Func<ValueTask> NewCaller(byte[] command);
+
+    /// <summary>The number of commands in the state; null if the system does not say.</summary>
+    Task<long?> CountAsync();
+}
