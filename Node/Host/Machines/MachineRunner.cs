@@ -35,6 +35,8 @@ internal sealed class MachineRunner : IMachineState
     {
         (_registration, _observed, _logger) = (registration, observed, logger);
         (_tag, _bytes) = (new(Metrics.NameTag, registration.Name), stored?.Bytes.Length ?? 0);
+        // A counter that appears with the value 1 shows no increase.
+        Metrics.Stops.Add(0, _tag);
         new Thread(() => Run(stored)) { IsBackground = true, Name = "wetware-machine" }.UnsafeStart();
     }
 
