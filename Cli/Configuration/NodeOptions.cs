@@ -26,7 +26,7 @@ internal sealed class NodeOptions
     /// <param name="only">The names of the settings for programs that the command has; none for all of a node.</param>
     public static NodeOptions AddTo(Command command, string listen, params string[] only)
     {
-        var options = new NodeOptions(WetwareOptions.Default with { Listen = [listen] });
+        var options = new NodeOptions(WetwareOptions.Default with { Listen = [listen], TrimHeap = true });
         var all =
             only.Length == 0 ? WetwareOptions.Settings : Setting.Of(typeof(WetwareOptions).GetProperty(nameof(WetwareOptions.Processes))!);
         foreach (var setting in all.Where(setting => only.Length == 0 || only.Contains(setting.Name)))
@@ -48,7 +48,7 @@ internal sealed class NodeOptions
     /// <summary>Reads the options from a command line.</summary>
     public WetwareOptions Read(ParseResult parsed)
     {
-        var options = WetwareOptions.Changeable() with { Listen = _defaults.Listen };
+        var options = WetwareOptions.Changeable() with { Listen = _defaults.Listen, TrimHeap = _defaults.TrimHeap };
         foreach (var (setting, option) in _options)
         {
             if (parsed.GetResult(option) is { Implicit: false } result)

@@ -1,6 +1,7 @@
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Budget;
 using Wetware.Host.Services.Processes;
 using Wetware.Wasm;
 using Wetware.Wasm.Wasi;
@@ -26,7 +27,7 @@ internal static class StandaloneProgram
     )
     {
         using var warnings = new WarningLogger();
-        var module = new ProgramCompiler(options, warnings).CompileAlone(bytecode, cancellationToken);
+        var module = new ProgramCompiler(options.Within(MemoryBudget.Process), warnings).CompileAlone(bytecode, cancellationToken);
         if (ProcessSpec.ImportsSocket(module))
         {
             return null;

@@ -114,7 +114,7 @@ internal sealed class ConsensusStack : IDisposable
                 .. Queues.Machines.Select(static machine => machine.Hosted.State?.Trouble ?? ""),
                 Unreached,
                 Damage(),
-                StateMemory.Trouble,
+                Queues.Memory.Trouble,
             ];
             var others = Links
                 .Troubles.Where(other => Group.Status.Voters.Contains(other.Node))
@@ -146,7 +146,7 @@ internal sealed class ConsensusStack : IDisposable
     /// hang. Safe for concurrent use.
     /// </summary>
     public bool IsBlocked =>
-        StateMemory.IsShort || Loop.Trouble.Length > 0 || Group.Hindrance.Length > 0 || Group.Refusal.Length > 0 || Loop.Ended.IsFaulted;
+        Queues.Memory.IsShort || Loop.Trouble.Length > 0 || Group.Hindrance.Length > 0 || Group.Refusal.Length > 0 || Loop.Ended.IsFaulted;
 
     /// <summary>The last entry in the folder when the node started.</summary>
     public LogIndex LastAtStart { get; private init; }
@@ -164,6 +164,7 @@ internal sealed class ConsensusStack : IDisposable
     /// <param name="find">Finds a member's peer and addresses.</param>
     /// <param name="zoneOf">The zone of a peer.</param>
     /// <param name="repair">Learns of damage to the stored state.</param>
+    /// <param name="heap">Learns of garbage.</param>
     /// <param name="logger">The logger of the node.</param>
     public static ConsensusStack Start(
         WetwareOptions options,
@@ -175,6 +176,7 @@ internal sealed class ConsensusStack : IDisposable
         Func<NodeId, MemberDirectory, (PeerId, IReadOnlyList<Multiaddr>)?> find,
         Func<PeerId, string> zoneOf,
         StateRepair repair,
+        Heap heap,
         ILogger logger
     )
     {
@@ -201,7 +203,7 @@ internal sealed class ConsensusStack : IDisposable
                 Log.EntriesDamaged(logger, group.Id.Value, group.Unknown().First().Index.Value);
             }
 
-            return Assemble(options, log, level, stored, folder, self, server, pool, find, zoneOf, repair.Unrepaired, logger);
+            return Assemble(options, log, level, stored, folder, self, server, pool, find, zoneOf, repair.Unrepaired, heap, logger);
         }
         catch (Exception failure)
             when (failure is InvalidDataException or LogFormatException or IOException { InnerException: LogFormatException })
@@ -254,6 +256,7 @@ internal sealed class ConsensusStack : IDisposable
         Func<NodeId, MemberDirectory, (PeerId, IReadOnlyList<Multiaddr>)?> find,
         Func<PeerId, string> zoneOf,
         IReadOnlySet<GroupId> damaged,
+        Heap heap,
         ILogger logger
     )
     {
@@ -271,15 +274,21 @@ internal sealed class ConsensusStack : IDisposable
             logger
         );
         var queues = new PeerQueues(links);
-        var payloads = PayloadFiles.Beside(log, options.PayloadCacheBytes, logger);
-        var machines = new QueueReplicas(payloads, config => Tune(options, config), () => NewSettings(options, loop, zoneOf))
+        var payloads = PayloadFiles.Beside(log, options.PayloadCacheBytes, logger, options.Budget);
+        var machines = new QueueReplicas(
+            payloads,
+            config => Tune(options, config),
+            () => NewSettings(options, loop, heap, zoneOf),
+            new StateMemory(options.Budget),
+            heap
+        )
         {
             Catalog = new(options.Machines, logger),
         };
         var machine = machines.First;
         var node = new RawNode(Tune(options, ConsensusStore.Configure(stored, self.Node, seed: 0)) with { WaitsAlone = !isFresh });
         var election = options.RaftTick * options.ElectionTicks;
-        var group = new RaftGroup(QueueGroup, node, machine, directory, queues, writer, NewSettings(options, loop, zoneOf), logger);
+        var group = new RaftGroup(QueueGroup, node, machine, directory, queues, writer, NewSettings(options, loop, heap, zoneOf), logger);
         var founding = new GroupFounding(QueueGroup, node, machine, writer, level.Release.LevelMax);
         if (stored.LatestSnapshot is { } snapshot)
         {
@@ -294,7 +303,7 @@ internal sealed class ConsensusStack : IDisposable
         if (!log.Recovery.IsFresh)
         {
             // The memory for reading the state is much larger than the state that remains.
-            Heap.Compact();
+            heap.Compact();
         }
 
         var backups = new Backups(loop, log.Snapshots, options.ProposalTimeout, options.SnapshotBytesPerSecond, TimeProvider.System);
@@ -311,18 +320,19 @@ internal sealed class ConsensusStack : IDisposable
         config with
         {
             Seed = Draw(),
-            UncommittedBytesMax = (ulong)Heap.Limit((long)config.UncommittedBytesMax, share: 24),
+            UncommittedBytesMax = Math.Min(config.UncommittedBytesMax, (ulong)options.Budget.UncommittedEntries),
             ElectionTicks = options.ElectionTicks,
             HeartbeatTicks = options.HeartbeatTicks,
         };
 
-    private static GroupSettings NewSettings(WetwareOptions options, RaftLoop loop, Func<PeerId, string> zoneOf) =>
+    private static GroupSettings NewSettings(WetwareOptions options, RaftLoop loop, Heap heap, Func<PeerId, string> zoneOf) =>
         new(
             options.SnapshotEntries,
             ReadRetryMilliseconds: (long)(options.RaftTick * options.ElectionTicks).TotalMilliseconds,
             ReadsFrom: Draw()
         )
         {
+            Heap = heap,
             TimeAtZero = loop.TimeAtZero,
             Members = new MemberPolicy(
                 DeadTicks: (int)Math.Min(int.MaxValue, options.ReplaceDeadAfter / options.RaftTick),

@@ -25,7 +25,7 @@ internal static class Gauges
         Create("wetware.connection.active", "{connection}", "Accepted connections that are open.", node => One(node, node.Connections())),
         WetwareTelemetry.Meter.CreateObservableUpDownCounter(
             "wetware.connection.memory",
-            static () => Net.PeerMemory.All.Bytes,
+            static () => s_nodes.Sum(static node => node.ConnectionBytes()),
             "By",
             "Memory that the peers of all connections of the process take."
         ),

@@ -8,6 +8,7 @@ namespace Wetware.Host;
 /// <param name="Peer">The node.</param>
 /// <param name="Members">Returns the number of known members.</param>
 /// <param name="Connections">Returns the number of open accepted connections.</param>
+/// <param name="ConnectionBytes">Returns the memory that the peers of its connections take.</param>
 /// <param name="Programs">Returns the number of running programs.</param>
 /// <param name="Groups">Gives its Raft groups.</param>
 /// <param name="IsBlocked">Whether it stores no commands, because of its disk.</param>
@@ -19,6 +20,7 @@ internal sealed record NodeReadings(
     PeerId Peer,
     Func<long> Members,
     Func<long> Connections,
+    Func<long> ConnectionBytes,
     Func<long> Programs,
     Func<IEnumerable<GroupStatus>> Groups,
     Func<bool> IsBlocked,

@@ -8,7 +8,6 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
-using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Founding;
 using Wetware.Host.Loops;
 using Wetware.Host.Net;
@@ -43,6 +42,8 @@ internal sealed class NodeRun : IAsyncDisposable
     private readonly ClusterAdmission _admission;
     private readonly PolicyWatch _policy;
     private readonly IConnectionSecurity _security;
+    private readonly PeerMemory _peerMemory;
+    private readonly Heap _heap;
     private readonly Dialer _dialer;
     private readonly PeerPool _pool;
     private readonly MembershipStack _membership;
@@ -62,6 +63,7 @@ internal sealed class NodeRun : IAsyncDisposable
         _logger = logger;
         _folder = folder;
         _key = key;
+        (_peerMemory, _heap) = (new PeerMemory(options.Budget), new Heap(options.TrimHeap));
         _history = FolderHistory.Open(folder);
         _guard = new SecurityGuard(options, folder, _history, key, logger);
         _certificate = new CertificateWatch(
@@ -81,14 +83,22 @@ internal sealed class NodeRun : IAsyncDisposable
         _dialer = new Dialer(key, options.Namespace, _security, options.DialTimeout)
         {
             IsPeer = true,
-            NewQuota = PeerMemory.NewLink,
+            NewQuota = _peerMemory.NewLink,
             Gate = new(options.Release),
         };
         _pool = new PeerPool(_dialer, logger);
         _membership = new MembershipStack(options, folder, key, _admission, logger);
         // A lambda, because the gossip does not exist yet.
         _policy = new PolicyWatch(options, folder, _admission.Rules, logger);
-        _services = new ServiceStack(options, _admission, _policy, (topic, data) => _membership.Gossip.PublishAsync(topic, data), logger);
+        _services = new ServiceStack(
+            options,
+            _admission,
+            _policy,
+            (topic, data) => _membership.Gossip.PublishAsync(topic, data),
+            _peerMemory,
+            _heap,
+            logger
+        );
         Server = ServerId.Create(TimeProvider.System.GetUtcNow(), BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
     }
 
@@ -213,7 +223,7 @@ internal sealed class NodeRun : IAsyncDisposable
         _tasks.Add(relays.RunAsync(Addresses, _stop.Token));
         _membership.Start(_key, Server, _pool, _services.Deliver);
         var repair = new StateRepair(_folder.LogFolder, Peer, _options.Namespace, _pool, _membership.Find, _logger);
-        var reception = new Reception(_membership.Listeners, _security, repair, _logger, _stop.Token);
+        var reception = new Reception(_membership.Listeners, _security, repair, _peerMemory, _heap, _logger, _stop.Token);
         var replacement = new LogReplacement(_options, _folder, Peer, _membership, _pool, _logger);
         _consensus = await replacement
             .StartAsync(() => repair.StartAsync(() => StartConsensus(repair), cancellationToken), cancellationToken)
@@ -224,10 +234,10 @@ internal sealed class NodeRun : IAsyncDisposable
         Log.Started(_logger, NodeName.Of(Peer), Peer.ToString(), Server.ToString(), _folder.FullPath);
         var servers = reception.Servers;
         _tasks.Add(reception.RunAsync(_services.NewTerminal, _consensus.Group.Directory));
-        _tasks.Add(StateMemory.WatchAsync(_logger, _stop.Token));
+        _tasks.Add(_consensus.Queues.Memory.WatchAsync(_logger, _stop.Token));
         _tasks.Add(WatchAdmission(servers).RunAsync(_stop.Token));
         _tasks.Add(Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), _stop.Token));
-        _tasks.Add(Heap.WatchAsync(_stop.Token));
+        _tasks.Add(_heap.WatchAsync(_stop.Token));
         _readings = Gauges.Add(Readings(_consensus, servers));
         var entry = new ClusterEntry(_options, _consensus, _membership, _folder, _history, _guard, _dialer, _pool, _services.Copy, _logger)
         {
@@ -273,7 +283,19 @@ internal sealed class NodeRun : IAsyncDisposable
     private ConsensusStack StartConsensus(StateRepair repair)
     {
         var hosts = new GossipedHosts(_membership.Gossip.Table);
-        return ConsensusStack.Start(_options, _folder, Peer, Addresses, Server, _pool, _membership.Find, hosts.ZoneOf, repair, _logger);
+        return ConsensusStack.Start(
+            _options,
+            _folder,
+            Peer,
+            Addresses,
+            Server,
+            _pool,
+            _membership.Find,
+            hosts.ZoneOf,
+            repair,
+            _heap,
+            _logger
+        );
     }
 
     private NodeReadings Readings(ConsensusStack consensus, ConnectionServer[] servers) =>
@@ -281,6 +303,7 @@ internal sealed class NodeRun : IAsyncDisposable
             Peer,
             () => _membership.Gossip.Table.Snapshot.Count,
             () => servers.Sum(static server => server.Open),
+            () => _peerMemory.All.Bytes,
             () => _services.Programs,
             () => Groups,
             () => consensus.IsBlocked,

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Loops;
 using Wetware.Host.Net;
 using Wetware.Host.Repair;
 using Wetware.Host.Sessions;
@@ -23,6 +24,8 @@ internal sealed class Reception
         IEnumerable<RpcListener> listeners,
         IConnectionSecurity security,
         StateRepair repair,
+        PeerMemory peers,
+        Heap heap,
         ILogger logger,
         CancellationToken stop
     )
@@ -35,6 +38,8 @@ internal sealed class Reception
                 listener,
                 security,
                 (peer, loggedIn) => _terminal(peer, loggedIn),
+                peers,
+                heap,
                 logger
             )),
         ];

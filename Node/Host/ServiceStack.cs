@@ -6,6 +6,7 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Admission;
 using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Loops;
 using Wetware.Host.Membership;
 using Wetware.Host.Net;
 using Wetware.Host.Services.Anchors;
@@ -35,6 +36,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     private readonly WetwareOptions _options;
     private readonly ClusterAdmission _admission;
     private readonly PolicyWatch _policy;
+    private readonly Heap _heap;
     private readonly ILogger _logger;
     private readonly BytecodeStore _bytecode;
     private readonly ProcessTable _processes;
@@ -51,12 +53,16 @@ internal sealed class ServiceStack : IAsyncDisposable
     /// <param name="admission">Decides who logs in.</param>
     /// <param name="policy">Reads the policy for clients.</param>
     /// <param name="publish">Publishes a message of a topic.</param>
+    /// <param name="peers">Is charged for the connections of programs.</param>
+    /// <param name="heap">Learns of garbage.</param>
     /// <param name="logger">The logger of the node.</param>
     public ServiceStack(
         WetwareOptions options,
         ClusterAdmission admission,
         PolicyWatch policy,
         Func<string, ReadOnlyMemory<byte>, Task> publish,
+        PeerMemory peers,
+        Heap heap,
         ILogger logger
     )
     {
@@ -64,9 +70,11 @@ internal sealed class ServiceStack : IAsyncDisposable
         _admission = admission;
         _policy = policy;
         _logger = logger;
-        _bytecode = new BytecodeStore(options.Processes, logger);
-        _processes = new ProcessTable(options.Processes, logger);
-        _topics = new TopicHub(publish);
+        _heap = heap;
+        var programs = options.Processes.Within(options.Budget);
+        _bytecode = new BytecodeStore(programs, logger);
+        _processes = new ProcessTable(programs, logger) { PeerMemory = peers };
+        _topics = new TopicHub(publish, options.Budget.Topics);
     }
 
     /// <summary>Receives the messages of topics from gossip.</summary>
@@ -122,7 +130,14 @@ internal sealed class ServiceStack : IAsyncDisposable
         Queues = () => groups.Router.First.Proposer.ReadQueues(consensus.Queues);
         var queues = groups.Commands;
         Revocations = new RevocationBook(queues, groups.ReadAsync, _admission.Authorities, peer, _logger);
-        var queueService = new QueuesService(groups.Router, groups.Homes, groups.ListAsync, _logger)
+        var queueService = new QueuesService(
+            groups.Router,
+            groups.Homes,
+            groups.ListAsync,
+            _options.Budget,
+            consensus.Queues.Memory,
+            _logger
+        )
         {
             Alarms = () => consensus.Group.Alarms,
         };
@@ -138,6 +153,7 @@ internal sealed class ServiceStack : IAsyncDisposable
             book,
             () => consensus.Group.Changed,
             new RomLoader(book.Store, _bytecode, _processes, _options.Processes.ItemTimeMax),
+            _heap,
             _logger
         );
         var known = new KnownSenders(consensus.Loop, TimeProvider.System);
@@ -152,7 +168,7 @@ internal sealed class ServiceStack : IAsyncDisposable
                 NewMemberAdmin(desk, consensus),
                 new ProcessesService(_processes, _bytecode),
                 new PubSubService(_topics, _options.PublishesPerSecondMax, TimeProvider.System),
-                new ChannelsService(),
+                new ChannelsService(_options.Budget),
                 new RegistryService(hosts),
                 .. NamesAndBlobs(server, hosts, service => new ReservedKeys(service, queues, query =>
                     groups.ReadAsync(query, isLinear: true)
@@ -163,7 +179,7 @@ internal sealed class ServiceStack : IAsyncDisposable
                     .. _options.Services,
                 ]),
                 // Anchors contain sessions, so they follow all other services of a session.
-                new AnchorsService(hosts),
+                new AnchorsService(hosts, _options.Budget),
             ]
         );
         var rights = _admission.RightsOf(peer);

@@ -5,6 +5,7 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Admission;
+using Wetware.Host.Budget;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
 using Wetware.Host.Settings;
@@ -205,8 +206,26 @@ public sealed record WetwareOptions
     public long SnapshotBytesPerSecond { get; init; } = 64 << 20;
 
     /// <summary>
+    /// The memory budget of the node: the bytes of the managed heap that it divides among its state, connections, caches and services. Zero
+    /// stands for the heap limit of the process, which leaves nothing aside for the application or for another node. Otherwise at least
+    /// 128 MiB. See docs/memory.md.
+    /// </summary>
+    [Setting("Memory budget of the node, at least 128MiB. 0 for the heap limit of the process.", Min = "0")]
+    public long MemoryBudgetBytes { get; init; }
+
+    /// <summary>
+    /// Whether the node forces garbage collections, some of them blocking, to return memory to the system. They affect the whole process.
+    /// <c>ww start</c> turns this on.
+    /// </summary>
+    [Setting("Force garbage collections in the whole process to return memory to the system. On by default in 'ww start'.")]
+    public bool TrimHeap { get; init; }
+
+    /// <summary>The parts of <see cref="MemoryBudgetBytes"/>.</summary>
+    internal MemoryBudget Budget => MemoryBudget.Of(MemoryBudgetBytes);
+
+    /// <summary>
     /// Bytes of memory for the payloads of queued messages, and for keys with their values. Others are in files of the data folder.
-    /// The node uses at most a fifth of its memory for them.
+    /// The node uses at most a fifth of its budget for them.
     /// </summary>
     [Setting("Memory for queued messages, keys and values. The others are in files of the data folder.", Min = "1MiB", Max = "1TiB")]
     public long PayloadCacheBytes { get; init; } = 256 << 20;
@@ -383,6 +402,10 @@ public sealed record WetwareOptions
         Require(twins is null, $"{string.Join(" and ", twins?.ToArray() ?? [])} would share one account; replace the newer key");
         Require(DropSecurity.All(SecurityGuard.Droppable.Contains), $"DropSecurity takes {string.Join(", ", SecurityGuard.Droppable)}");
         Require(KeyType is KeyKind.Ecdsa or KeyKind.Ed25519, "KeyType is ecdsa or ed25519");
+        Require(
+            MemoryBudgetBytes is <= 0 or >= MemoryBudget.BytesMin,
+            $"MemoryBudgetBytes must be at least {MemoryBudget.BytesMin >> 20}MiB, or 0 for the heap limit of the process"
+        );
         Require(DataFolder.Length > 0, "DataFolder must not be empty");
         foreach (var (key, value) in Meta)
         {

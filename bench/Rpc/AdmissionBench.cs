@@ -1,4 +1,5 @@
 using System.Globalization;
+using Wetware.Host.Budget;
 using Wetware.Host.Net;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
@@ -55,10 +56,14 @@ internal static class AdmissionBench
     {
         await using var pair = options is null
             ? await SecurePair.ConnectAsync(isInsecure: false)
-            : await SecurePair.ConnectAsync(isInsecure: false, options with { Memory = PeerMemory.NewPeer() }, static server => new Guarded(
-                server,
-                new RightsLife()
-            ));
+            : await SecurePair.ConnectAsync(
+                isInsecure: false,
+                options with
+                {
+                    Memory = new PeerMemory(MemoryBudget.Process).NewPeer(),
+                },
+                static server => new Guarded(server, new RightsLife())
+            );
         var report = await Loads.RunAsync(pair.Bench, load, warmUp);
         return report.Operations / report.Elapsed.TotalSeconds;
     }

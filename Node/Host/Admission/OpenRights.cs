@@ -9,7 +9,8 @@ namespace Wetware.Host.Admission;
 /// is limited by the certificates that exist. Safe for concurrent use.
 /// </summary>
 /// <param name="rules">Decides about the rights.</param>
-internal sealed class OpenRights(GrantRules rules)
+/// <param name="turns">The turns that all accounts share.</param>
+internal sealed class OpenRights(GrantRules rules, AnswerTurns.Shared turns)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<PeerId, Entry> _entries = [];
@@ -74,7 +75,7 @@ internal sealed class OpenRights(GrantRules rules)
             _ended.Add((known!.Rights, $"the rights of peer {peer} have changed; it can log in again"));
         }
 
-        return _entries[peer] = new Entry(new SessionRights(peer, grant, rule, certificate), grant, policy);
+        return _entries[peer] = new Entry(new SessionRights(peer, grant, rule, certificate, turns), grant, policy);
     }
 
     private sealed record Entry(SessionRights Rights, SessionGrant Grant, ClusterPolicy? Policy);

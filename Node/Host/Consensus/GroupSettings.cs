@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Loops;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
@@ -23,6 +24,9 @@ internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMillis
 
     /// <summary>The election timeout in milliseconds. A read is requested again after the same time.</summary>
     public long ElectionMilliseconds => ReadRetryMilliseconds;
+
+    /// <summary>Learns that a state has become smaller; null if nothing does.</summary>
+    public Heap? Heap { get; init; }
 
     /// <summary>The rules for replacing members.</summary>
     public MemberPolicy Members { get; init; } = MemberPolicy.Default;

@@ -28,7 +28,7 @@ internal sealed class Heartbeats(
     private long _heardAt;
 
     /// <summary>The alarms of all members. Followers tell the leader, and the leader tells all. Safe for concurrent use.</summary>
-    public MemoryAlarms Alarms => _heard | StateMemory.Alarms;
+    public MemoryAlarms Alarms => _heard | machine.Alarms;
 
     /// <summary>The time of the group at the start of the loop's clock; null while this member does not know it.</summary>
     public ulong? TimeAtZero => clock.IsKnown ? clock.Peek(0) : null;
@@ -59,7 +59,7 @@ internal sealed class Heartbeats(
                 LogTerm = term,
                 Trouble = (byte)((byte)(reserve.IsInUse ? DiskFault.Full : DiskFault.None) | (byte)Alarms),
             },
-            MessageType.MsgHeartbeatResp => message with { Trouble = (byte)((byte)log.Trouble | (byte)StateMemory.Alarms) },
+            MessageType.MsgHeartbeatResp => message with { Trouble = (byte)((byte)log.Trouble | (byte)machine.Alarms) },
             _ => FillVote(message),
         };
 

@@ -16,11 +16,15 @@ namespace Wetware.Host.Net;
 /// <param name="terminal">
 /// Creates the bootstrap capability of a connection. It calls back after a login, with whether the peer is a node of the cluster.
 /// </param>
+/// <param name="peers">Is charged for what connections hold.</param>
+/// <param name="heap">Learns of garbage.</param>
 /// <param name="logger">Logs why connections end.</param>
 internal sealed class ConnectionServer(
     RpcListener listener,
     IConnectionSecurity security,
     Func<PeerConnection, Action<bool>, Capability> terminal,
+    PeerMemory peers,
+    Heap heap,
     ILogger logger
 )
 {
@@ -162,7 +166,7 @@ internal sealed class ConnectionServer(
     {
         RpcConnection connection;
         var login = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var memory = PeerMemory.NewStranger(secured.Peer, IsLink);
+        var memory = peers.NewStranger(secured.Peer, IsLink);
         var pace = NewPace(secured.Peer, () => MayPause(remote, IsLink()));
         using (var bootstrap = terminal(secured, LogIn))
         {
@@ -193,7 +197,7 @@ internal sealed class ConnectionServer(
 
         await WhileOpenAsync(connection, remote, isClient: login.Task is { IsCompletedSuccessfully: true, Result: false })
             .ConfigureAwait(false);
-        Heap.ReleasedByPeer(memory.Bytes);
+        heap.ReleasedByPeer(memory.Bytes);
         if (
             IsOfPeer((await connection.Closed.ConfigureAwait(false)).Kind)
             || !(login.Task.IsCompleted || stranger.Token.IsCancellationRequested)

@@ -36,12 +36,6 @@ internal static class Limits
     public const long SendQueueBytesMax = 48L << 20;
 
     /// <summary>
-    /// The share of the memory of this process that all connections can take together: one part in eight. Beyond it, the peer that
-    /// takes the most loses its largest connection.
-    /// </summary>
-    public const int MemoryShare = 8;
-
-    /// <summary>
     /// Connections without a login from one address, or from one IPv6 network (/64): many clients can share one. At this limit its oldest
     /// one is closed.
     /// </summary>

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
-using Wetware.Host.Loops;
+using Wetware.Host.Budget;
 
 namespace Wetware.Host.Sessions;
 
@@ -9,9 +9,10 @@ namespace Wetware.Host.Sessions;
 /// many small calls could make all their large answers at once. A call waits among those of its account first, so that a flood delays
 /// other accounts little. Safe for concurrent use.
 /// </summary>
+/// <param name="shared">The turns of all accounts of the node; null for an account outside one.</param>
 // A semaphore without a wait handle has no resources to release.
 #pragma warning disable CA1001
-internal sealed class AnswerTurns
+internal sealed class AnswerTurns(AnswerTurns.Shared? shared = null)
 #pragma warning restore CA1001
 {
     /// <summary>Lists that are being made for an account. Each can take some megabytes. Further calls wait.</summary>
@@ -23,16 +24,16 @@ internal sealed class AnswerTurns
     /// <summary>Blocks that are searched on other nodes for an account: three quarters of all searches. Further calls wait.</summary>
     private const int BlocksMax = 24;
 
-    /// <summary>Accounts that can use all their turns at once in this process. Then calls wait.</summary>
+    /// <summary>Accounts that can use all their turns at once on a node. Then calls wait.</summary>
     private const int BusyAccountsMax = 8;
 
     /// <summary>Bytes that a call takes while it waits, and while it is canceled after the end of its connection.</summary>
     private const int WaitBytes = 4 << 10;
 
-    private static readonly long s_waitingMax = Heap.Limit(256L << 20, share: 16) / WaitBytes;
-    private static int s_waiting;
-    private static readonly SemaphoreSlim s_lists = new(BusyAccountsMax * ListsMax);
-    private static readonly SemaphoreSlim s_items = new(BusyAccountsMax * ItemsMax);
+    /// <summary>Bytes of all waiting calls, however large the budget is.</summary>
+    private const long WaitingBytesMax = 256L << 20;
+
+    private readonly Shared _shared = shared ?? new(MemoryBudget.Process);
     private readonly SemaphoreSlim _lists = new(ListsMax);
     private readonly SemaphoreSlim _items = new(ItemsMax);
     private readonly SemaphoreSlim _orders = new(ItemsMax);
@@ -53,10 +54,10 @@ internal sealed class AnswerTurns
             );
 
     /// <summary>Waits until a list can be made. Its holder must not wait for another turn, or for a client.</summary>
-    public ValueTask<Turn> ForListAsync(CancellationToken stop) => TakeAsync(_lists, s_lists, stop);
+    public ValueTask<Turn> ForListAsync(CancellationToken stop) => TakeAsync(_lists, _shared.Lists, stop);
 
     /// <summary>Waits until a single value or the reply to a lease can be made.</summary>
-    public ValueTask<Turn> ForItemAsync(CancellationToken stop) => TakeAsync(_items, s_items, stop);
+    public ValueTask<Turn> ForItemAsync(CancellationToken stop) => TakeAsync(_items, _shared.Items, stop);
 
     /// <summary>Waits until a block can be searched. That can take seconds, so it takes no turn from single values.</summary>
     public ValueTask<Turn> ForBlockAsync(CancellationToken stop) => TakeAsync(_blocks, all: null, stop);
@@ -64,14 +65,14 @@ internal sealed class AnswerTurns
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<Turn> TakeAsync(SemaphoreSlim own, SemaphoreSlim? all, CancellationToken stop)
     {
-        var (mine, total) = (Interlocked.Increment(ref _waiting), Interlocked.Increment(ref s_waiting));
+        var (mine, total) = (Interlocked.Increment(ref _waiting), _shared.AddWaiting(1));
         try
         {
-            if (total > s_waitingMax && mine > ItemsMax)
+            if (total > _shared.WaitingMax && mine > ItemsMax)
             {
                 throw new WetwareException(
                     FailureReason.Exhausted,
-                    $"{s_waitingMax} queries already wait at this node; send fewer at once"
+                    $"{_shared.WaitingMax} queries already wait at this node; send fewer at once"
                 );
             }
 
@@ -79,7 +80,7 @@ internal sealed class AnswerTurns
         }
         finally
         {
-            Interlocked.Decrement(ref s_waiting);
+            _shared.AddWaiting(-1);
             Invariant.Check(Interlocked.Decrement(ref _waiting) >= 0);
         }
 
@@ -93,6 +94,21 @@ internal sealed class AnswerTurns
             own.Release();
             throw;
         }
+    }
+
+    /// <summary>The turns that all accounts of a node share.</summary>
+    public sealed class Shared(MemoryBudget budget)
+    {
+        private int _waiting;
+
+        public long WaitingMax { get; } = Math.Min(WaitingBytesMax, budget.WaitingQueries) / WaitBytes;
+
+        public SemaphoreSlim Lists { get; } = new(BusyAccountsMax * ListsMax);
+
+        public SemaphoreSlim Items { get; } = new(BusyAccountsMax * ItemsMax);
+
+        /// <summary>Changes the number of waiting calls, and returns it.</summary>
+        public int AddWaiting(int count) => Interlocked.Add(ref _waiting, count);
     }
 
     /// <summary>A turn. Dispose it once, when the answer is in the results of its call.</summary>

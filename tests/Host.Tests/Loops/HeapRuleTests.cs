@@ -86,13 +86,6 @@ public sealed class HeapRuleTests
         Assert.All(Enumerable.Range(0, 100), _ => Assert.NotEqual(HeapWork.Compact, Look()));
     }
 
-    [Fact]
-    public void Limits_are_lower_in_a_process_with_little_memory()
-    {
-        Assert.Equal(1000, Heap.Limit(1000, share: 8));
-        Assert.Equal(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8, Heap.Limit(long.MaxValue, share: 8));
-    }
-
     private HeapWork Allocate(long bytes)
     {
         _heap = _heap with { Used = _heap.Used + bytes, Allocated = _heap.Allocated + bytes };

@@ -23,7 +23,7 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
     public bool IsNeeded { get; set; }
 
     /// <summary>Whether any command may be refused.</summary>
-    public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance.Length > 0 || StateMemory.IsFull;
+    public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance.Length > 0 || machine.MemoryRefusal is not null;
 
     /// <summary>Why a command is refused while the reserve is in use; null if it is not.</summary>
     /// <param name="command">The command.</param>
@@ -37,7 +37,7 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
                 ? $"member {self} refuses commands: {DiskMonitor.Describe(log.Trouble)}"
             : members.Hindrance.Length > 0 && (effect == SpaceEffect.Fills || !members.CanDrain)
                 ? $"no majority can store commands: {members.Hindrance}"
-            : effect == SpaceEffect.Fills && StateMemory.IsFull ? StateMemory.Refusal
+            : effect == SpaceEffect.Fills ? machine.MemoryRefusal
             : null;
     }
 

@@ -5,7 +5,6 @@ using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
-using Wetware.Host.Loops;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
@@ -277,7 +276,7 @@ internal sealed class GroupSnapshots(
                 place();
                 Invariant.Check(machine.Digest == digest);
                 _renewedBytes = machine.BytesHeld;
-                Heap.Compact();
+                settings.Heap?.Compact();
             };
         });
     }

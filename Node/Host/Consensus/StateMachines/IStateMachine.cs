@@ -1,5 +1,6 @@
 using System.Buffers;
 using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
 
 namespace Wetware.Host.Consensus.StateMachines;
 
@@ -29,6 +30,12 @@ internal interface IStateMachine
     /// reduces it.
     /// </summary>
     long BytesHeld => Bytes;
+
+    /// <summary>What clients cannot add for lack of memory on this node. Safe for concurrent use.</summary>
+    MemoryAlarms Alarms => MemoryAlarms.None;
+
+    /// <summary>Why the cluster itself can add no data either; null if it can.</summary>
+    string? MemoryRefusal => null;
 
     /// <summary>The latest time of a command that was applied, also before the snapshot that the state comes from.</summary>
     ulong Clock => 0;

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Budget;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
 
@@ -8,13 +9,17 @@ namespace Wetware.Host.Services.Anchors;
 /// The registers of a node. Changes are atomic. Invariant: a register other than the root exists exactly while it is referenced, has a
 /// value, or has a child. Safe for concurrent use.
 /// </summary>
-internal sealed class AnchorTree
+/// <param name="bytesMax">Its part of the memory budget.</param>
+internal sealed class AnchorTree(long bytesMax = long.MaxValue)
 {
     private readonly Lock _lock = new();
     private readonly AnchorNode _root = new(string.Empty, null);
     private readonly Allowance _count = new(ExceededLimit.Of(Limits.AnchorsMax), "anchors");
-    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.AnchorsBytesMax), "bytes in anchors");
-    private readonly Allowance _nameBytes = new(ExceededLimit.Of(Limits.AnchorNamesBytesMax), "bytes in the paths of anchors");
+    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.AnchorsBytesMax).AtMost(bytesMax / 3 * 2), "bytes in anchors");
+    private readonly Allowance _nameBytes = new(
+        ExceededLimit.Of(Limits.AnchorNamesBytesMax).AtMost(bytesMax / 3),
+        "bytes in the paths of anchors"
+    );
     private ulong _version;
 
     /// <summary>The number of registers without the root.</summary>

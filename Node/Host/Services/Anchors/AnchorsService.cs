@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Host.Budget;
 using Wetware.Host.Membership;
 using Wetware.Host.Sessions;
 
@@ -6,9 +7,10 @@ namespace Wetware.Host.Services.Anchors;
 
 /// <summary>The registers of all nodes, and sessions with those nodes. It must follow all other services of a session.</summary>
 /// <param name="hosts">The nodes of the cluster.</param>
-internal sealed class AnchorsService(IHosts hosts) : IService
+/// <param name="budget">The memory of the node.</param>
+internal sealed class AnchorsService(IHosts hosts, MemoryBudget budget) : IService
 {
-    private readonly AnchorTree _tree = new();
+    private readonly AnchorTree _tree = new(budget.Anchors);
 
     public string Name => ServiceNames.Anchors;
 

@@ -1,5 +1,3 @@
-using Wetware.Host.Loops;
-
 namespace Wetware.Host.Services.Anchors;
 
 /// <summary>The limits of anchors, each with its unit and its reason.</summary>
@@ -18,11 +16,11 @@ internal static class Limits
     public const int AnchorsMax = 65_536;
 
     /// <summary>Bytes that the paths of all anchors of one node take, at two for each character. Creating further ones fails.</summary>
-    public static long AnchorNamesBytesMax { get; } = Heap.Limit(32L << 20, share: 32);
+    public const long AnchorNamesBytesMax = 32L << 20;
 
     /// <summary>Bytes of data in one anchor. Larger values are refused. Store a capability that provides them instead.</summary>
     public const int AnchorDataBytesMax = 64 << 10;
 
     /// <summary>Bytes of data in all anchors of one node, which are in memory. A store beyond it is refused.</summary>
-    public static long AnchorsBytesMax { get; } = Heap.Limit(64L << 20, share: 16);
+    public const long AnchorsBytesMax = 64L << 20;
 }

@@ -10,8 +10,8 @@ namespace Wetware.Host.Services.Blobs;
 /// <summary>Finds blocks on this node or on others, and caches what it fetches. Safe for concurrent use.</summary>
 internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
 {
-    // For all nodes of the process, because they share its memory.
-    private static readonly SemaphoreSlim s_turns = new(Limits.ReadsMax);
+    /// <summary>Limits the searches on other nodes.</summary>
+    public SemaphoreSlim Turns { get; init; } = new(Limits.ReadsMax);
 
     /// <summary>
     /// The nodes in the order in which they are to hold a blob (rendezvous hashing). A change of members moves few blobs.
@@ -52,7 +52,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
 
     private async Task<byte[]?> FetchAsync(Cid cid, Cid root, CancellationToken cancellationToken)
     {
-        await s_turns.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await Turns.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             var peers = Array.FindAll(Rank(root), peer => peer != hosts.Self);
@@ -75,7 +75,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts)
         }
         finally
         {
-            s_turns.Release();
+            Turns.Release();
         }
     }
 

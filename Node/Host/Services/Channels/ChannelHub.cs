@@ -1,14 +1,16 @@
 using Wetware.Core;
+using Wetware.Host.Budget;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Channels;
 
 /// <summary>The total resources of a node's channels. Safe for concurrent use.</summary>
-internal sealed class ChannelHub
+/// <param name="bytesMax">Its part of the memory budget.</param>
+internal sealed class ChannelHub(long bytesMax = long.MaxValue)
 {
     private readonly Allowance _count = new(ExceededLimit.Of(Limits.ChannelsMax), "channels");
-    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.ChannelsBytesMax), "bytes in channels");
+    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.ChannelsBytesMax).AtMost(bytesMax), "bytes in channels");
 
     /// <summary>How many channels there are.</summary>
     public int Count => (int)_count.Total;

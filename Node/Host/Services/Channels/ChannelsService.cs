@@ -1,12 +1,13 @@
 using Wetware.Client;
+using Wetware.Host.Budget;
 using Wetware.Host.Sessions;
 
 namespace Wetware.Host.Services.Channels;
 
 /// <summary>Channels in the memory of the node.</summary>
-internal sealed class ChannelsService : IService
+internal sealed class ChannelsService(MemoryBudget budget) : IService
 {
-    private readonly ChannelHub _hub = new();
+    private readonly ChannelHub _hub = new(budget.Channels);
 
     public string Name => ServiceNames.Channels;
 

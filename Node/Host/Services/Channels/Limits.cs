@@ -1,5 +1,3 @@
-using Wetware.Host.Loops;
-
 namespace Wetware.Host.Services.Channels;
 
 /// <summary>The limits of channels, each with its unit and its reason.</summary>
@@ -32,5 +30,5 @@ internal static class Limits
     public const long ChannelBytesMax = 16L << 20;
 
     /// <summary>Bytes of the values in all channels of one node, including waiting sends. Beyond it, sends fail as overloaded.</summary>
-    public static long ChannelsBytesMax { get; } = Heap.Limit(64L << 20, share: 16);
+    public const long ChannelsBytesMax = 64L << 20;
 }

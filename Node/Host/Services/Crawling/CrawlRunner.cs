@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Crawler.Fetch;
+using Wetware.Host.Loops;
 using Wetware.Host.Net;
 using Wetware.Protocol.Crawls;
 
@@ -13,8 +14,9 @@ namespace Wetware.Host.Services.Crawling;
 /// <param name="book">Reads the replicated state of crawls.</param>
 /// <param name="changed">Completes when the replica next changes.</param>
 /// <param name="roms">The programs of crawls.</param>
+/// <param name="heap">Learns that the memory of a crawl is garbage.</param>
 /// <param name="logger">The logger for the start and end of crawls.</param>
-internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader roms, ILogger logger) : IAsyncDisposable
+internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader roms, Heap heap, ILogger logger) : IAsyncDisposable
 {
     /// <summary>The eighths of the descriptors at which requests of crawls wait. The rest is for peers, clients and files.</summary>
     private const int DescriptorEighthsMax = 5;
@@ -109,6 +111,7 @@ internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, RomLoader 
         {
             Invariant.Check(_works.Remove(id, out var work));
             await work.DisposeAsync().ConfigureAwait(false);
+            heap.ExpectLess();
             Log.CrawlEnded(logger, id);
         }
     }

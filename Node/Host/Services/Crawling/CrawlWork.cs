@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
-using Wetware.Host.Loops;
 using Wetware.Host.Net;
 using Wetware.Protocol.Crawls;
 
@@ -84,7 +83,6 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
         _drain.Dispose();
         _abort.Dispose();
         _leave.Dispose();
-        Heap.ExpectLess();
     }
 
     public void Completed(PageItem item)

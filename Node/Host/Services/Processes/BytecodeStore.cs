@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Loops;
 using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Processes;
@@ -11,16 +10,19 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>
 /// A cache of bytecode by content id. When it is full, the least recently used entry is removed. Safe for concurrent use.
 /// </summary>
+// A semaphore without a wait handle has no resources to release.
+#pragma warning disable CA1001
 internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = null)
+#pragma warning restore CA1001
 {
     // A small call can ask for a large program, so few are read at a time.
-    private static readonly SemaphoreSlim s_fetches = new(Limits.CompilationsMax);
+    private readonly SemaphoreSlim _fetches = new(Limits.CompilationsMax);
 
     private readonly Lock _lock = new();
-    private readonly long _bytesMax = BytesMax(options);
+    private readonly long _bytesMax = options.BytecodeBytesMax;
 
     // One entry's overhead is free, so that the largest bytecode fits. IsBlob: it came only from blobs, which not every client may read.
-    private readonly LruCache<Cid, (byte[] Bytecode, bool IsBlob)> _entries = new(BytesMax(options) + Limits.BytecodeOverheadBytes);
+    private readonly LruCache<Cid, (byte[] Bytecode, bool IsBlob)> _entries = new(options.BytecodeBytesMax + Limits.BytecodeOverheadBytes);
     private readonly HashSet<Cid> _preparing = [];
     private Task _prepared = Task.CompletedTask;
 
@@ -58,7 +60,7 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
             );
         }
 
-        await s_fetches.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _fetches.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (!TryGet(cid, readsBlobs, out bytecode))
@@ -72,7 +74,7 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
         }
         finally
         {
-            s_fetches.Release();
+            _fetches.Release();
         }
     }
 
@@ -133,6 +135,4 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
             }
         }
     }
-
-    private static long BytesMax(ProcessOptions options) => Heap.Limit(options.BytecodeBytesMax, share: 8);
 }

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Net;
 using Wetware.Wasm;
 using Wetware.Wasm.Wasi;
 
@@ -35,6 +36,8 @@ internal sealed class GuestProcess : IDisposable
     public uint Pid { get; }
 
     public ServerId Server { get; init; }
+
+    public required PeerMemory PeerMemory { get; init; }
 
     public uint Parent { get; }
 
@@ -123,7 +126,7 @@ internal sealed class GuestProcess : IDisposable
             using var vat = _spec.HasSocket
                 ? new GuestVat(
                     new BootContextServer(this, _spec.Session, _spec.NewExecutor(Pid), _spec.HasExecutor, leases),
-                    Group.Budget.Account
+                    PeerMemory.NewPeer(Group.Budget.Account)
                 )
                 : null;
             using var wasi = new WasiProcess(

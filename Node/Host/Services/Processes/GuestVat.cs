@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.IO.Pipelines;
-using Wetware.Core;
-using Wetware.Host.Net;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 using Wetware.Rpc.Transport;
@@ -28,7 +26,7 @@ internal sealed class GuestVat : IDisposable
 
     private readonly RpcConnection _connection;
 
-    public GuestVat(BootContextServer context, PeerId account)
+    public GuestVat(BootContextServer context, MemoryQuota memory)
     {
         var pipes = new PipeOptions(
             pauseWriterThreshold: PipeBytesMax,
@@ -44,7 +42,7 @@ internal sealed class GuestVat : IDisposable
             s_options with
             {
                 Bootstrap = bootstrap,
-                Memory = PeerMemory.NewPeer(account),
+                Memory = memory,
                 Origin = Activity.Current,
             }
         );

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Budget;
 using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Processes;
@@ -27,6 +28,7 @@ public sealed class ProcessHost : IAsyncDisposable
             throw new WetwareOptionsException(reason);
         }
 
+        options = options.Within(MemoryBudget.Process);
         var logger = (logs ?? NullLoggerFactory.Instance).CreateLogger("Wetware");
         _table = new ProcessTable(options, logger);
         _executor = Executor.Client.Serve(

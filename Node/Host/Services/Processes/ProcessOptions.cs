@@ -1,3 +1,4 @@
+using Wetware.Host.Budget;
 using Wetware.Host.Settings;
 using Wetware.Wasm;
 using Wetware.Wasm.Wasi;
@@ -103,6 +104,16 @@ public sealed record ProcessOptions
             StackBytes = StackBytes,
             Fuel = FuelMax > 0 ? FuelMax : null,
             WallTimeMax = wallTime,
+        };
+
+    /// <summary>These options within a budget. Compilers and programs are outside the managed heap, and not among its parts.</summary>
+    internal ProcessOptions Within(MemoryBudget budget) =>
+        this with
+        {
+            BytecodeBytesMax = Math.Min(BytecodeBytesMax, budget.Bytecode),
+            CompiledBytesMax = Math.Min(CompiledBytesMax, budget.CompiledCode),
+            CompileBytesMax = Math.Min(CompileBytesMax, Math.Max(budget.Total / 8, Limits.CompileBytesMin)),
+            TotalMemoryBytesMax = TotalMemoryBytesMax > 0 ? TotalMemoryBytesMax : Math.Max(budget.Total / 2, 2 * MemoryBytesMax),
         };
 
     /// <summary>Returns why a value is invalid; null if all are valid.</summary>

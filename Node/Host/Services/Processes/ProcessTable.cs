@@ -2,7 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Budget;
 using Wetware.Host.Loops;
+using Wetware.Host.Net;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
 using Wetware.Wasm;
@@ -31,6 +33,9 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
 
     /// <summary>The run of the node; the default value outside a node.</summary>
     public ServerId Server { get; set; }
+
+    /// <summary>Is charged for what the connections of programs hold.</summary>
+    public PeerMemory PeerMemory { get; init; } = new(MemoryBudget.Process);
 
     /// <summary>How many live.</summary>
     public int Count
@@ -228,6 +233,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger) : IAs
             var process = new GuestProcess(NextPid(), parent, spec, group, LimitsOf(spec, group.Budget), DateTimeOffset.UtcNow)
             {
                 Server = Server,
+                PeerMemory = PeerMemory,
                 Folders = options.Folders,
                 ReservedProcessors = options.ReservedProcessors,
             };

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Loops;
 using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Processes;
@@ -24,17 +23,13 @@ internal sealed class ProgramCompiler
         var named = options.Engine.Length == 0 ? null : Find(options.Engine) ?? throw new WetwareOptionsException(Unknown(options.Engine));
         _default = new Lazy<IEngine>(() => named ?? FirstThatLoads(logger));
         _options = Options(options, logger);
-        _modules = new ModuleCache(Heap.Limit(options.CompiledBytesMax, share: 4), _options);
+        _modules = new ModuleCache(options.CompiledBytesMax, _options);
     }
 
     private static CompileOptions Options(ProcessOptions options, ILogger logger) =>
         new()
         {
-            Limits = new()
-            {
-                CompileTimeMax = options.CompileTimeMax,
-                CompileBytesMax = Math.Min(options.CompileBytesMax, Math.Max(Heap.Limit(long.MaxValue, share: 8), Limits.CompileBytesMin)),
-            },
+            Limits = new() { CompileTimeMax = options.CompileTimeMax, CompileBytesMax = options.CompileBytesMax },
             ExpectedInstances = options.CountMax,
             Fuel = options.FuelMax > 0,
             Version3 = options.WasmVersion >= 3,

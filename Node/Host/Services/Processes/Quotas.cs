@@ -27,10 +27,7 @@ internal sealed class Quotas(ProcessOptions options)
 
         var used = NativeBytes;
         _baseline = programs.Length == 0 ? null : Math.Min(_baseline ?? used, used);
-        var allowed =
-            options.TotalMemoryBytesMax > 0
-                ? options.TotalMemoryBytesMax
-                : Math.Max(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2, 2 * options.MemoryBytesMax);
+        var allowed = options.TotalMemoryBytesMax > 0 ? options.TotalMemoryBytesMax : long.MaxValue / 2;
         used += programs.Sum(static program => program.Thread?.ChildBytes ?? 0);
         if (used - _baseline - allowed is > 0 and { } excess)
         {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Wetware.Core;
+using Wetware.Host.Budget;
 using Wetware.Host.Sessions;
 using Wetware.Membership.Gossip;
 using Wetware.Protocol;
@@ -10,13 +11,20 @@ namespace Wetware.Host.Services.PubSub;
 
 /// <summary>The subscriptions of a node, and the publication of its messages. Safe for concurrent use.</summary>
 /// <param name="publish">Sends a message to the cluster, including this node.</param>
-internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish) : IDisposable
+/// <param name="bytesMax">Its part of the memory budget.</param>
+internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish, long bytesMax = long.MaxValue) : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<TopicQueue>> _queues = new(StringComparer.Ordinal);
     private readonly SemaphoreSlim _turns = new(Limits.PublicationsPendingMax);
-    private readonly Allowance _count = new(ExceededLimit.Of(Limits.SubscriptionsMax), "subscriptions");
-    private readonly Allowance _bytes = new(ExceededLimit.Of(Limits.SubscriptionsBytesMax), "bytes for slow subscribers");
+    private readonly Allowance _count = new(
+        ExceededLimit.Of(Limits.SubscriptionsMax).AtMost(bytesMax / 2 / Limits.SubscriptionBytes),
+        "subscriptions"
+    );
+    private readonly Allowance _bytes = new(
+        ExceededLimit.Of(Limits.SubscriptionsBytesMax).AtMost(bytesMax / 2),
+        "bytes for slow subscribers"
+    );
 
     /// <summary>How many subscriptions there are.</summary>
     public int Count => (int)_count.Total;

@@ -22,6 +22,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="outboxes">Take the messages for other groups.</param>
 /// <param name="probes">Know which groups answer.</param>
 /// <param name="gate">Decides which queues can be used.</param>
+/// <param name="limiter">Limits the commands in flight.</param>
 /// <param name="rights">The rights of the session.</param>
 internal sealed class QueueServer(
     IGroupQueues queues,
@@ -29,13 +30,12 @@ internal sealed class QueueServer(
     Outboxes outboxes,
     GroupProbes probes,
     QueueGate gate,
+    CommandLimiter limiter,
     SessionRights rights
 ) : QueueService.IServer, ILocalQueues
 {
     /// <summary>The longest query, in bytes. It contains at most two keys.</summary>
     private const int QueryBytesMax = 64 << 10;
-
-    private readonly CommandLimiter _limiter = new();
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask ProposeAsync(CallContext<QueueService.ProposeParams.Reader, QueueService.ProposeResults.Builder> call)
@@ -226,7 +226,7 @@ internal sealed class QueueServer(
         }
         else
         {
-            var sending = _limiter.SendAsync(
+            var sending = limiter.SendAsync(
                 sent.Length,
                 (Server: this, group, command, recipient, stop),
                 static one => one.Server.SendAsync(one.group, one.command, one.recipient, one.stop),

@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Budget;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Loops;
 using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Quotas;
 using Wetware.Host.Services.Queues.Relay;
@@ -13,8 +15,14 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>The replicated queues.</summary>
-internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, Func<Task<IEnumerable<GroupId>>> groups, ILogger logger)
-    : IService
+internal sealed class QueuesService(
+    IGroupQueues queues,
+    QueueHomes homes,
+    Func<Task<IEnumerable<GroupId>>> groups,
+    MemoryBudget budget,
+    StateMemory memory,
+    ILogger logger
+) : IService
 {
     private readonly QueueNames _names = new(
         async () => (await queues.AskAsync(QueueQuery.Queues, CancellationToken.None).ConfigureAwait(false)).Queues,
@@ -22,6 +30,7 @@ internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, Func<
     );
     private readonly QueueNames _placed = new(() => homes.ListAsync(), () => QueueMove.ListAsync(queues, CancellationToken.None));
     private readonly Outboxes _outboxes = new(queues, logger);
+    private readonly FairSemaphore<CommandLimiter> _commandBytes = CommandLimiter.NewShared(budget);
     private readonly GroupProbes _probes = new(queues);
     private readonly ConditionalWeakTable<RightsLife, TenantUsage> _usages = [];
 
@@ -41,8 +50,8 @@ internal sealed class QueuesService(IGroupQueues queues, QueueHomes homes, Func<
                 quota
             )
             : queues;
-        var gate = new QueueGate(_names, _placed, session.Rights, Alarms);
-        var server = new QueueServer(guarded, homes, _outboxes, _probes, gate, session.Rights);
+        var gate = new QueueGate(_names, _placed, session.Rights, Alarms, memory);
+        var server = new QueueServer(guarded, homes, _outboxes, _probes, gate, new CommandLimiter(_commandBytes), session.Rights);
         var queue = session.Rights.Serve<QueueService.Client>(server);
         return new Lent(wire => wire.SetQueue(queue), queue);
     }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core.Threading;
+using Wetware.Host.Budget;
 using Wetware.Host.Loops;
 using Wetware.Protocol;
 
@@ -10,16 +11,22 @@ namespace Wetware.Host.Services.Queues.Access;
 /// that waits is charged to its connection, and ends with it. One in flight is copied for the log and for each member, and outlives its
 /// connection. Safe for concurrent use.
 /// </summary>
+/// <param name="shared">From <see cref="NewShared"/>, for all sessions of a node.</param>
 // A semaphore without a wait handle has no resources to release.
 #pragma warning disable CA1001
-internal sealed class CommandLimiter
+internal sealed class CommandLimiter(FairSemaphore<CommandLimiter> shared)
 #pragma warning restore CA1001
 {
     /// <summary>Bytes of a command that costs no more than any call. It does not wait for those of other sessions.</summary>
     private const int SmallBytesMax = 2 << 10;
 
-    private static readonly FairSemaphore<CommandLimiter> s_bytes = new(Heap.Limit(32L << 20, share: 80), holdersPerKey: int.MaxValue);
+    /// <summary>Bytes of all commands in flight, however large the budget is. More would not keep the disk busier.</summary>
+    private const long BytesMax = 32L << 20;
+
     private readonly SemaphoreSlim _first = new(1);
+
+    public static FairSemaphore<CommandLimiter> NewShared(MemoryBudget budget) =>
+        new(Math.Min(BytesMax, budget.Commands), holdersPerKey: int.MaxValue);
 
     /// <summary>Sends a command when there is room. Each command in progress ends by its timeout at the latest.</summary>
     public ValueTask<Outcome> SendAsync<T>(int bytes, T state, Func<T, ValueTask<Outcome>> send, CancellationToken stop) =>
@@ -34,7 +41,7 @@ internal sealed class CommandLimiter
         {
             if (bytes > SmallBytesMax)
             {
-                await s_bytes.AcquireAsync(this, bytes, stop).ConfigureAwait(false);
+                await shared.AcquireAsync(this, bytes, stop).ConfigureAwait(false);
                 isCharged = true;
             }
 
@@ -47,7 +54,7 @@ internal sealed class CommandLimiter
         {
             if (isCharged)
             {
-                s_bytes.Release(this, bytes);
+                shared.Release(this, bytes);
             }
 
             if (isFirst)

@@ -22,7 +22,8 @@ namespace Wetware.Host.Services.Queues.Access;
 /// <param name="placed">The names of the other queues.</param>
 /// <param name="rights">The rights of the session.</param>
 /// <param name="alarms">Returns what any member has no more memory for.</param>
-internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights, Func<MemoryAlarms> alarms)
+/// <param name="memory">Explains an alarm of this node.</param>
+internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights, Func<MemoryAlarms> alarms, StateMemory memory)
 {
     /// <summary>Uses of one command beyond which their set is not reused, because clearing it would take long.</summary>
     private const int ReusedUsesMax = 64;
@@ -47,7 +48,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         if (alarms() is var raised and not MemoryAlarms.None)
         {
             var adds = CommandEffects.Of(command) == SpaceEffect.Fills ? MemoryAlarms.Data : MemoryAlarms.None;
-            StateMemory.RequireNone(raised & (read.IsLease ? MemoryAlarms.Replies : adds));
+            memory.RequireNone(raised & (read.IsLease ? MemoryAlarms.Replies : adds));
         }
 
         var (made, deadLetters) = (read.Opened, read.DeadLetters);

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Host.Budget;
 using Wetware.Queue;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
@@ -41,14 +42,26 @@ internal sealed class PayloadFiles(PartStore parts, TimeSpan patience, ILogger l
     public Action<string>? Failed { get; init; }
 
     /// <summary>Options with which machines store their payloads beside a log.</summary>
-    public static PayloadOptions Beside(WriteAheadLog log, long cacheBytes, ILogger logger) => In(log.Snapshots.Parts, cacheBytes, logger);
+    public static PayloadOptions Beside(WriteAheadLog log, long cacheBytes, ILogger logger, MemoryBudget? budget = null) =>
+        In(log.Snapshots.Parts, cacheBytes, logger, budget: budget);
 
-    /// <summary>Options with which machines store their payloads as parts.</summary>
-    public static PayloadOptions In(PartStore parts, long cacheBytes, ILogger logger, Action<string>? failed = null) =>
-        new(Loops.Heap.Limit(cacheBytes, share: 5), () => new PayloadFiles(parts, TimeSpan.FromSeconds(1), logger) { Failed = failed })
+    /// <summary>Options with which machines store their payloads as parts. Outside a node, the budget is that of the process.</summary>
+    public static PayloadOptions In(
+        PartStore parts,
+        long cacheBytes,
+        ILogger logger,
+        Action<string>? failed = null,
+        MemoryBudget? budget = null
+    )
+    {
+        var memory = budget ?? MemoryBudget.Process;
+        return new(Math.Min(cacheBytes, memory.PayloadCache), () =>
+            new PayloadFiles(parts, TimeSpan.FromSeconds(1), logger) { Failed = failed }
+        )
         {
-            HistoryBytes = Loops.Heap.Limit(4 * Protocol.Queues.QueueLimits.ChangeBytesMax, share: 16),
+            HistoryBytes = Math.Min(4 * Protocol.Queues.QueueLimits.ChangeBytesMax, memory.KeyHistory),
         };
+    }
 
     public void Write(long write, ReadOnlyMemory<byte> bytes)
     {

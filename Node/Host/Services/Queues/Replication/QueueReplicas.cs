@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
+using Wetware.Host.Budget;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Loops;
 using Wetware.Host.Machines;
 using Wetware.Host.Placement;
 using Wetware.Host.Services.Queues.Relay;
@@ -20,20 +23,30 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
 
     private readonly ConcurrentDictionary<GroupId, (RaftGroup Group, QueueStateMachine Machine)> _placed = new();
     private readonly PayloadOptions _payloads;
+    private readonly Heap? _heap;
     private readonly Func<RaftConfig, RaftConfig> _configure;
     private readonly Func<GroupSettings> _settings;
     private Action<RaftGroup, QueueStateMachine?>? _changed;
     private int _count = 1;
 
-    public QueueReplicas(PayloadOptions payloads, Func<RaftConfig, RaftConfig> configure, Func<GroupSettings> settings)
+    public QueueReplicas(
+        PayloadOptions payloads,
+        Func<RaftConfig, RaftConfig> configure,
+        Func<GroupSettings> settings,
+        StateMemory? memory = null,
+        Heap? heap = null
+    )
     {
         _payloads = payloads with { Sharers = () => Volatile.Read(ref _count), Damaged = ReportDamage };
-        (_configure, _settings) = (configure, settings);
-        First = new QueueStateMachine(_payloads);
+        (Memory, _heap, _configure, _settings) = (memory ?? new(MemoryBudget.Process), heap, configure, settings);
+        First = new QueueStateMachine(_payloads, Memory, _heap);
     }
 
     /// <summary>The machines of the application, which placement groups can have.</summary>
     public MachineCatalog? Catalog { get; init; }
+
+    /// <summary>The memory of all machines.</summary>
+    public StateMemory Memory { get; }
 
     /// <summary>The machine of the first group.</summary>
     public QueueStateMachine First { get; }
@@ -76,7 +89,7 @@ internal sealed class QueueReplicas : IReplicaHost, IDisposable
     public RaftGroup Open(Func<IStateMachine, GroupSettings, RaftGroup> create)
     {
         _count++;
-        var machine = new QueueStateMachine(_payloads, Catalog);
+        var machine = new QueueStateMachine(_payloads, Memory, _heap, Catalog);
         var group = create(machine, _settings() with { QuiesceTicks = QuiesceTicks });
         Invariant.Check(_placed.TryAdd(group.Id, (group, machine)));
         _changed?.Invoke(group, machine);

@@ -13,8 +13,15 @@ namespace Wetware.Host.Services.Queues.Replication;
 
 /// <summary>The state machine of a Raft group: the queue machine, and beside it at most one machine of the application.</summary>
 /// <param name="payloads">Where the machine stores the payloads of its messages.</param>
+/// <param name="memory">Is charged for the state; null outside a node.</param>
+/// <param name="heap">Learns of garbage; null outside a node.</param>
 /// <param name="catalog">The machines of the application; null for a group that does not run.</param>
-internal sealed class QueueStateMachine(PayloadOptions payloads, MachineCatalog? catalog = null) : IStateMachine, IDisposable
+internal sealed class QueueStateMachine(
+    PayloadOptions payloads,
+    StateMemory? memory = null,
+    Heap? heap = null,
+    MachineCatalog? catalog = null
+) : IStateMachine, IDisposable
 {
     /// <summary>Calls of <see cref="Compact"/> without a command, about one for each tick, after which spare memory is released.</summary>
     private const int IdleCallsMax = 100;
@@ -51,6 +58,10 @@ internal sealed class QueueStateMachine(PayloadOptions payloads, MachineCatalog?
     public long SharedBytes => _machine.SharedBytes;
 
     public long BytesHeld => _machine.BytesHeld;
+
+    public MemoryAlarms Alarms => memory?.Alarms ?? MemoryAlarms.None;
+
+    public string? MemoryRefusal => memory is { IsFull: true } ? memory.Refusal : null;
 
     private MemoryUse Use => new(_machine.BytesNeeded, _machine.PackedBytes, _machine.BytesHeld, _machine.ReplyBytes);
 
@@ -146,7 +157,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads, MachineCatalog?
             // The check has filled a cache of its own.
             var held = loaded.BytesHeld;
             loaded.Dispose();
-            Heap.Released(held);
+            heap?.Released(held);
         }
     }
 
@@ -170,7 +181,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads, MachineCatalog?
         (var before, _held) = (_held, _machine.BytesHeld);
         if (_held < before)
         {
-            Heap.Released(before - _held);
+            heap?.Released(before - _held);
         }
     }
 
@@ -178,7 +189,7 @@ internal sealed class QueueStateMachine(PayloadOptions payloads, MachineCatalog?
     {
         if (use != _charged)
         {
-            StateMemory.Change(_charged, use);
+            memory?.Change(_charged, use);
             _charged = use;
         }
     }
