@@ -114,6 +114,7 @@ public sealed class WetwareClient : IAsyncDisposable
         var dialer = new Dialer(key, options.Namespace, Dialer.NewSecurity(key, options.Namespace, options.Insecure), options.Timeout)
         {
             ContinuesElsewhere = true,
+            Network = options.Network,
             BeforeDial = () => options.RenewCertificate(key),
         };
         return new WetwareClient(parsed, dialer, options);

@@ -26,6 +26,9 @@ public sealed record WetwareClientOptions
     /// <summary>Where the leases are noted; null outside a test cluster.</summary>
     internal HeldLeases? Held { get; init; }
 
+    /// <inheritdoc cref="Net.Dialer.Network"/>
+    internal Net.INetwork? Network { get; init; }
+
     internal PeerKey LoadKey() => IdentityFile is { } path ? Identity.IdentityFile.Load(path) : PeerKey.Create();
 
     /// <summary>Reads the certificate of the key again, if it was renewed. The client keeps its own if the new one is unusable.</summary>

@@ -83,6 +83,7 @@ internal sealed class NodeRun : IAsyncDisposable
         _dialer = new Dialer(key, options.Namespace, _security, options.DialTimeout)
         {
             IsPeer = true,
+            Network = options.Network,
             NewQuota = _peerMemory.NewLink,
             Gate = new(options.Release),
         };

@@ -36,6 +36,9 @@ public sealed record WetwareOptions
     /// <summary>The build that the node reports, and the levels at which it runs. Tests play other releases with it.</summary>
     internal Protocol.Release Release { get; init; } = Protocol.Release.Current;
 
+    /// <inheritdoc cref="Client.Net.Dialer.Network"/>
+    internal Client.Net.INetwork? Network { get; init; }
+
     /// <summary>The name of the cluster. Nodes of other clusters are rejected.</summary>
     [Setting("Name of the cluster. Nodes of other clusters are rejected.", "--ns", Value = "name")]
     public string Namespace { get; init; } = "ww";

@@ -1,9 +1,12 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
+using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Fuzz.Processes;
 using Wetware.Host;
 using Wetware.Protocol.Queues;
+using Wetware.Testing.Faults;
 
 namespace Wetware.Testing;
 
@@ -22,6 +25,8 @@ public sealed class TestCluster : IAsyncDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("wetware-test-");
     private readonly List<WetwareOptions> _options = [];
     private readonly List<WetwareNode> _nodes = [];
+    private readonly TestNetwork _network = new();
+    private readonly Dictionary<int, LoopPause> _pauses = [];
     private readonly ILoggerFactory? _logs;
     private WetwareClient? _client;
 
@@ -39,7 +44,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>The session of a client. It continues through another node when its own stops.</summary>
     public WetwareSession Session => _client!.Session;
 
-    private IEnumerable<WetwareNode> Running => _nodes.Where(static node => !node.Completion.IsCompleted);
+    private IEnumerable<WetwareNode> Running => _nodes.Where((node, index) => !node.Completion.IsCompleted && !_pauses.ContainsKey(index));
 
     /// <summary>Starts a cluster, and waits until all nodes are ready and a majority of them can outlive the others.</summary>
     /// <param name="nodes">From 1 to 7.</param>
@@ -69,7 +74,7 @@ public sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until a node leads, and returns it.</summary>
+    /// <summary>Waits until a node leads that is not paused and can reach a majority, and returns it.</summary>
     /// <exception cref="WetwareException">None did within a minute.</exception>
     public async Task<WetwareNode> GetLeaderAsync(CancellationToken cancellationToken = default)
     {
@@ -77,21 +82,71 @@ public sealed class TestCluster : IAsyncDisposable
         await WaitAsync("a leader", () => (leader = Running.FirstOrDefault(Leads)) is not null, cancellationToken).ConfigureAwait(false);
         return leader!;
 
-        static bool Leads(WetwareNode node) => node.Groups[0] is { IsLeader: true, IsReady: true };
+        bool Leads(WetwareNode node) =>
+            node.Groups[0] is { IsLeader: true, IsReady: true } group
+            && Running.Count(other => group.Voters.Contains(other.Groups[0].Node) && _network.IsOpen(IndexOf(node), IndexOf(other)))
+                > group.Voters.Length / 2;
     }
 
     /// <summary>Stops a node if it runs, and starts it with its data and its address. It may still be catching up on return.</summary>
     /// <returns>The new node.</returns>
     public async Task<WetwareNode> RestartAsync(WetwareNode node, CancellationToken cancellationToken = default)
     {
-        var index = _nodes.FindIndex(one => one.Peer == node.Peer);
-        if (index < 0)
+        var index = IndexOf(node);
+        Resume(index);
+        await _nodes[index].StopAsync(cancellationToken).ConfigureAwait(false);
+        _network.Revive(index);
+        return _nodes[index] = await StartNodeAsync(_options[index], cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Ends a node as a crash of its process does: its connections break, it says no goodbye, and it hands nothing over. What it has written
+    /// stays on its disk. <see cref="RestartAsync"/> brings it back.
+    /// </summary>
+    public async Task KillAsync(WetwareNode node)
+    {
+        var index = IndexOf(node);
+        _network.Kill(index);
+        Resume(index);
+        await _nodes[index].StopAsync(new CancellationToken(canceled: true)).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Freezes a node's consensus and its network until <see cref="Resume(WetwareNode)"/> or <see cref="Heal"/>, as a long pause of its
+    /// process does. Its connections stay open and silent. A leader still believes that it leads when it continues.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The node has stopped.</exception>
+    public async Task PauseAsync(WetwareNode node, CancellationToken cancellationToken = default)
+    {
+        var index = IndexOf(node);
+        if (_nodes[index].Completion.IsCompleted)
         {
-            throw new ArgumentException("the node is not part of this cluster", nameof(node));
+            throw new InvalidOperationException("the node has stopped");
         }
 
-        await _nodes[index].StopAsync(cancellationToken).ConfigureAwait(false);
-        return _nodes[index] = await StartNodeAsync(_options[index], cancellationToken).ConfigureAwait(false);
+        if (!_pauses.TryGetValue(index, out var pause))
+        {
+            _pauses[index] = pause = new(_nodes[index]);
+            _network.SetPaused(index, isPaused: true);
+        }
+
+        await pause.Held.WaitAsync(s_patience, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Lets a paused node continue. Does nothing to any other.</summary>
+    public void Resume(WetwareNode node) => Resume(IndexOf(node));
+
+    /// <summary>
+    /// Cuts the links between these nodes and the others, in both directions and without an error, until <see cref="Heal"/> or the next
+    /// partition. Clients still reach all nodes.
+    /// </summary>
+    public void Partition(params IEnumerable<WetwareNode> apart) => _network.Partition([.. apart.Select(IndexOf)]);
+
+    /// <summary>Ends the partition, and resumes all paused nodes. Killed nodes stay down.</summary>
+    public void Heal()
+    {
+        _network.Partition([]);
+        Array.ForEach([.. _pauses.Keys], Resume);
     }
 
     /// <summary>
@@ -128,6 +183,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>Stops the nodes, and removes their data.</summary>
     public async ValueTask DisposeAsync()
     {
+        Heal();
         if (Interlocked.Exchange(ref _client, null) is { } client)
         {
             await client.DisposeAsync().ConfigureAwait(false);
@@ -145,6 +201,20 @@ public sealed class TestCluster : IAsyncDisposable
     {
         var (loop, group) = (node.Consensus.Loop, node.Consensus.Group);
         return loop.CallAsync(group.Id, () => loop.Groups.All.Max(one => one.ReadClock(loop.Now, floor)));
+    }
+
+    private int IndexOf(WetwareNode node) =>
+        _nodes.FindIndex(one => one.Peer == node.Peer) is >= 0 and var index
+            ? index
+            : throw new ArgumentException("the node is not part of this cluster", nameof(node));
+
+    private void Resume(int index)
+    {
+        if (_pauses.Remove(index, out var pause))
+        {
+            pause.Resume();
+            _network.SetPaused(index, isPaused: false);
+        }
     }
 
     private async Task<WetwareNode> StartNodeAsync(WetwareOptions options, CancellationToken cancellationToken)
@@ -169,14 +239,25 @@ public sealed class TestCluster : IAsyncDisposable
                 },
                 i
             );
+            options = options with { Network = _network.Of(i) };
             _nodes.Add(await StartNodeAsync(options, cancellationToken).ConfigureAwait(false));
+            foreach (var address in _nodes[i].Addresses.Select(Endpoints.ToEndPoint).OfType<IPEndPoint>())
+            {
+                _network.Add(i, address.Port);
+            }
+
             _options.Add(options);
         }
 
         // With an even number of nodes, one may stay a learner.
         var voters = (_options.Count(static options => options.Votes) - 1) | 1;
         await WaitAsync($"{voters} voters", () => _nodes.TrueForAll(IsSettled), cancellationToken).ConfigureAwait(false);
-        ClientOptions = ClientOptions with { Namespace = _options[0].Namespace, Insecure = _options[0].Insecure };
+        ClientOptions = ClientOptions with
+        {
+            Namespace = _options[0].Namespace,
+            Insecure = _options[0].Insecure,
+            Network = _network.Of(TestNetwork.Outside),
+        };
         _client = await WetwareClient.ConnectAsync(Addresses, ClientOptions, cancellationToken).ConfigureAwait(false);
 
         bool IsSettled(WetwareNode node) => node.Groups[0] is { IsReady: true } group && group.Voters.Length >= voters;

@@ -35,6 +35,9 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// <summary>Connects to a peer that has a reservation at this node; null for other peers.</summary>
     public Func<PeerId, CancellationToken, Task<Circuit?>> OpenReserved { get; init; } = static (_, _) => Task.FromResult<Circuit?>(null);
 
+    /// <summary>Opens the connections in a test cluster; otherwise null.</summary>
+    public INetwork? Network { get; init; }
+
     /// <summary>Creates the security for an option.</summary>
     public static IConnectionSecurity NewSecurity(PeerKey key, string ns, bool isInsecure, IAdmission? admission = null) =>
         isInsecure ? new PlainSecurity() : new TlsSecurity(key, ns, TimeProvider.System, admission);
@@ -55,6 +58,12 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
         if (!address.TrySplitCircuit(out var way))
         {
             var endPoint = Endpoints.ToEndPoint(address) ?? throw new WetwareException($"cannot dial {address}");
+            if (Network is not null)
+            {
+                var stream = await Network.ConnectAsync(endPoint, cancellationToken).ConfigureAwait(false);
+                return await Security.ConnectAsync(stream, $"{endPoint}", expected, cancellationToken).ConfigureAwait(false);
+            }
+
             return await Security.ConnectAsync(endPoint, expected, cancellationToken).ConfigureAwait(false);
         }
 

@@ -37,7 +37,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     private readonly MemberNews _news;
     private readonly PeerPool _pool;
     private readonly ILogger _logger;
-    private readonly GossipSockets _sockets = new();
+    private readonly GossipSockets _sockets;
     private readonly DatagramWatch _datagrams;
     private byte[] _remembered = [];
     private ulong _rememberAt;
@@ -48,6 +48,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     public GossipLoop(GossipIdentity identity, GossipOptions options, ulong seed, PeerPool pool, ILogger logger)
     {
         _pool = pool;
+        _sockets = new(pool.Network);
         _logger = logger;
         _datagrams = new DatagramWatch(logger, [.. identity.Profile.Addresses]);
         _endpoint = new GossipEndpoint(identity, options, seed, now: 0);

@@ -14,7 +14,7 @@ namespace Wetware.Host.Membership;
 /// The datagram sockets of a node, one for each address that it listens on. They carry short gossip frames and the packets of nodes that
 /// search for peers. Lost datagrams are not an error.
 /// </summary>
-internal sealed class GossipSockets : IAsyncDisposable
+internal sealed class GossipSockets(INetwork? network) : IAsyncDisposable
 {
     private const int DatagramBytesMax = 2_048;
 
@@ -60,7 +60,10 @@ internal sealed class GossipSockets : IAsyncDisposable
             {
                 try
                 {
-                    socket.SendTo(frame, SocketFlags.None, endPoint);
+                    if (network?.Reaches(endPoint) != false)
+                    {
+                        socket.SendTo(frame, SocketFlags.None, endPoint);
+                    }
                 }
                 catch (SocketException failure)
                 {

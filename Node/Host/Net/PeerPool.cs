@@ -27,6 +27,9 @@ internal sealed class PeerPool : IAsyncDisposable
     public PeerPool(Dialer dialer, ILogger logger) =>
         (_dialer, _logger) = (dialer with { FindRelay = peer => Find(peer), OpenReserved = Reservations.OpenAsync }, logger);
 
+    /// <inheritdoc cref="Dialer.Network"/>
+    public INetwork? Network => _dialer.Network;
+
     /// <inheritdoc cref="Dialer.Gate"/>
     public LevelGate Gate => _dialer.Gate;
 
