@@ -211,6 +211,7 @@ internal static class Commands
             new(Crawl, "results", ResultsCommand.Create),
             new(Operate, "member", MemberCommand.Create),
             new(Operate, "group", GroupCommand.Create),
+            new(Operate, "machine", MachineCommand.Create),
             new(Operate, "upgrade", UpgradeCommand.Create),
             new(Operate, "backup", BackupCommand.Create),
             new(Operate, "restore", RestoreCommand.Create),

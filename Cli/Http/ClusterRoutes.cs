@@ -10,12 +10,13 @@ using Wetware.Protocol.Routing;
 
 namespace Wetware.Cli.Http;
 
-/// <summary>The nodes and Raft groups. They can be read without a quorum, which is when an operator needs them most.</summary>
+/// <summary>Nodes, Raft groups and state machines. The first two can be read without a quorum, when an operator needs them most.</summary>
 internal static class ClusterRoutes
 {
     public static void Map(HttpApi api)
     {
         api.View("/api/cluster", ReadAsync);
+        api.View("/api/machines", async (call, stop) => Rows.Of((await call.Session.Machines.ListAsync(stop)).Select(MachineCommand.Row)));
         api.Action("/api/members/{member}/transfer", async (call, stop) =>
         {
             var member = await FindAsync(call, stop);

@@ -157,6 +157,28 @@ export const keys = {
     }),
 };
 
+export const machines = {
+  title: () => "State machines",
+  route: () => "machines",
+  render: (rows, memory) =>
+    table({
+      title: "Machines by name",
+      rows,
+      key: (row) => row.machine,
+      empty: "No application has registered a state machine.",
+      more: [code("ww machine ls"), " prints all."],
+      columns: [
+        ["Name", (row) => code(row.machine), "long"],
+        ["Group", (row) => row.placementGroup],
+        count("Version", (row) => row.version),
+        count("Commands", (row) => row.commands),
+        count("Commands/s", (row) => rates(memory, row.machine, row.commands).at(-1)),
+        ["Replicas", (row) => row.replicas.map(({ name, leader, applied }) => small(`${name}${leader ? " (leader)" : ""} at ${number(applied)}`))],
+        ["State", ({ state }) => (state === "ok" ? badge(state, "good") : state), "rest"],
+      ],
+    }),
+};
+
 const crawlTones = { running: "accent", done: "good", paused: "warn", failed: "warn" };
 const progress = (label, value, max) => h("progress", { value, max: max || 1, "aria-label": `Progress of ${label}` });
 const crawlActions = ({ id, state }) =>

@@ -1,0 +1,115 @@
+using System.CommandLine;
+using System.Text.Json;
+using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Core;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Cli.Administration;
+
+/// <summary><c>ww machine</c>: shows the replicated state machines of applications.</summary>
+internal static class MachineCommand
+{
+    public static Command Create() => new("machine", "Show the replicated state machines that applications have registered.") { List() };
+
+    /// <summary>A machine as an object for JSON.</summary>
+    public static object Row(MachineInfo machine) =>
+        new
+        {
+            machine = machine.Name,
+            placementGroup = machine.Group.Value,
+            version = machine.Version,
+            commands = Commands(machine),
+            state = State(machine),
+            replicas = machine.Replicas.Select(static replica => new
+            {
+                name = replica.Node.ToString(),
+                node = replica.Node.ToFullString(),
+                leader = replica.IsLeader,
+                version = replica.Version,
+                applied = replica.Applied.Value,
+                commands = replica.Commands,
+                snapshotBytes = replica.Bytes,
+                trouble = replica.Trouble.Length > 0 ? replica.Trouble : null,
+            }),
+        };
+
+    /// <summary>The lines of the list, with a header.</summary>
+    public static IEnumerable<string> Table(IReadOnlyList<MachineInfo> machines)
+    {
+        string[][] rows =
+        [
+            ["MACHINE", "GROUP", "VERSION", "COMMANDS", "REPLICAS", "STATE"],
+            .. machines.Select(static machine =>
+                (string[])
+                    [
+                        Printable.Of(machine.Name),
+                        $"{machine.Group}",
+                        $"{machine.Version}",
+                        $"{Commands(machine)}",
+                        string.Join(' ', machine.Replicas.Select(static replica => $"{replica.Node}{(replica.IsLeader ? "*" : "")}")),
+                        Printable.Of(State(machine)),
+                    ]
+            ),
+        ];
+        var widths = rows[0].Select((_, column) => rows.Max(row => row[column].Length)).ToArray();
+        return rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
+    }
+
+    private static Command List()
+    {
+        var json = SharedOptions.Json();
+        var command = new Command(
+            "ls",
+            "List the machines: group, version, commands, replicas with a star for the leader, state. Fails if no replica of one works."
+        )
+        {
+            json,
+        };
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
+        {
+            var machines = await RequestTimeout.WithinAsync(timeout, client.Session.Machines.ListAsync, stop).ConfigureAwait(false);
+            foreach (
+                var line in parsed.GetValue(json) ? machines.Select(static one => JsonSerializer.Serialize(Row(one))) : Table(machines)
+            )
+            {
+                Console.WriteLine(line);
+            }
+
+            if (
+                machines.FirstOrDefault(static one => one.Version > 0 && one.Replicas.All(static replica => replica.Trouble.Length > 0)) is
+                { } down
+            )
+            {
+                throw new WetwareException(
+                    FailureReason.Unavailable,
+                    $"no replica of machine '{Printable.Of(down.Name)}' works; see its state"
+                );
+            }
+        });
+    }
+
+    private static ulong Commands(MachineInfo machine) =>
+        machine.Replicas.Select(static replica => replica.Commands).DefaultIfEmpty().Max();
+
+    private static string State(MachineInfo machine)
+    {
+        if (machine.Version == 0)
+        {
+            return "starting";
+        }
+
+        var newest = machine.Replicas.Select(static replica => replica.Version).DefaultIfEmpty().Max();
+        var older = machine.Replicas.Where(replica => replica.Version < newest).Select(static replica => replica.Node).ToArray();
+        string?[] troubles =
+        [
+            machine.Replicas.Any(static replica => replica.IsLeader) ? null : "no leader",
+            newest > machine.Version && older.Length > 0 ? $"version {newest} waits for {string.Join(' ', older)}" : null,
+            .. from replica in machine.Replicas
+            where replica.Trouble.Length > 0
+            group replica.Node by replica.Trouble into same
+            select $"{string.Join(' ', same)}: {same.Key}",
+        ];
+        return string.Join("; ", troubles.OfType<string>().DefaultIfEmpty("ok"));
+    }
+}
