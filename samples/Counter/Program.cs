@@ -30,6 +30,6 @@ void Settle()
 {
     while (replicas.Find(replica => replica.Node.HasReady) is { } busy)
     {
-        busy.Work(message => replicas[Array.IndexOf(ids, message.To)].Node.Step(message));
+        busy.Work(message => replicas[Array.IndexOf(ids, message.To)].Receive(message, busy));
     }
 }
