@@ -14,7 +14,8 @@ using (new FixtureSite())
 {
     await using var node = await WetwareNode.StartAsync(ServedItems.Options(data), cancellationToken: limit);
     await node.WhenReadyAsync(limit);
-    await node.Session.Groups.GrowAsync(2, 3, TimeSpan.FromMinutes(1), limit);
+    // The machine founds the second group, which the queues then share.
+    await MachineItems.WriteAsync(node.Session, "snapshot", limit);
     var first = new Workload(node.Session, "snapshot", limit);
     await first.WriteLargeAsync();
     await first.WriteAsync();
@@ -29,6 +30,7 @@ using (new FixtureSite())
         await copy.FinishAsync(limit);
     }
 
+    await MachineItems.WriteAsync(node.Session, "log", limit);
     await new Workload(node.Session, "log", limit).WriteAsync();
     groups = node.Groups;
 }

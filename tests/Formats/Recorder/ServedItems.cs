@@ -13,7 +13,12 @@ internal static class ServedItems
 {
     /// <summary>The options of a fixture's node. Only a closed cluster stores a policy, so it has an allow list.</summary>
     public static WetwareOptions Options(string dataFolder) =>
-        new() { DataFolder = dataFolder, Allow = ["12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"] };
+        new()
+        {
+            DataFolder = dataFolder,
+            Allow = ["12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"],
+            Machines = [MachineItems.Registration],
+        };
 
     public static async Task<List<string>> ListAsync(string dataFolder, bool hasBlobs, CancellationToken limit)
     {
@@ -37,6 +42,7 @@ internal static class ServedItems
         }
 
         await AddCrawlsAsync(items, session, limit);
+        items.AddRange(await MachineItems.ListAsync(session, limit));
         items.Add($"policy {Show(Utf8((await session.Members.GetPolicyAsync(limit)).Text))}");
         foreach (var blob in hasBlobs ? (await session.Blobs.ListAsync(limit)).OrderBy(static one => one.Size).ToArray() : [])
         {

@@ -148,10 +148,10 @@ internal static class StoredItems
         }
     }
 
-    /// <summary>A snapshot without the list of members at its start.</summary>
+    /// <summary>A snapshot without the list of members and the machine of the application at its start.</summary>
     private sealed class State(SnapshotReader snapshot) : IStoredBytes
     {
-        private readonly int _start = sizeof(int) + BitConverter.ToInt32(snapshot.ReadChunk(0));
+        private readonly long _start = SkipMachine(snapshot, sizeof(int) + BitConverter.ToInt32(snapshot.ReadChunk(0)));
 
         public long Length => snapshot.Reference.Bytes - _start;
 
@@ -162,6 +162,26 @@ internal static class StoredItems
         public void Dispose()
         {
             // The caller owns the snapshot.
+        }
+
+        /// <summary>Its part has "WWM1", a clock, a name after its length, and two sections of chunks, of which the last is empty.</summary>
+        private static long SkipMachine(SnapshotReader snapshot, long at)
+        {
+            var head = new byte[Math.Min(13, snapshot.Reference.Bytes - at)];
+            snapshot.Read(at, head);
+            if (!head.AsSpan().StartsWith("WWM1"u8))
+            {
+                return at;
+            }
+
+            at += head.Length + head[^1];
+            for (var sections = 2; sections > 0; at += sizeof(int) + BitConverter.ToInt32(head))
+            {
+                snapshot.Read(at, head.AsSpan(0, sizeof(int)));
+                sections -= BitConverter.ToInt32(head) == 0 ? 1 : 0;
+            }
+
+            return at;
         }
     }
 }
