@@ -26,6 +26,7 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
     {
         await WriteStatesAsync();
         await WriteOptionsAsync();
+        await WriteDeadLettersAsync();
         await WriteKeysAsync();
         await WriteGroupsAsync();
         await WriteCrawlsAsync();
@@ -103,6 +104,21 @@ internal sealed class Workload(WetwareSession session, string prefix, Cancellati
         await PublishAsync(deleted, 2);
         await deleted.PurgeAsync(limit);
         await session.Queues.DeleteAsync(deleted.Name, limit);
+    }
+
+    /// <summary>Letters that have stayed, moved and returned, updated options, and leases that are shared, alone and expired.</summary>
+    private async Task WriteDeadLettersAsync()
+    {
+        var (letters, queue) = (await OpenAsync("two-letters", new(MessagesMax: 2)), await OpenAsync("updated"));
+        await session.Queues.UpdateAsync(queue.Name, options => options with { AttemptsMax = 1, DeadLetters = letters.Name }, limit);
+        await PublishAsync(queue, 6);
+        await ExecuteAsync([.. (await LeaseAsync(queue, 3)).Select(one => QueueOperation.Nack(queue.Id, one) with { Error = "Größe" })]);
+        var slow = new ConsumeOptions { Visibility = TimeSpan.FromDays(1), Prefetch = 2 };
+        var shared = (await queue.ConsumeAsync(slow, limit).Take(2).ToListAsync(limit))[0];
+        _ = await queue.ConsumeAsync(slow, limit).FirstAsync(limit);
+        await ExecuteAsync(QueueOperation.Extend(queue.Id, new(shared.Offset, shared.Deliveries), 1));
+        await UntilAsync(async () => (await queue.StatsAsync(limit)).Expired == 1);
+        await session.Queues.DeadLettersOf(queue).RetryAsync([0], limit);
     }
 
     private async Task WriteKeysAsync()

@@ -27,6 +27,25 @@ public sealed class SplitterTests
         Property.Check(FsCheck.Fluent.Gen.Choose(0, 9_999), moves => Run(moves, level), cases: 30, steps: 200);
 
     [Fact]
+    public void An_update_during_the_copy_arrives_with_the_queue()
+    {
+        using var world = new World(level: 2);
+        var (node, before) = (world.NewNode(), new QueueOptions(Dedupe: true, AttemptsMax: 2));
+        while (world.Groups[1].Machine.Current.Find("q") != World.Queue)
+        {
+            node.Step(isLost: false);
+        }
+
+        var after = before with { AttemptsMax = 5, RetentionMilliseconds = 60_000 };
+        world.Both(QueueCommand.UpdateQueue(World.Queue, before, after));
+        world.Finish();
+        Assert.Equal(
+            QueueStatus.Ok,
+            QueueCodec.DecodeReply(world.Groups[1].Apply(GroupCalls.Encode(QueueCommand.CreateQueue("q", after)).Span)).Status
+        );
+    }
+
+    [Fact]
     public void A_large_queue_opens_in_steps_that_survive_restarts_of_the_group_and_of_the_split()
     {
         using var world = new World(level: 2);

@@ -98,6 +98,10 @@ public sealed class CancellationTests(QueueNode shared) : IClassFixture<QueueNod
         let parameters = method.GetParameters()
         where !method.IsGenericMethod && parameters.Any(IsToken)
         where !parameters.Any(static parameter => parameter.ParameterType == typeof(RemoteProcess))
+        // Reflection cannot pass a span.
+        where !parameters.Any(static parameter => parameter.ParameterType.IsByRefLike)
+        // Its token asks for a drain, after which it returns.
+        where method.Name != nameof(MessageQueue.ProcessAsync)
         select (target, method);
 
     [Fact]
@@ -199,6 +203,9 @@ public sealed class CancellationTests(QueueNode shared) : IClassFixture<QueueNod
             var type when type == typeof(ServiceLocation) => ServiceLocation.AtAnchor("s", "/x"),
             var type when type == typeof(int) => parameter.HasDefaultValue ? parameter.DefaultValue : 1,
             var type when type == typeof(Cid) => Cid.Of([]),
+            var type when type == typeof(Func<QueueOptions, QueueOptions>) => static (QueueOptions options) => options,
+            var type when type == typeof(Action<SkippedMessages>) => static (SkippedMessages _) => { },
+            var type when type == typeof(IReadOnlyList<ReadOnlyMemory<byte>>) => new ReadOnlyMemory<byte>[1],
             var type when type.IsValueType => Activator.CreateInstance(type),
             _ => null,
         };
