@@ -446,15 +446,20 @@ internal sealed class RaftGroup
         {
             if (job.Ready.Snapshot is { } snapshot)
             {
-                // No later entry can be applied until the snapshot's state is loaded, and the core must not be told earlier.
-                _isInstalling = true;
-                _snapshots.Install(snapshot, () => Installed(job, snapshot));
+                Install(job, snapshot);
             }
             else
             {
                 Deliver(job);
             }
         }
+    }
+
+    /// <summary>No later entry can be applied until the snapshot's state is loaded, and the core must not be told earlier.</summary>
+    private void Install(AppendJob job, Snapshot snapshot)
+    {
+        _isInstalling = true;
+        _snapshots.Install(snapshot, () => Installed(job, snapshot));
     }
 
     private void Installed(AppendJob job, Snapshot snapshot)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Wetware.Capnp;
@@ -81,7 +82,7 @@ internal sealed class PooledCommand : Completion<QueueStatus>
     public static PooledCommand Transact(int operations, bool isStable = false)
     {
         var pending = Pool<PooledCommand>.Rent();
-        (pending._batch, pending._isStable) = (operations > KeptOperationsMax ? Pool<Batch>.Rent() : null, isStable);
+        (pending._batch, pending._isStable) = (operations > KeptOperationsMax ? Batch.Rent() : null, isStable);
         return pending;
     }
 
@@ -198,11 +199,7 @@ internal sealed class PooledCommand : Completion<QueueStatus>
         _copies?.Return();
         _encoded?.Return();
         _replyBuffer?.Return();
-        if (_batch is not null)
-        {
-            Pool<Batch>.Return(_batch);
-        }
-
+        _batch?.Return();
         (_batch, _given, _copies, _encoded, _replyBuffer) = (null, null, null, null, null);
         (Cancellation, Trace, Reply, Messages) = (default, null, default, 0);
         Pool<PooledCommand>.Return(this);
@@ -211,12 +208,27 @@ internal sealed class PooledCommand : Completion<QueueStatus>
     /// <summary>The room for many operations. It has a pool of its own, so that single commands do not all grow to its size.</summary>
     private sealed class Batch
     {
-        public Batch() => Transaction = QueueCommand.Transact(Operations);
+        /// <summary>Each can take a megabyte, so threads keep none of their own.</summary>
+        private const int KeptMax = 16;
+
+        private static readonly ConcurrentQueue<Batch> s_idle = new();
+
+        private Batch() => Transaction = QueueCommand.Transact(Operations);
 
         public List<QueueOperation> Operations { get; } = [];
 
         public List<OperationResult> Outcomes { get; } = [];
 
         public QueueCommand Transaction { get; }
+
+        public static Batch Rent() => s_idle.TryDequeue(out var idle) ? idle : new();
+
+        public void Return()
+        {
+            if (s_idle.Count < KeptMax)
+            {
+                s_idle.Enqueue(this);
+            }
+        }
     }
 }

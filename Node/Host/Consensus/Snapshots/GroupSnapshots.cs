@@ -213,6 +213,12 @@ internal sealed class GroupSnapshots(
             return;
         }
 
+        Store(applied, term);
+    }
+
+    // Apart from its caller, which would otherwise allocate the closure at each turn.
+    private void Store(LogIndex applied, Term term)
+    {
         var members = new ArrayBufferWriter<byte>();
         directory.Save(members);
         var capture = IsWitness ? null : machine.Capture();

@@ -119,7 +119,11 @@ internal sealed class RaftLinks(
                 return SendOutcome.UnderWay;
             }
 
-            Offer(route);
+            if (ReferenceEquals(route, _own) && !route.IsOffered)
+            {
+                Offer(route);
+            }
+
             var sent = SendAsync(route, batch);
             if (sent.IsCompletedSuccessfully)
             {
@@ -221,7 +225,7 @@ internal sealed class RaftLinks(
         /// <summary>Tells the member that it can send its messages over the connection that this node has opened.</summary>
         private void Offer(Route route)
         {
-            if (!ReferenceEquals(route, _own) || route.IsOffered || links.NewWayBack is not { } make || links._find(node) is not { } target)
+            if (links.NewWayBack is not { } make || links._find(node) is not { } target)
             {
                 return;
             }

@@ -29,7 +29,7 @@ internal sealed class GroupPeers(
     private readonly ConcurrentDictionary<NodeId, bool> _silent = new();
     private readonly ConcurrentDictionary<NodeId, MemberPulse> _pulses = new();
 
-    public NodeId Self => first.Status.Node;
+    public NodeId Self => first.Topology.Node;
 
     /// <summary>Returns what watches another member while requests wait there.</summary>
     public MemberPulse PulseOf(NodeId member) => _pulses.TryGetValue(member, out var pulse) ? pulse : AddPulse(member);

@@ -24,7 +24,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupQueues queues, ILogger 
     /// <summary>Starts to deliver those of some queues that are outboxes with messages. Must be called on the machine's thread.</summary>
     public void Observe(QueueMachine machine, IReadOnlyList<QueueId> changed)
     {
-        for (var i = 0; i < changed.Count && group.Status.IsLeader; i++)
+        for (var i = 0; i < changed.Count && group.Topology.IsLeader; i++)
         {
             if (
                 Outbox.From(changed[i] with { Group = group.Id }, machine.NameOf(changed[i])) is { } outbox
