@@ -22,6 +22,7 @@ public sealed class HostedLifecycleTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [Long]
     public async Task A_service_registered_first_uses_the_session_in_its_start_and_in_its_stop()
     {
         using var host = Build(services => services.AddHostedService<Bookends>().AddWetware(_ => Options("a")));
@@ -112,6 +113,7 @@ public sealed class HostedLifecycleTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task After_a_transient_fault_the_same_node_queue_and_loops_continue()
     {
         using var host = Build(services => services.AddWetware(_ => Options("a")));
