@@ -147,7 +147,7 @@ internal sealed class GroupStack : IAsyncDisposable
         if (machine.Level != _level)
         {
             _level = machine.Level;
-            _levels.Wake();
+            _levels.Observe(_level);
         }
 
         if (machine.Revision == _revisions.Keys)

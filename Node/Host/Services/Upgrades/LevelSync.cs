@@ -17,14 +17,24 @@ internal sealed class LevelSync : IAsyncDisposable
     private readonly ClusterUpgrade _upgrade;
     private readonly Chore _job;
 
+    /// <summary>The level of the first machine. The status of its group shows it only after the turn of the loop.</summary>
+    private volatile int _observed;
+
     public LevelSync(RaftGroups groups, FolderLevel folder, ClusterUpgrade upgrade, ILogger logger)
     {
         (_groups, _folder, _upgrade) = (groups, folder, upgrade);
         _job = new Chore("the cluster level", TimeSpan.FromMilliseconds(250), SyncAsync, logger);
     }
 
-    /// <summary>Called when a replica has started, or has another level.</summary>
+    /// <summary>Called when a replica has started.</summary>
     public void Wake() => _job.Wake();
+
+    /// <summary>Called when the machine of the first group has another level.</summary>
+    public void Observe(int level)
+    {
+        _observed = level;
+        Wake();
+    }
 
     /// <summary>Brings groups to this node's level at once. A split needs that, because it copies state from one to the other.</summary>
     public async Task AlignAsync(IEnumerable<GroupId> groups, CancellationToken stop)
@@ -41,7 +51,7 @@ internal sealed class LevelSync : IAsyncDisposable
     private async Task<bool> SyncAsync(CancellationToken stop)
     {
         var replicas = _groups.All.Select(static group => group.Status).ToArray();
-        var level = replicas.Max(static replica => replica.Level);
+        var level = Math.Max(_observed, replicas.Max(static replica => replica.Level));
         if (level > _folder.Level)
         {
             _folder.Raise(level);
