@@ -1,0 +1,59 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Wetware.Client.Hosting;
+using Wetware.Core;
+using Wetware.Host.Hosting;
+
+namespace Wetware.Samples.Orders;
+
+/// <summary>The services and routes of one copy of the application.</summary>
+internal static class OrdersApp
+{
+    private const int ItemCharsMax = 200;
+
+    public static WebApplication Build(WebApplicationBuilder builder)
+    {
+        builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"));
+        builder.Services.AddSingleton<OrderBook>();
+        var shipping = new QueueConsumerOptions { Handling = new() { Concurrency = 16 } };
+        builder.Services.AddQueueConsumer<Order, ShippingHandler>(OrderBook.Orders, OrderBook.Serializer, shipping);
+
+        var app = builder.Build();
+        app.MapHealthChecks("/live", new() { Predicate = static check => check.Tags.Contains("live") });
+        app.MapHealthChecks("/ready", new() { Predicate = static check => check.Tags.Contains("ready") });
+        var orders = app.MapGroup("/orders").AddEndpointFilter(AnswerOutageAsync);
+        orders.MapPost("/", PlaceAsync);
+        orders.MapGet("/{id:guid}", FindAsync);
+        return app;
+    }
+
+    private static async Task<IResult> PlaceAsync(Order order, OrderBook book, CancellationToken stop)
+    {
+        if (order.Id == Guid.Empty || order is not { Item.Length: > 0 and <= ItemCharsMax, Quantity: > 0, IsShipped: false })
+        {
+            return Results.Problem($"an order needs an id, an item of up to {ItemCharsMax} characters and a quantity", statusCode: 400);
+        }
+
+        var isOwn =
+            await book.PlaceAsync(order, stop)
+            || (await book.FindAsync(order.Id, stop) is { } known && known with { IsShipped = false } == order);
+        return isOwn ? Results.Accepted($"/orders/{order.Id}") : Results.Problem("another order has this id", statusCode: 409);
+    }
+
+    private static async Task<IResult> FindAsync(Guid id, OrderBook book, CancellationToken stop) =>
+        await book.FindAsync(id, stop) is { } order ? Results.Ok(order) : Results.NotFound();
+
+    /// <summary>All requests can be repeated, also after an unknown outcome.</summary>
+    private static async ValueTask<object?> AnswerOutageAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
+    {
+        try
+        {
+            return await next(context);
+        }
+        catch (WetwareException failure) when (failure is { IsTransient: true } or { Reason: FailureReason.OutcomeUnknown })
+        {
+            return Results.Problem(failure.Message, statusCode: 503);
+        }
+    }
+}

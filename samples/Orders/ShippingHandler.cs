@@ -1,0 +1,11 @@
+using Wetware.Client;
+using Wetware.Client.Hosting;
+
+namespace Wetware.Samples.Orders;
+
+/// <summary>Ships an order. The handlers of all copies share the queue.</summary>
+internal sealed class ShippingHandler(OrderBook book) : IQueueHandler<Order>
+{
+    public async ValueTask HandleAsync(QueueMessage<Order> message, CancellationToken cancellationToken) =>
+        await book.ShipAsync(message, cancellationToken);
+}
