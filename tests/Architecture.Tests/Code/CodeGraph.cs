@@ -152,6 +152,12 @@ internal sealed class CodeGraph
             return Parts(type);
         }
 
+        if (member.DeclaringType is { IsArray: true } array)
+        {
+            // The runtime makes the methods of an array with several dimensions, so they have no definition.
+            return Parts(array);
+        }
+
         var arguments = member is MethodInfo { IsGenericMethod: true } method ? method.GetGenericArguments().SelectMany(Parts) : [];
         var closed = member.DeclaringType is { IsConstructedGenericType: true } owner ? owner.GetGenericArguments().SelectMany(Parts) : [];
         return arguments.Concat(closed).Append(member.Module.ResolveMember(member.MetadataToken)!);
