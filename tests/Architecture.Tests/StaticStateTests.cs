@@ -1,0 +1,90 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Wetware.Architecture.Tests.Code;
+
+namespace Wetware.Architecture.Tests;
+
+/// <summary>A library is a guest: it has no state outside its objects, and leaves the process's settings and collector alone.</summary>
+public class StaticStateTests
+{
+    /// <summary>The types that have static state, by its reason.</summary>
+    private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
+    {
+        ["pools of buffers"] = ["ByteArrays", "PageBuffers"],
+        ["caches and tables that are the same for all users"] =
+        [
+            "DelegateShape",
+            "EngineSettings",
+            "ExportStub",
+            "HostFunction",
+            "HostThunk",
+            "HtmlText",
+            "MethodNames",
+            "PublicSuffixes",
+            "SpanErrors",
+            "StubAssembly",
+            "WetwareOptions",
+        ],
+        ["diagnostics of the process"] = ["CleanupFailures", "Gauges", "LeakDetector"],
+        ["threads, stacks and processors of the process"] =
+        [
+            "CompilerProcess",
+            "GuestThread",
+            "Poller",
+            "ProcessorShares",
+            "SocketTransport",
+            "StackShare",
+        ],
+        ["limits of crawls, which the nodes of a process share"] = ["BodyPermit", "CrawlRequests", "Network", "SpilledBytes", "VisitRoom"],
+    };
+
+    [Fact]
+    public void Only_the_listed_types_have_mutable_static_state()
+    {
+        var found = (
+            from type in CodeGraph.Instance.Types
+            where !type.Name.StartsWith('<')
+            from field in type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
+            where IsMutable(field)
+            select CodeGraph.Outermost(type).Name.Split('`')[0]
+        ).ToHashSet(StringComparer.Ordinal);
+        found.SymmetricExceptWith(Allowed.Values.SelectMany(static names => names));
+        Assert.True(found.Count == 0, $"New static state, or listed without any: {string.Join(' ', found.Order(StringComparer.Ordinal))}");
+    }
+
+    [Fact]
+    public void Only_the_optional_trimming_forces_a_collection_and_nothing_changes_the_process()
+    {
+        var users =
+            from method in CodeGraph.Instance.Methods
+            where CodeGraph.Instance.UsesOf(method).Any(ChangesProcess)
+            select CodeGraph.Outermost(method.DeclaringType!).FullName;
+        Assert.Equal(["Wetware.Host.Loops.Heap"], users.Distinct(StringComparer.Ordinal));
+    }
+
+    /// <summary>A field of all threads that can be assigned, or that holds a lock or a concurrent collection.</summary>
+    private static bool IsMutable(FieldInfo field) =>
+        !field.IsLiteral
+        && !field.IsDefined(typeof(ThreadStaticAttribute))
+        && (!field.IsInitOnly || (!field.FieldType.IsValueType && IsShared(field.FieldType)));
+
+    private static bool IsShared(Type type) =>
+        type.Namespace is "System.Threading" or "System.Threading.Channels" or "System.Collections.Concurrent"
+        || type == typeof(TaskScheduler)
+        || type.Name is "FairSemaphore`1" or "ChangeSignal" or "SharedMemoryQuota" or nameof(StrongBox<>) + "`1";
+
+    private static bool ChangesProcess(MemberInfo member) =>
+        (member.DeclaringType?.Name, member.Name)
+            is
+                ("GC", "Collect" or "TryStartNoGCRegion")
+                or
+                ("GCSettings", "set_LatencyMode" or "set_LargeObjectHeapCompactionMode")
+                or
+                ("ThreadPool", "SetMinThreads" or "SetMaxThreads")
+                or
+                ("AppContext", "SetSwitch" or "SetData")
+                or
+                ("Environment", "SetEnvironmentVariable" or "set_ExitCode" or "set_CurrentDirectory")
+                or
+                ("Encoding", "RegisterProvider");
+}
