@@ -8,6 +8,7 @@ Area[] areas =
     new(Wetware.Bench.StateMachines.MachineBench.Command(), "--smoke"),
     new(Wetware.Bench.Membership.MembershipBench.Command(), "--smoke"),
     new(Wetware.Bench.Start.StartBench.Command(), "--smoke"),
+    new(Wetware.Bench.Footprint.FootprintBench.Command(), "--smoke"),
     new(Wetware.Bench.Machines.ClusterBench.Command(), "--smoke") { HasOwnNetwork = true },
     new(Wetware.Bench.Machines.DeadlineBench.Command(), "--smoke"),
     new(Wetware.Bench.Brokers.BrokerBench.Command(), "--smoke"),
