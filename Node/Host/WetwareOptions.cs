@@ -234,8 +234,8 @@ public sealed record WetwareOptions
     public long PayloadCacheBytes { get; init; } = 256 << 20;
 
     /// <summary>
-    /// The pause between two passes of the scrubber, which reads and verifies the data at rest. The first pass begins ten seconds after the
-    /// start. Zero turns the scrubber off: then damage is found and repaired when a reader meets it.
+    /// The pause between two passes of the scrubber, which reads and verifies the data at rest. A node that starts with data begins a pass
+    /// after ten seconds. Zero turns the scrubber off: then damage is found and repaired when a reader meets it.
     /// </summary>
     [Setting("Pause between two passes of the scrubber, which verifies the data folder. 0 turns it off.", Min = "0s", Max = "30d")]
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(1);
@@ -418,9 +418,16 @@ public sealed record WetwareOptions
         }
 
         MachineRegistration.Validate(Machines);
+        Require(
+            Machines.Count == 0 || Services.All(static service => service.Name != ServiceNames.Machines),
+            $"a node with an own service named '{ServiceNames.Machines}' cannot host Machines; rename the service"
+        );
         Require(Votes || Machines.Count == 0, "a node without a vote cannot host Machines; it can call them without registering them");
         Require(
-            Services.All(static service => service.Name.Length > 0 && !ServiceNames.All.Contains(service.Name))
+            // Release 0.1.0 allowed an own service with the name of the machines. It takes their place.
+            Services.All(static service =>
+                service.Name is ServiceNames.Machines || (service.Name.Length > 0 && !ServiceNames.All.Contains(service.Name))
+            )
                 && Services.DistinctBy(static service => service.Name).Count() == Services.Count,
             $"Services must have different names, none of them empty or one of {string.Join(", ", ServiceNames.All)}"
         );
