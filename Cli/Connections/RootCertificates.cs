@@ -10,6 +10,9 @@ internal static partial class RootCertificates
 {
     private static bool s_isSkipped;
 
+    /// <summary>Makes <see cref="Skip"/> do nothing, for a command that also connects to web sites.</summary>
+    public static void Keep() => s_isSkipped = true;
+
     /// <summary>Lets this process trust none of them. Only for commands that use no HTTPS, and before they start other threads.</summary>
     public static void Skip()
     {

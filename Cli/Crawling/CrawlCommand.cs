@@ -1,26 +1,25 @@
 using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Connections;
-using Wetware.Core;
-using Wetware.Crawler;
+using Wetware.Cli.Export;
+using Wetware.Cli.Parsing;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary><c>ww crawl</c>: starts a crawl on the whole cluster and follows it to its end.</summary>
+/// <summary><c>ww crawl</c>: starts a crawl on the whole cluster or on a node of its own, and follows it to its end.</summary>
 internal sealed class CrawlCommand
 {
     private readonly CrawlOptions _what = new();
-    private readonly Option<string?> _list = new("--urls")
+    private readonly CrawlSources _sources = new();
+    private readonly CrawlOutput _output = new();
+    private readonly Option<string?> _data = new("--data")
     {
-        Description = "A file with a start URL in each line; - for standard input.",
-        HelpName = "file",
-    };
-    private readonly Option<ulong?> _recrawl = new("--recrawl")
-    {
-        Description = "Also visit every URL of this earlier crawl, and fetch only the pages that have changed.",
-        HelpName = "crawl",
+        Description = "Run a node for this crawl, with its data in this folder. After an interruption, the same command resumes.",
+        HelpName = "folder",
     };
     private readonly Option<bool> _detach = new("--detach")
     {
@@ -29,18 +28,38 @@ internal sealed class CrawlCommand
     private readonly Option<bool> _watch = new("--watch") { Description = "Show the progress with a line for each host." };
     private readonly Option<bool> _json = SharedOptions.Json();
 
+    /// <summary>The options that name a cluster.</summary>
+    private Option[] _cluster = [];
+
+    /// <summary>The options that do not change what is crawled.</summary>
+    private Option[] _incidental = [];
+
     public static Command Create()
     {
         var self = new CrawlCommand();
-        var command = new Command("crawl", "Crawl sites with every node of the cluster, and manage crawls.")
+        var command = new Command("crawl", "Crawl sites into a file or with every node of the cluster, and manage crawls.")
         {
             Completion.SpecOption,
-            self._list,
-            self._recrawl,
         };
+        Array.ForEach([.. self._output.Options, self._data, .. self._sources.Options], command.Options.Add);
         self._what.AddTo(command);
         Array.ForEach([self._detach, self._watch, self._json], command.Options.Add);
         var connect = ConnectOptions.AddTo(command);
+        self._cluster = [.. connect.All.Where(static option => option.Name is "--join" or "--discover" or "--context")];
+        self._incidental =
+        [
+            .. connect.All,
+            Completion.SpecOption,
+            self._output.OutFile,
+            self._output.MirrorFolder,
+            self._data,
+            self._watch,
+            self._json,
+        ];
+        Array.ForEach([.. self._output.Options, self._data], option => Conflicts.Refuse(command, option, self._detach));
+        Array.ForEach(self._cluster, option => Conflicts.Refuse(command, option, self._data));
+        Conflicts.Refuse(command, self._output.CheckLinks, self._sources.Recrawl);
+        Conflicts.Refuse(command, self._output.CheckLinks, self._output.MirrorFolder);
         CrawlControls.AddTo(command);
         command.SetAction((parsed, cancellationToken) => self.RunAsync(parsed, connect.Read(parsed), cancellationToken));
         return command;
@@ -48,57 +67,78 @@ internal sealed class CrawlCommand
 
     private async Task<int> RunAsync(ParseResult parsed, Connector connector, CancellationToken cancellationToken)
     {
-        var id = await StartAsync(parsed, connector, cancellationToken).ConfigureAwait(false);
-        var json = parsed.GetValue(_json);
+        var request = _what.Read(parsed, _sources.HasMore(parsed));
+        _sources.Check(parsed, request);
+        request = _output.Prepare(
+            parsed,
+            request,
+            hasFollow: parsed.GetResult("--follow") is System.CommandLine.Parsing.OptionResult { Implicit: false }
+        );
+        await using var node = await NeedsNodeAsync(parsed, cancellationToken).ConfigureAwait(false)
+            ? await EmbeddedNode.StartAsync(parsed.GetValue(_data), connector.Timeout, cancellationToken).ConfigureAwait(false)
+            : null;
+        connector = node?.Connector ?? connector;
+        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        var (fingerprint, json) = (FingerprintOf(parsed, request), parsed.GetValue(_json));
+        var unfinished = node?.FindUnfinished(fingerprint);
+        var id = unfinished
+            ?? await _sources
+                .StartAsync(parsed, request, client.Session.Crawls, connector.Timeout, cancellationToken)
+                .ConfigureAwait(false);
         if (parsed.GetValue(_detach))
         {
             Console.WriteLine(json ? JsonSerializer.Serialize(new { crawl = id }) : $"crawl {id}");
             return ExitCode.Success;
         }
 
-        return await CrawlProgressView
-            .RunAsync(connector, id, parsed.GetValue(_watch) ? CrawlProgressView.HostsShown : 0, json, cancellationToken)
-            .ConfigureAwait(false);
+        node?.Begin(id, fingerprint);
+        await Console.Error.WriteAsync(unfinished is null ? "" : $"resuming crawl {id}\n").ConfigureAwait(false);
+        var view = new CrawlProgressView(connector, id, parsed.GetValue(_watch) ? CrawlProgressView.HostsShown : 0, json)
+        {
+            Advice = node?.Advice,
+        };
+        view.Gaps.Add(_sources.LinesSkipped, "bad lines of the list of URLs", "--skip-bad-lines");
+        var job = new CrawlOutput.Job(parsed, connector, client, id, request, view.Gaps);
+        var status = await FollowAsync(view, job, cancellationToken).ConfigureAwait(false);
+        node?.Finish();
+        job.Report.ForEach(target => Console.Write(LinkReport.Format(json ? ResultFormat.Jsonl : ResultFormat.Text, target)));
+        var code = await view.SummarizeAsync(status, cancellationToken).ConfigureAwait(false);
+        return job.Report.Count > 0
+            ? throw new CommandException($"{job.Report.Count} broken {(job.Report.Count == 1 ? "link" : "links")}")
+            : code;
     }
 
-    private async Task<ulong> StartAsync(ParseResult parsed, Connector connector, CancellationToken cancellationToken)
+    /// <summary>Shows the progress while the output is written. If one of them fails, the other stops.</summary>
+    private async Task<CrawlStatus> FollowAsync(CrawlProgressView view, CrawlOutput.Job job, CancellationToken cancellationToken)
     {
-        var request = await _what.ReadAsync(parsed, cancellationToken).ConfigureAwait(false);
-        var path = parsed.GetValue(_list);
-        if (request.Seeds.Count == 0 && path is null && parsed.GetValue(_recrawl) is null)
-        {
-            throw new WetwareOptionsException("a crawl needs a start URL or --urls. Try 'ww crawl --help'.");
-        }
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var (following, writing) = (view.FollowAsync(stop.Token), _output.WriteAsync(job, stop.Token));
+        var first = await Task.WhenAny(following, writing).ConfigureAwait(false);
+        await (first.IsCompletedSuccessfully ? Task.CompletedTask : stop.CancelAsync()).ConfigureAwait(false);
+        await Task.WhenAll(following, writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first.ConfigureAwait(false);
+        await writing.ConfigureAwait(false);
+        return await following.ConfigureAwait(false);
+    }
 
-        using var lines = path is null ? TextReader.Null : UrlList.Open(_list, path);
-        await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        var crawls = client.Session.Crawls;
-        if (parsed.GetValue(_recrawl) is { } earlier)
-        {
-            // An unchanged page yields no links, so all of them must be among the earlier results.
-            if (
-                await RequestTimeout.WithinAsync(connector.Timeout, stop => crawls.StatusAsync(earlier, stop), cancellationToken)
-                is not { State: CrawlState.Done }
-            )
-            {
-                throw new CommandException($"crawl {earlier} is not done, so a recrawl would miss pages; crawl without --recrawl");
-            }
+    /// <summary>A node that ends with the command is of use only if the command keeps something.</summary>
+    private async Task<bool> NeedsNodeAsync(ParseResult parsed, CancellationToken cancellationToken) =>
+        parsed.GetValue(_data) is not null
+        || (
+            _output.IsWanted(parsed)
+            && !Array.Exists(_cluster, option => parsed.GetResult(option) is { Implicit: false })
+            && !await EmbeddedNode.FindsNodeAsync(cancellationToken).ConfigureAwait(false)
+        );
 
-            // They come first, because the first mention of a URL counts. Traps stay out.
-            var seeds = RequestTimeout
-                .WithinAsync(connector.Timeout, stop => crawls.ResultsAsync(earlier, 0, stop), cancellationToken)
-                .Where(result =>
-                    CanonicalUrl.TryParse(result.Item.Url, out _) && !result.Item.Error.StartsWith("trap:", StringComparison.Ordinal)
-                )
-                .Select(result => result.Item.ToSeed())
-                .Concat(request.Seeds.Select(url => new CrawlSeed(url)).ToAsyncEnumerable())
-                .Concat(UrlList.ReadAsync(lines, path ?? "", cancellationToken));
-            return await crawls.StartWithAsync(request with { Seeds = [] }, seeds, cancellationToken);
-        }
-
-        var start = path is null
-            ? RequestTimeout.WithinAsync(connector.Timeout, stop => crawls.StartAsync(request, stop), cancellationToken)
-            : crawls.StartWithAsync(request, UrlList.ReadAsync(lines, path, cancellationToken), cancellationToken);
-        return await start.ConfigureAwait(false);
+    /// <summary>Differs between commands that ask for different crawls.</summary>
+    private string FingerprintOf(ParseResult parsed, CrawlRequest request)
+    {
+        var given =
+            from option in parsed.CommandResult.Command.Options.Except(_incidental)
+            let result = parsed.GetResult(option)
+            where result is { Implicit: false }
+            select $"{option.Name}={string.Join('\n', result.Tokens.Select(static token => token.Value))}";
+        var text = string.Join('\0', request.Seeds.Concat(given).Append($"{request.Fetch.Archive} {request.Fetch.Follow}"));
+        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 
 namespace Wetware.Cli.Crawling;
@@ -67,8 +68,8 @@ internal static class CrawlControls
                 var (connector, id, count) = (connect.Read(parsed), parsed.GetValue(number), parsed.GetValue(hosts));
                 if (parsed.GetValue(watch))
                 {
-                    return await CrawlProgressView
-                        .RunAsync(connector, id, count, parsed.GetValue(json), cancellationToken)
+                    var view = new CrawlProgressView(connector, id, count, parsed.GetValue(json));
+                    return await view.SummarizeAsync(await view.FollowAsync(cancellationToken).ConfigureAwait(false), cancellationToken)
                         .ConfigureAwait(false);
                 }
 
@@ -76,7 +77,13 @@ internal static class CrawlControls
                 var status = await RequestTimeout
                     .WithinAsync(connector.Timeout, stop => client.Session.Crawls.ShowAsync(id, count, stop), cancellationToken)
                     .ConfigureAwait(false);
-                Console.WriteLine(parsed.GetValue(json) ? CrawlText.Json(status) : string.Join('\n', CrawlText.Describe(status)));
+                var gaps = status.HasEnded ? new CrawlGaps() : null;
+                await (
+                    gaps?.CompleteAsync(client.Session.Crawls, status, connector.Timeout, cancellationToken) ?? Task.CompletedTask
+                ).ConfigureAwait(false);
+                Console.WriteLine(
+                    parsed.GetValue(json) ? CrawlText.Json(status, gaps) : string.Join('\n', CrawlText.Describe(status, gaps))
+                );
                 return ExitCode.Success;
             }
         );
@@ -91,17 +98,17 @@ internal static class CrawlControls
     )
     {
         var number = Number();
-        return ConnectOptions.Connected(new Command(name, description) { number }, (parsed, client, timeout, cancellationToken) =>
-            RequestTimeout.WithinAsync(
+        var command = new Command(name, description) { number };
+        var result = ResultLine.ByFlag(command);
+        return ConnectOptions.Connected(command, (parsed, client, timeout, cancellationToken) => RequestTimeout.WithinAsync(
                 timeout,
                 async stop =>
                 {
                     await verb(client.Session.Crawls)(parsed.GetValue(number), stop).ConfigureAwait(false);
-                    Console.WriteLine($"crawl {parsed.GetValue(number)} {done}");
+                    result.Print(parsed, new { crawl = parsed.GetValue(number), change = done }, $"crawl {parsed.GetValue(number)} {done}");
                     return true;
                 },
                 cancellationToken
-            )
-        );
+            ));
     }
 }

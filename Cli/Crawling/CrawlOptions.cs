@@ -1,7 +1,11 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
 using Wetware.Cli.Programs;
 using Wetware.Core;
+using Wetware.Core.Files;
+using Wetware.Core.Text;
 using Wetware.Crawler;
 using Wetware.Host.Services.Crawling;
 using Wetware.Protocol.Crawls;
@@ -11,13 +15,16 @@ namespace Wetware.Cli.Crawling;
 /// <summary>The options of a crawl on the command line: its start, its limits and its speed.</summary>
 internal sealed class CrawlOptions
 {
+    /// <summary>Bytes of the file of a schema: twice what the cluster stores, for UTF-16.</summary>
+    private const int SchemaBytesMax = 512 << 10;
+
     private readonly Argument<string[]> _urls = new("url")
     {
         Description = "Start pages. Only pages of the same hosts are fetched.",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
-    private readonly Option<string[]> _hosts = new("--host")
+    private readonly ListOption _hosts = new("--host")
     {
         Description = "Further host in scope, such as example.org:8080, or * for all. Repeat for several.",
         HelpName = "host",
@@ -31,11 +38,7 @@ internal sealed class CrawlOptions
         HelpName = "number",
     };
 
-    private readonly Option<string[]> _schemes = new("--scheme")
-    {
-        Description = "Follow only links with this scheme.",
-        HelpName = "http|https",
-    };
+    private readonly ListOption _schemes = new("--scheme") { Description = "Follow only links with this scheme.", HelpName = "http|https" };
 
     private readonly Option<string[]> _include = new("--include")
     {
@@ -55,7 +58,7 @@ internal sealed class CrawlOptions
         HelpName = "pattern=0..7",
     };
 
-    private readonly Option<string[]> _languages = new("--language")
+    private readonly ListOption _languages = new("--language")
     {
         Description = "Refuse pages that declare another language than these, such as en.",
         HelpName = "tag",
@@ -102,11 +105,10 @@ internal sealed class CrawlOptions
         HelpName = "count",
     };
 
-    private readonly Option<uint> _delay = new("--delay")
+    private readonly Option<string?> _delay = new("--delay")
     {
-        Description = "Milliseconds between a host's response and the next request of any node, unless robots.txt asks for more.",
-        HelpName = "ms",
-        DefaultValueFactory = _ => 0,
+        Description = "Time between a host's response and the next request, unless robots.txt asks for more. A number is milliseconds.",
+        HelpName = "time",
     };
 
     private readonly Option<double> _delayFactor = new("--delay-factor")
@@ -139,11 +141,15 @@ internal sealed class CrawlOptions
     };
 
     private readonly FetchFlags _fetch = new();
+    private readonly ExtractFlags _extract = new();
+    private readonly AccessFlags _access = new();
 
     public void AddTo(Command command)
     {
         _urls.Validators.Add(RejectUrls);
         command.Add(_urls);
+        _extract.AddTo(command);
+        SharedOptions.RefuseBad(_delay, static text => DelayOf(text));
         Option[] rules = [_hosts, _subdomains, _ports, _schemes, _include, _exclude, _scores, _languages, _depth, _pages, _hostPages];
         Option[] others =
         [
@@ -160,11 +166,14 @@ internal sealed class CrawlOptions
         ];
         Array.ForEach([.. rules, .. others], command.Options.Add);
         _fetch.AddTo(command);
+        _access.AddTo(command);
     }
 
     /// <summary>Reads the options, and the files that they name.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="hasList">Whether further start URLs follow.</param>
     /// <exception cref="WetwareOptionsException">An option is invalid.</exception>
-    public async Task<CrawlRequest> ReadAsync(ParseResult parsed, CancellationToken cancellationToken)
+    public CrawlRequest Read(ParseResult parsed, bool hasList)
     {
         var roms = new List<ReadOnlyMemory<byte>>();
         foreach (var file in parsed.GetValue(_roms) ?? [])
@@ -172,7 +181,6 @@ internal sealed class CrawlOptions
             roms.Add(RomOptions.Load(file));
         }
 
-        using var schema = parsed.GetValue(_schema) is { } path ? UrlList.Open(_schema, path) : TextReader.Null;
         var usual = new CrawlRequest(parsed.GetValue(_urls) ?? []);
         var request = usual with
         {
@@ -195,12 +203,38 @@ internal sealed class CrawlOptions
             DepthMax = parsed.GetValue(_depth) ?? uint.MaxValue,
             WorkersPerNode = parsed.GetValue(_workers) ?? usual.WorkersPerNode,
             HostRequestsMax = parsed.GetValue(_hostRequests) ?? Math.Max(usual.HostRequestsMax, parsed.GetValue(_workers) ?? 0),
-            Delay = TimeSpan.FromMilliseconds(parsed.GetValue(_delay)),
+            Delay = DelayOf(parsed.GetValue(_delay) ?? "0"),
             Rom = roms.FirstOrDefault(),
             ItemFilters = [.. roms.Skip(1)],
-            ItemSchema = await schema.ReadToEndAsync(cancellationToken).ConfigureAwait(false),
+            ItemSchema = parsed.GetValue(_schema) is { } path ? ReadSchema(path) : "",
+            Extract = _extract.Read(parsed),
         };
+        request = _access.Apply(parsed, request, hasList);
         return CrawlRequests.Reject(request) is { } reason ? throw new WetwareOptionsException(reason) : request;
+    }
+
+    private static TimeSpan DelayOf(string text)
+    {
+        try
+        {
+            return
+                DurationText.Parse(text, TimeSpan.FromMilliseconds(1)) is { Ticks: >= 0 } delay
+                && delay.Ticks % TimeSpan.TicksPerMillisecond == 0
+                ? delay
+                : throw new WetwareOptionsException($"must be whole milliseconds, or a time with its unit such as 0.5s, not '{text}'");
+        }
+        catch (FormatException failure)
+        {
+            throw new WetwareOptionsException(failure.Message);
+        }
+    }
+
+    private static string ReadSchema(string path)
+    {
+        var text = path == "-" ? TextFile.Read(StandardInput.Open(), "the input", SchemaBytesMax) : TextFile.Read(path, SchemaBytesMax);
+        return string.IsNullOrWhiteSpace(text)
+            ? throw new WetwareOptionsException($"--item-schema {path} is empty; a schema that accepts all is {{}}")
+            : text;
     }
 
     private static void RejectUrls(ArgumentResult result)
@@ -209,7 +243,7 @@ internal sealed class CrawlOptions
         {
             if (!CanonicalUrl.TryParse(token.Value, out _))
             {
-                result.AddError($"'{token.Value}' is not an http or https URL{UrlList.Hint(token.Value)}.");
+                result.AddError($"'{UrlList.WithoutPasswords(token.Value)}' is not an http or https URL{UrlList.Hint(token.Value)}.");
             }
         }
     }

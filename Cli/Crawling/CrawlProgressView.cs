@@ -6,19 +6,23 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>Shows the progress of a crawl until it ends, and then its summary.</summary>
-internal static class CrawlProgressView
+internal sealed class CrawlProgressView(Connector connector, ulong id, uint hosts, bool json)
 {
     /// <summary>Hosts that fit a small terminal.</summary>
     public const uint HostsShown = 20;
 
-    public static async Task<int> RunAsync(Connector connector, ulong id, uint hosts, bool json, CancellationToken cancellationToken)
+    /// <summary>What becomes of the crawl if the command is interrupted; null if it continues.</summary>
+    public string? Advice { get; init; }
+
+    public CrawlGaps Gaps { get; } = new();
+
+    public async Task<CrawlStatus> FollowAsync(CancellationToken cancellationToken)
     {
-        CrawlStatus status;
         try
         {
             using var line = new ProgressLine();
             var progress = new CrawlProgressLine(line);
-            status = await CrawlFollower.FollowAsync(connector, id, hosts, progress.Show, cancellationToken).ConfigureAwait(false);
+            return await CrawlFollower.FollowAsync(connector, id, hosts, progress.Show, cancellationToken).ConfigureAwait(false);
         }
         catch (WetwareException failure) when (failure.Reason is not (FailureReason.NotFound or FailureReason.Denied))
         {
@@ -28,15 +32,39 @@ internal static class CrawlProgressView
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync($"ww: crawl {id} continues; 'ww crawl cancel {id}' ends it").ConfigureAwait(false);
+            await Console
+                .Error.WriteLineAsync("ww: " + (Advice ?? $"crawl {id} continues; 'ww crawl cancel {id}' ends it"))
+                .ConfigureAwait(false);
             throw;
         }
+    }
 
-        Console.WriteLine(json ? CrawlText.Json(status) : string.Join('\n', CrawlText.Hosts(status).Append(CrawlText.Summary(status))));
+    /// <summary>Prints the summary of a crawl that has ended, and returns the exit code.</summary>
+    public async Task<int> SummarizeAsync(CrawlStatus status, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+            await Gaps.CompleteAsync(client.Session.Crawls, status, connector.Timeout, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WetwareException failure)
+        {
+            Gaps.Add(
+                status.Results - Math.Min(Gaps.Results, status.Results),
+                $"results that this summary could not read: {failure.Message}",
+                ""
+            );
+        }
+
+        Console.WriteLine(
+            json
+                ? CrawlText.Json(status, Gaps)
+                : string.Join('\n', CrawlText.Hosts(status).Concat(Gaps.Lines).Append(CrawlText.Summary(status)))
+        );
         return status.State switch
         {
             CrawlState.Done => ExitCode.Success,
-            CrawlState.Failed => throw new CommandException($"crawl {id} failed: {status.Reason}"),
+            CrawlState.Failed => throw new CommandException($"crawl {id} failed: {Printable.Of(status.Reason)}"),
             _ => ExitCode.Failure,
         };
     }

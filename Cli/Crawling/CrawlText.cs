@@ -17,12 +17,13 @@ internal static class CrawlText
         + (status.Traps > 0 ? $", {status.Traps} traps" : "")
         + (status.OverBudget > 0 ? $", {status.OverBudget} links over the limit of pages" : "");
 
-    public static IEnumerable<string> Describe(CrawlStatus status) =>
+    public static IEnumerable<string> Describe(CrawlStatus status, CrawlGaps? gaps) =>
         [
             Summary(status),
             .. status.Reason.Length > 0 ? [status.Reason] : Array.Empty<string>(),
             $"{status.Pages} pages with {status.Bytes >> 10} KiB from {string.Join(' ', status.Seeds)}",
             .. Hosts(status),
+            .. gaps?.Lines ?? [],
         ];
 
     public static IEnumerable<string> Hosts(CrawlStatus status)
@@ -45,7 +46,7 @@ internal static class CrawlText
         }
     }
 
-    public static string Json(CrawlStatus status) =>
+    public static string Json(CrawlStatus status, CrawlGaps? gaps = null) =>
         JsonSerializer.Serialize(
             new
             {
@@ -65,6 +66,12 @@ internal static class CrawlText
                 retries = status.Retries,
                 duplicates = status.Duplicates,
                 overBudget = status.OverBudget,
+                skipped = gaps?.All.Select(static one => new
+                {
+                    count = one.Count,
+                    reason = one.Reason,
+                    option = one.Option,
+                }),
                 hostCount = status.HostCount,
                 hosts = status.Hosts.Select(static host => new
                 {

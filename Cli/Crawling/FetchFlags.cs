@@ -1,6 +1,7 @@
 using System.CommandLine;
+using Wetware.Core.Files;
+using Wetware.Core.Text;
 using Wetware.Crawler.Fetch;
-using Wetware.Host.Settings;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
@@ -8,6 +9,9 @@ namespace Wetware.Cli.Crawling;
 /// <summary>The options of <c>ww crawl</c> that say how each page is fetched and read.</summary>
 internal sealed class FetchFlags
 {
+    /// <summary>Bytes of a file of certificates: twice what the cluster stores, for UTF-16.</summary>
+    private const int RootsBytesMax = 512 << 10;
+
     private readonly List<(Option Option, Func<FetchSettings, ParseResult, FetchSettings> Apply)> _flags = [];
 
     public FetchFlags()
@@ -40,9 +44,6 @@ internal sealed class FetchFlags
         Array.Find(Split(lists), name => !Enum.GetNames<T>().Contains(name, StringComparer.OrdinalIgnoreCase)) is { } unknown
             ? throw new FormatException($"'{unknown}' is not one of {string.Join(", ", Enum.GetNames<T>()).ToLowerInvariant()}")
             : Enum.Parse<T>(string.Join(',', lists), ignoreCase: true);
-
-    private static T Measure<T>(string text, string kind) =>
-        SettingText.Parse(typeof(T), text) is T value ? value : throw new FormatException($"'{text}' is not {kind}");
 
     private void AddPages()
     {
@@ -80,14 +81,14 @@ internal sealed class FetchFlags
         Add<string>("--max-body", "size", "Cut a body at this size. The result says so. [default: 16MiB]", (all, value) =>
             all with
             {
-                BodyBytesMax = Measure<int>(value, "a size such as 4MiB, up to 128MiB"),
+                BodyBytesMax = SizeText.Parse<int>(value),
             }
         );
         Add<string>(
             "--max-links",
             "count",
             "Take this many links of a page. The result counts the others. [default: 50000]",
-            (all, value) => all with { LinksMax = Measure<int>(value, "a number such as 1000") }
+            (all, value) => all with { LinksMax = NumberText.Whole<int>(value) }
         );
     }
 
@@ -134,13 +135,13 @@ internal sealed class FetchFlags
             "--site-ca",
             "roots.pem",
             "Trust these root certificates for sites, instead of those of the nodes' machines.",
-            (all, value) => all with { TrustedRoots = File.ReadAllText(value) + "\n" }
+            (all, value) => all with { TrustedRoots = TextFile.Read(value, RootsBytesMax) + "\n" }
         );
         Add<bool>("--http1", null, "Do not offer HTTP/2.", (all, value) => all with { Http2 = !value });
         Add<string>("--fetch-timeout", "time", "The time for one request with its whole body. [default: 30s]", (all, value) =>
             all with
             {
-                Timeout = Measure<TimeSpan>(value, "a time such as 10s"),
+                Timeout = DurationText.Parse(value, TimeSpan.FromSeconds(1)),
             }
         );
     }

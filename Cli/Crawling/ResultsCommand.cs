@@ -40,6 +40,10 @@ internal sealed class ResultsCommand
         Description = "Start at this offset, as printed by --json.",
         HelpName = "offset",
     };
+    private readonly Option<bool> _items = new("--items")
+    {
+        Description = "Print the extracted items instead of a line for each URL. CSV does so for every crawl with fields.",
+    };
     private readonly Option<bool> _json = SharedOptions.Json();
     private readonly ResultFilter _filter = new();
 
@@ -63,7 +67,7 @@ internal sealed class ResultsCommand
         return command;
     }
 
-    private Option[] ExportOptions => [_format, _output, _rotate, _follow, .. _filter.Options];
+    private Option[] ExportOptions => [_format, _output, _rotate, _follow, _items, .. _filter.Options];
 
     private async Task ListAsync(ParseResult parsed, Connector connector, CancellationToken cancellationToken)
     {
@@ -96,17 +100,21 @@ internal sealed class ResultsCommand
     {
         var (format, fileBytes, matches, folder) = (FormatOf(parsed), FileBytesOf(parsed), _filter.Read(parsed), parsed.GetValue(_output));
         await using var client = await connector.ConnectAsync(cancellationToken);
-        var seeds = await RequestTimeout.WithinAsync(
+        var status = await RequestTimeout.WithinAsync(
             connector.Timeout,
             stop => FindAsync(client.Session.Crawls, id, format, stop),
             cancellationToken
         );
+        var isItems = parsed.GetResult(_items) is { Implicit: false }
+            ? parsed.GetValue(_items)
+            : format == ResultFormat.Csv && status.Fields.Count > 0;
+        var lines = new ResultWriter(format, status.Fields, isItems);
         using IResultSink sink = folder is null
             ? new StreamSink(Header(null))
             : new FolderSink(
                 Path.Combine(folder, $"crawl-{id}"),
                 format,
-                seeds + _filter.Describe(parsed),
+                string.Concat(status.Seeds.Take(1)) + _filter.Describe(parsed) + (isItems ? " --items" : ""),
                 fileBytes,
                 Header,
                 client.Incarnation
@@ -136,8 +144,7 @@ internal sealed class ResultsCommand
 
         byte[] Header(string? file) =>
             format == ResultFormat.Warc ? Warc.Info($"crawl-{id}", file, TimeProvider.System.GetUtcNow())
-            : format == ResultFormat.Csv && (file is not null || parsed.GetValue(_from) == 0)
-                ? Encoding.UTF8.GetBytes(ResultLines.CsvHeader)
+            : format == ResultFormat.Csv && (file is not null || parsed.GetValue(_from) == 0) ? Encoding.UTF8.GetBytes(lines.Header)
             : [];
 
         void TakeResponse(ulong offset, ArchivedResponse response)
@@ -153,31 +160,34 @@ internal sealed class ResultsCommand
         {
             if (matches(item.Url, item.Status, item.FetchedAt))
             {
-                sink.Write(offset, Encoding.UTF8.GetBytes(ResultLines.Of(format, offset, item)));
+                sink.Write(offset, Encoding.UTF8.GetBytes(lines.Of(offset, item)));
                 count++;
             }
         }
     }
 
     /// <summary>
-    /// Returns the first start URL of a crawl. It fails before anything is written if the crawl or its archive is missing.
+    /// Returns the status of a crawl. It fails before anything is written if the crawl or its archive is missing.
     /// </summary>
-    private static async Task<string> FindAsync(CrawlClient crawls, ulong id, ResultFormat format, CancellationToken cancellationToken)
+    private static async Task<CrawlStatus> FindAsync(CrawlClient crawls, ulong id, ResultFormat format, CancellationToken cancellationToken)
     {
         if (format == ResultFormat.Warc)
         {
             await crawls.ArchiveAsync(id, long.MaxValue, cancellationToken).AnyAsync(cancellationToken);
         }
 
-        return string.Concat((await crawls.StatusAsync(id, cancellationToken)).Seeds.Take(1));
+        return await crawls.StatusAsync(id, cancellationToken);
     }
 
     private ResultFormat FormatOf(ParseResult parsed) =>
-        parsed.GetValue(_format) switch
+        parsed.GetValue(_format)?.ToLowerInvariant() switch
         {
-            null => parsed.GetValue(_json) || parsed.GetValue(_output) is not null ? ResultFormat.Jsonl : ResultFormat.Text,
+            null => parsed.GetValue(_json) || parsed.GetValue(_items) || parsed.GetValue(_output) is not null
+                ? ResultFormat.Jsonl
+                : ResultFormat.Text,
             "jsonl" => ResultFormat.Jsonl,
             _ when parsed.GetValue(_json) => throw new WetwareOptionsException("--json means --format jsonl; give only one of them."),
+            "text" or "warc" when parsed.GetValue(_items) => throw new WetwareOptionsException("--items needs the format jsonl or csv."),
             "text" => ResultFormat.Text,
             "csv" => ResultFormat.Csv,
             "warc" when Console.IsOutputRedirected || parsed.GetValue(_output) is not null => ResultFormat.Warc,

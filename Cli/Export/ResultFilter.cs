@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Crawler;
-using Wetware.Host.Settings;
 
 namespace Wetware.Cli.Export;
 
@@ -43,7 +43,7 @@ internal sealed class ResultFilter
     {
         Test[][] options =
         [
-            [.. parsed.GetValue(_status)!.SelectMany(list => list.Split(',')).Select(Status)],
+            [.. parsed.GetValue(_status)!.SelectMany(ListText.Split).Select(Status)],
             [.. parsed.GetValue(_host)!.Select(Host)],
             [.. parsed.GetValue(_prefix)!.Select(Prefix)],
             parsed.GetValue(_since) is { } time ? [Since(time)] : [],
@@ -53,7 +53,7 @@ internal sealed class ResultFilter
     }
 
     private static Test Status(string text) =>
-        text is [>= '1' and <= '9', 'x', 'x'] ? (_, status, _) => status / 100 == text[0] - '0'
+        text is [>= '1' and <= '9', 'x' or 'X', 'x' or 'X'] ? (_, status, _) => status / 100 == text[0] - '0'
         : int.TryParse(text, CultureInfo.InvariantCulture, out var code) && code is 0 or (>= 100 and <= 999)
             ? (_, status, _) => status == code
         : throw new WetwareOptionsException($"--status must be a code such as 404 or a class such as 4xx, not '{text}'.");
@@ -76,10 +76,16 @@ internal sealed class ResultFilter
 
     private static Test Since(string text)
     {
-        var since =
-            DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date) ? date
-            : SettingText.ParseDuration(text) is { Ticks: >= 0, TotalDays: < 20_000 } age ? TimeProvider.System.GetUtcNow() - age
-            : throw new WetwareOptionsException($"--since must be a time such as 2026-03-01T12:00Z or an age such as 15m, not '{text}'.");
+        DateTimeOffset since;
+        try
+        {
+            since = DateText.ParseMoment(text, TimeProvider.System.GetUtcNow(), DateTimeStyles.AssumeUniversal);
+        }
+        catch (FormatException failure)
+        {
+            throw new WetwareOptionsException($"--since {failure.Message}.");
+        }
+
         return (_, _, at) => (long)at >= since.ToUnixTimeMilliseconds();
     }
 }

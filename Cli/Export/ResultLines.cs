@@ -1,10 +1,12 @@
 using System.Globalization;
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Export;
 
-/// <summary>Formats a result as one line with its line end. JSON Lines and CSV (RFC 4180) have the same fields.</summary>
+/// <summary>Formats a result as one line with its line end. CSV has the fields of JSON Lines, except its lists.</summary>
 internal static class ResultLines
 {
     private static readonly (string Name, Func<PageItem, JsonNode?> Of)[] s_fields =
@@ -40,6 +42,9 @@ internal static class ResultLines
         ("itemError", item => item.ExtractError.Length > 0 ? item.ExtractError : null),
     ];
 
+    /// <summary>For JSON within a cell, which escapes control characters by itself.</summary>
+    public static JsonSerializerOptions Readable { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
     public static string CsvHeader => $"offset,{string.Join(',', s_fields.Select(one => one.Name))}\r\n";
 
     public static string Of(ResultFormat format, ulong offset, PageItem item) =>
@@ -48,27 +53,37 @@ internal static class ResultLines
             ResultFormat.Jsonl => new JsonObject([
                 new("offset", offset),
                 .. s_fields.Select(one => KeyValuePair.Create(one.Name, one.Of(item))),
+                .. Lists(item),
             ]).ToJsonString() + "\n",
-            ResultFormat.Csv => $"{offset},{string.Join(',', s_fields.Select(one => Cell(one.Of(item)?.ToString() ?? "")))}\r\n",
+            ResultFormat.Csv => $"{offset},{CsvText.Row(s_fields.Select(one => one.Of(item)?.ToString() ?? ""))}",
             // A site must not be able to send commands to a terminal.
             _ => string.Concat(Text(item).Select(one => char.IsControl(one) ? ' ' : one)) + "\n",
         };
+
+    private static IEnumerable<KeyValuePair<string, JsonNode?>> Lists(PageItem item)
+    {
+        if (item.Items.Count > 0)
+        {
+            yield return new("items", new JsonArray([.. item.Items.Select(static one => JsonNode.Parse(one))]));
+        }
+
+        if (item.Targets.Count > 0)
+        {
+            yield return new("targets", new JsonArray([.. item.Targets.Select(static one => (JsonNode)one)]));
+        }
+
+        if (item.Skipped != default)
+        {
+            yield return new("linksSkipped", JsonSerializer.SerializeToNode(item.Skipped, JsonSerializerOptions.Web));
+        }
+    }
 
     private static string Text(PageItem item) =>
         $"{(item.Status == 0 ? "-" : item.Status), 3}  {item.Outcome, -7}  {item.Length, 8}  "
         + $"{item.Url}{(item.Error.Length > 0 ? "  " + item.Error : "")}{(item.Title.Length > 0 ? "  " + item.Title : "")}"
         + $"{(item.IsBodyCut ? "  [body cut]" : "")}{(item.LinksCut > 0 ? $"  [{item.LinksCut} links cut]" : "")}"
+        + (item.NoFollow ? "  [nofollow]" : "")
         + $"{(item.ExtractError.Length > 0 ? $"  [{item.ExtractError}]" : "")}";
-
-    private static string Cell(string text)
-    {
-        // A site must not be able to put a formula into a spreadsheet.
-        text =
-            text is ['=' or '+' or '-' or '@' or '\t' or '\r', ..] && !double.TryParse(text, CultureInfo.InvariantCulture, out _)
-                ? "'" + text
-                : text;
-        return text.AsSpan().ContainsAny(",\"\r\n") ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
-    }
 
     private static string Date(ulong milliseconds) =>
         DateTimeOffset.FromUnixTimeMilliseconds((long)milliseconds).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);

@@ -1,0 +1,105 @@
+using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
+using Wetware.Crawler;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>Counts all that a crawl has skipped, cut or refused, by reason, and knows the option that changes each.</summary>
+internal sealed class CrawlGaps
+{
+    /// <summary>Results that a summary reads for itself, in some seconds. The later ones are one gap of their own.</summary>
+    private const int ResultsMax = 1_000_000;
+
+    /// <summary>Reasons that are told apart, because sites and programs choose some of their texts. Further ones share a line.</summary>
+    private const int ReasonsMax = 50;
+
+    private static readonly Dictionary<string, string> s_options = new(StringComparer.Ordinal)
+    {
+        [PageReport.Explain(FetchProblem.RobotsDisallow)] = "--ignore-robots",
+        [PageReport.Explain(FetchProblem.RobotsUnreachable)] = "--ignore-robots",
+        [PageReport.Explain(FetchProblem.OutOfScope)] = "--host, --include",
+        [PageReport.Explain(FetchProblem.ContentTypeUnwanted)] = "--type",
+        [PageReport.Explain(FetchProblem.Timeout)] = "--fetch-timeout",
+        [PageReport.Explain(FetchProblem.AddressForbidden)] = "--allow-network",
+        [PageReport.Explain(FetchProblem.ProxyFailed)] = "--proxy",
+        ["status 401"] = "--user, --bearer, --cookie",
+        ["status 403"] = "--cookie, --header, --user-agent",
+        ["status 429"] = "--delay",
+        ["language not wanted"] = "--language",
+        ["trap: nearly the same as another page"] = "--skip-similar",
+        ["the page says noindex"] = "--ignore-robots",
+        ["the body is cut, so its items could be wrong"] = "--max-body",
+    };
+
+    private readonly Dictionary<(string Reason, string Option), ulong> _counts = [];
+
+    public ulong Results { get; private set; }
+
+    /// <summary>The counts, the largest first.</summary>
+    public IEnumerable<(ulong Count, string Reason, string Option)> All =>
+        from one in _counts
+        orderby one.Value descending, one.Key.Reason
+        select (one.Value, one.Key.Reason, one.Key.Option);
+
+    public IEnumerable<string> Lines =>
+        All.Select(static one => $"{one.Count, 9}  {Printable.Of(one.Reason)}{(one.Option.Length > 0 ? $" ({one.Option})" : "")}");
+
+    /// <summary>Adds the results that were not taken yet, and what only the status of a crawl knows.</summary>
+    public async Task CompleteAsync(CrawlClient crawls, CrawlStatus status, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (Results < status.Results)
+        {
+            var rest = RequestTimeout.WithinAsync(timeout, stop => crawls.ResultsAsync(status.Id, Results, stop), cancellationToken);
+            await foreach (var (_, item) in rest.Take(ResultsMax).ConfigureAwait(false))
+            {
+                Take(item);
+            }
+        }
+
+        Add(status.Results - Math.Min(Results, status.Results), "further results that this summary has not read", "");
+        Add(status.OverBudget, "links over the limit of pages", "--pages, --host-pages");
+    }
+
+    /// <summary>Takes the next result.</summary>
+    public void Take(PageItem item)
+    {
+        Results++;
+        Add(item.Error.Length > 0 ? 1u : 0, item.Outcome == PageOutcome.Failed ? "URLs failed" : "URLs refused", item.Error, item);
+        Add(item.ExtractError.Length > 0 ? 1u : 0, "pages with an item error", item.ExtractError, item);
+        Add(item.NoFollow ? 1u : 0, "pages say nofollow, so their links were not followed", "--ignore-robots");
+        Add(item is { NoIndex: true, ExtractError: "" } ? 1u : 0, "pages say noindex, so they have no title", "--ignore-robots");
+        Add(item.NoArchive ? 1u : 0, "pages say noarchive, so no archive or mirror has them", "--ignore-robots");
+        Add(item.IsBodyCut ? 1u : 0, "bodies were cut", "--max-body");
+        Add(item.LinksCut, "links over the limit of their page", "--max-links");
+        Add(item.Skipped.OutOfScope, "links to other hosts", "--host, --subdomains");
+        Add(item.Skipped.Filtered, "links ruled out by a filter", "--include, --exclude, --scheme");
+        Add(item.Skipped.TooDeep, "links beyond the depth", "--depth");
+        Add(item.Skipped.NoFollow, "links with rel=nofollow", "--ignore-robots");
+        Add(item.Skipped.Invalid, "links that are no valid URLs, or too long", "");
+        Add(item.Skipped.Sitemaps, "sitemaps beyond the limits of their number and nesting", "");
+    }
+
+    public void Add(ulong count, string reason, string option)
+    {
+        if (count > 0)
+        {
+            _counts[(reason, option)] = _counts.GetValueOrDefault((reason, option)) + count;
+        }
+    }
+
+    private void Add(ulong count, string what, string error, PageItem item)
+    {
+        if (count > 0)
+        {
+            error = error.StartsWith("trap: nearly", StringComparison.Ordinal) ? "trap: nearly the same as another page" : error;
+            var option = s_options.GetValueOrDefault(
+                error,
+                item.Error.StartsWith("trap:", StringComparison.Ordinal) ? "--allow-traps" : ""
+            );
+            var hasRoom = _counts.Count < ReasonsMax || _counts.ContainsKey(($"{what}: {error}", option));
+            Add(count, $"{what}: {(hasRoom ? error : "other reasons")}", hasRoom ? option : "");
+        }
+    }
+}

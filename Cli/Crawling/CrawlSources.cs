@@ -1,0 +1,113 @@
+using System.CommandLine;
+using Wetware.Cli.Connections;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Crawler;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>The start URLs of <c>ww crawl</c> besides its arguments: those of a list, and those of an earlier crawl.</summary>
+internal sealed class CrawlSources
+{
+    private readonly Option<string?> _list = new("--urls")
+    {
+        Description = "A file of start URLs, one a line or in a column of a CSV or TSV file; - for standard input.",
+        HelpName = "file",
+    };
+    private readonly Option<string?> _column = new("--url-column")
+    {
+        Description = "The column of --urls by its name or number, or 'line' for whole lines. [default: the one with URLs]",
+        HelpName = "column",
+    };
+    private readonly Option<bool> _skip = new("--skip-bad-lines") { Description = "Report and skip the lines of --urls that have no URL." };
+
+    public Option<ulong?> Recrawl { get; } =
+        new("--recrawl")
+        {
+            Description = "Also visit every URL of this earlier crawl, and fetch only the pages that have changed.",
+            HelpName = "crawl",
+        };
+
+    public Option[] Options => [_list, _column, _skip, Recrawl];
+
+    public ulong LinesSkipped { get; private set; }
+
+    public bool HasMore(ParseResult parsed) => parsed.GetValue(_list) is not null || parsed.GetValue(Recrawl) is not null;
+
+    /// <exception cref="WetwareOptionsException">The options do not fit together.</exception>
+    public void Check(ParseResult parsed, CrawlRequest request)
+    {
+        if (request.Seeds.Count == 0 && !HasMore(parsed))
+        {
+            throw new WetwareOptionsException("a crawl needs a start URL or --urls. Try 'ww crawl --help'.");
+        }
+
+        if (parsed.GetValue(_list) is null && (parsed.GetValue(_column) is not null || parsed.GetValue(_skip)))
+        {
+            throw new WetwareOptionsException("--url-column and --skip-bad-lines need --urls.");
+        }
+    }
+
+    /// <summary>Starts the crawl, and returns its number.</summary>
+    public async Task<ulong> StartAsync(
+        ParseResult parsed,
+        CrawlRequest request,
+        CrawlClient crawls,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!HasMore(parsed))
+        {
+            return await RequestTimeout
+                .WithinAsync(timeout, stop => crawls.StartAsync(request, stop), cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        var path = parsed.GetValue(_list);
+        await using var input =
+            path is null ? Stream.Null
+            : path == "-" ? StandardInput.Open()
+            : File.OpenRead(path);
+        var list = new UrlList(path is "-" or null ? "the input" : path, static line => Console.Error.WriteLine($"ww: {line}"))
+        {
+            Column = parsed.GetValue(_column),
+            SkipsBadLines = parsed.GetValue(_skip),
+        };
+        var seeds = request
+            .Seeds.Select(static url => new CrawlSeed(url))
+            .ToAsyncEnumerable()
+            .Concat(list.ReadAsync(input, cancellationToken));
+        if (parsed.GetValue(Recrawl) is { } earlier)
+        {
+            // An unchanged page yields no links, so all of them must be among the earlier results.
+            if (
+                await RequestTimeout.WithinAsync(timeout, stop => crawls.StatusAsync(earlier, stop), cancellationToken)
+                is not { State: CrawlState.Done }
+            )
+            {
+                throw new CommandException($"crawl {earlier} is not done, so a recrawl would miss pages; crawl without --recrawl");
+            }
+
+            // They come first, because the first mention of a URL counts. Traps stay out.
+            seeds = RequestTimeout
+                .WithinAsync(timeout, stop => crawls.ResultsAsync(earlier, 0, stop), cancellationToken)
+                .Where(static result =>
+                    CanonicalUrl.TryParse(result.Item.Url, out _) && !result.Item.Error.StartsWith("trap:", StringComparison.Ordinal)
+                )
+                .Where(static result => result.Item.Error != PageReport.Explain(FetchProblem.Duplicate))
+                .Select(static result =>
+                    result.Item.Targets.Count == 0
+                        ? result.Item.ToSeed()
+                        : throw new CommandException("a link check has the URLs of other sites, so it cannot be recrawled")
+                )
+                .Concat(seeds);
+        }
+
+        var id = await crawls.StartWithAsync(request with { Seeds = [] }, seeds, cancellationToken).ConfigureAwait(false);
+        LinesSkipped = list.Skipped;
+        return id;
+    }
+}

@@ -1,0 +1,90 @@
+using System.Text.Json;
+using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Export;
+using Wetware.Crawler;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>
+/// The broken targets of a link check with their referrers. It takes the results twice, so that it keeps only the links that are broken.
+/// </summary>
+internal sealed class LinkReport(UrlNormalization normalization)
+{
+    public const string CsvHeader = "url,status,reason,referrer\r\n";
+
+    /// <summary>The URLs that have failed, or that leave their result to another one.</summary>
+    private readonly Dictionary<string, PageItem> _suspects = new(StringComparer.Ordinal);
+
+    private Dictionary<string, Target> Broken => field ??= Resolve();
+
+    /// <summary>The broken targets by their URLs. Valid after the first pass.</summary>
+    public IEnumerable<Target> Targets => Broken.Values.OrderBy(static one => one.Url, StringComparer.Ordinal);
+
+    /// <summary>The first pass. A site needs no robots.txt.</summary>
+    public void TakeOutcome(PageItem item)
+    {
+        if ((IsBroken(item) || IsRedirect(item)) && !(item.Depth == 0 && item.Url.EndsWith("/robots.txt", StringComparison.Ordinal)))
+        {
+            _suspects[KeyOf(item.Url)] = item;
+        }
+    }
+
+    /// <summary>The second pass.</summary>
+    public void TakeLinks(PageItem item)
+    {
+        foreach (var url in item.Targets)
+        {
+            Broken.GetValueOrDefault(KeyOf(url))?.Referrers.Add(item.FinalUrl);
+        }
+    }
+
+    public static string Format(ResultFormat format, Target target) =>
+        format switch
+        {
+            ResultFormat.Jsonl => JsonSerializer.Serialize(target, JsonSerializerOptions.Web) + "\n",
+            ResultFormat.Csv => string.Concat(
+                target.Referrers.DefaultIfEmpty("").Select(from => CsvText.Row([target.Url, $"{target.Status}", target.Reason, from]))
+            ),
+            _ =>
+                $"{target.Url}  {Printable.Of(target.Reason)}\n{string.Concat(target.Referrers.Select(static from => $"    on {from}\n"))}",
+        };
+
+    private static bool IsBroken(PageItem item) =>
+        item.Outcome == PageOutcome.Failed || item.Error == PageReport.Explain(FetchProblem.RedirectsTooMany);
+
+    private static bool IsRedirect(PageItem item) => item.Error == PageReport.Explain(FetchProblem.RedirectKnown);
+
+    private string KeyOf(string url) =>
+        normalization != UrlNormalization.None && CanonicalUrl.TryParse(url, out var parsed) ? parsed.Key(normalization) : url;
+
+    private Dictionary<string, Target> Resolve()
+    {
+        var broken = new Dictionary<string, Target>(StringComparer.Ordinal);
+        foreach (var (key, item) in _suspects)
+        {
+            var (last, seen) = ((PageItem?)item, new HashSet<string>(StringComparer.Ordinal));
+            while (last is not null && IsRedirect(last) && seen.Add(last.Url))
+            {
+                last = _suspects.GetValueOrDefault(KeyOf(last.FinalUrl));
+            }
+
+            if (last is not null)
+            {
+                var reason = IsRedirect(last) ? PageReport.Explain(FetchProblem.RedirectLoop) : last.Error;
+                var target = broken[key] = new(
+                    item.Url,
+                    last.Status,
+                    last.FinalUrl == item.Url ? reason : $"{reason}, at {last.FinalUrl}",
+                    new(StringComparer.Ordinal)
+                );
+                // A sitemap is not among the links of its index.
+                target.Referrers.UnionWith(item is { Depth: 0, Referrer.Length: > 0 } ? [item.Referrer] : []);
+            }
+        }
+
+        return broken;
+    }
+
+    internal sealed record Target(string Url, int Status, string Reason, SortedSet<string> Referrers);
+}

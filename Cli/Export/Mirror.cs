@@ -1,0 +1,100 @@
+using System.Security.Cryptography;
+using System.Text;
+using Wetware.Crawler;
+using Wetware.Crawler.Fetch;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Export;
+
+/// <summary>
+/// Saves the responses of a crawl as files: FOLDER/HOST/PATH. A site chooses the names, so none leaves the folder, hides, names a device or
+/// takes the place of another, also on a disk that ignores case.
+/// </summary>
+internal sealed class Mirror(string folder)
+{
+    /// <summary>Bytes of a name before its hash, and of the folders above a file. Common file systems allow 255 and 1,024.</summary>
+    private const int NameBytesMax = 150;
+    private const int FoldersBytesMax = 500;
+    private const int ExtensionCharactersMax = 8;
+
+    /// <summary>For each path so far, the hash of the file's URL; empty for a folder.</summary>
+    private readonly Dictionary<string, string> _owners = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The responses that were left out, because their files would be wrong.</summary>
+    public ulong Incomplete { get; private set; }
+
+    public async Task WriteAsync(ArchivedResponse response, CancellationToken cancellationToken)
+    {
+        if (response.Status is < 200 or >= 300 || !CanonicalUrl.TryParse(response.Url, out var url))
+        {
+            return;
+        }
+
+        if (await ArchivedBody.ReadAsync(response, cancellationToken).ConfigureAwait(false) is not { } body)
+        {
+            Incomplete++;
+            return;
+        }
+
+        var path = Path.Combine(folder, NameOf(url, ContentType.IsHtml(response.MediaType)));
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+
+        // A link in the place of the file must not lead the bytes elsewhere.
+        File.Delete(path);
+        await File.WriteAllBytesAsync(path, body, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The path below the folder, with slashes. A hash of the URL tells names apart that would be equal.</summary>
+    public string NameOf(CanonicalUrl url, bool isHtml)
+    {
+        var segments = url.Path.ToString().Split('/')[1..].Select(Uri.UnescapeDataString).ToList();
+        var name = segments[^1];
+        segments.RemoveAt(segments.Count - 1);
+        var path = Safe(url.Authority);
+        foreach (var segment in segments.Where(static one => one.Length > 0).Select(Safe))
+        {
+            if (Encoding.UTF8.GetByteCount(path) < FoldersBytesMax)
+            {
+                path = _owners.GetValueOrDefault($"{path}/{segment}", "") == "" ? $"{path}/{segment}" : $"{path}/{segment}@folder";
+                _owners[path] = "";
+            }
+        }
+
+        name = name.Length == 0 ? "index" : name;
+        var extension =
+            Path.GetExtension(name) is { Length: > 1 and <= ExtensionCharactersMax } end && end[1..].All(char.IsAsciiLetterOrDigit)
+                ? end
+                : "";
+        var isPage = isHtml && extension.ToLowerInvariant() is not (".html" or ".htm" or ".xhtml");
+        var stem = $"{path}/{Safe(isPage ? name : name[..^extension.Length])}";
+        extension = isPage ? ".html" : extension;
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(url.Text)), 0, 8);
+        var isFree = url.PathAndQuery.Length == url.Path.Length && _owners.GetValueOrDefault(stem + extension, hash) == hash;
+        path = isFree ? stem + extension : $"{stem}@{hash}{extension}";
+        _owners[path] = hash;
+        return path;
+    }
+
+    /// <summary>A name of letters, digits and harmless signs. It never has an at sign, which marks what this class adds.</summary>
+    private static string Safe(string name)
+    {
+        var (safe, bytes) = (new StringBuilder(), 0);
+        foreach (var rune in name.EnumerateRunes().TakeWhile(rune => (bytes += rune.Utf8SequenceLength) <= NameBytesMax))
+        {
+            var isInner = safe.Length > 0 && rune.Value is '.' or '-' or ' ' or '+' or ',' or '(' or ')' or '=';
+            safe.Append(Rune.IsLetterOrDigit(rune) || isInner ? rune.ToString() : "_");
+        }
+
+        name = safe.ToString();
+        name = name is [] or [.., '.' or ' '] ? name + "_" : name;
+        var isDevice =
+            name.Split('.')[0].TrimEnd().ToUpperInvariant()
+            is "CON"
+                or "PRN"
+                or "AUX"
+                or "NUL"
+                or ['C', 'O', 'M', >= '0' and <= '9']
+                or ['L', 'P', 'T', >= '0' and <= '9'];
+        return isDevice ? "_" + name : name;
+    }
+}

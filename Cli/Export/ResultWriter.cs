@@ -1,0 +1,46 @@
+using System.Text.Json.Nodes;
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Export;
+
+/// <summary>
+/// Formats the results of a crawl: a line for each URL, or for each of its items. An item begins with the URL of its page.
+/// </summary>
+/// <param name="format">The format.</param>
+/// <param name="fields">
+/// The fields that the crawl extracts. Those of a page handler are not known, so CSV has its items in one column.
+/// </param>
+/// <param name="isItems">Whether the lines are items.</param>
+internal sealed class ResultWriter(ResultFormat format, IReadOnlyList<string> fields, bool isItems)
+{
+    private const string Url = "url";
+    private readonly string[] _columns =
+        fields.Count == 0 ? [Url, "item"]
+        : fields.Contains(Url, StringComparer.Ordinal) ? [.. fields]
+        : [Url, .. fields];
+
+    public string Header =>
+        format != ResultFormat.Csv ? ""
+        : isItems ? CsvText.Row(_columns)
+        : ResultLines.CsvHeader;
+
+    public string Of(ulong offset, PageItem page) =>
+        isItems ? string.Concat(page.Items.Select(item => Line(page, item))) : ResultLines.Of(format, offset, page);
+
+    /// <summary>A list is JSON in its cell, so that its values stay apart whatever they contain.</summary>
+    private static string Cell(JsonNode? value) =>
+        value is JsonObject or JsonArray ? value.ToJsonString(ResultLines.Readable) : value?.ToString() ?? "";
+
+    private string Line(PageItem page, string json)
+    {
+        var item = JsonNode.Parse(json)!.AsObject();
+        if (!item.ContainsKey(Url))
+        {
+            item.Insert(0, Url, page.FinalUrl);
+        }
+
+        return format != ResultFormat.Csv
+            ? item.ToJsonString() + "\n"
+            : CsvText.Row(fields.Count == 0 ? [page.FinalUrl, json] : _columns.Select(name => Cell(item[name])));
+    }
+}
