@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
@@ -16,6 +17,8 @@ internal static class AddressText
     public const ushort DefaultPort = 8822;
 
     private const string Forms = "write host:port, as in 127.0.0.1:8822, or a multiaddr, as in /ip4/127.0.0.1/tcp/8822";
+
+    private static readonly SearchValues<char> s_ipCharacters = SearchValues.Create("0123456789abcdefABCDEF.:");
 
     /// <summary>Reads an address, or says what is wrong with it.</summary>
     /// <param name="text">The text from the user.</param>
@@ -103,7 +106,7 @@ internal static class AddressText
     /// <summary>The IP address that a host is; null for a name. The framework alone would also accept 127.1, and 010.0.0.1 as octal.</summary>
     public static IPAddress? IpOf(string host) =>
         host.Equals("localhost", StringComparison.OrdinalIgnoreCase) ? IPAddress.Loopback
-        : host.AsSpan().ContainsAnyExcept("0123456789abcdefABCDEF.:") || !IPAddress.TryParse(host, out var ip) ? null
+        : host.AsSpan().ContainsAnyExcept(s_ipCharacters) || !IPAddress.TryParse(host, out var ip) ? null
         : ip.AddressFamily == AddressFamily.InterNetworkV6 || ip.ToString() == host ? ip
         : null;
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 
 namespace Wetware.Core.Text;
@@ -13,6 +14,8 @@ internal static class DateText
 
     /// <summary>The end of the year 9999.</summary>
     private const long UnixSecondsMax = 253_402_300_799;
+
+    private static readonly SearchValues<char> s_dayCharacters = SearchValues.Create("0123456789./- ");
 
     private static readonly string[] s_compact = ["yyyyMMdd'T'HHmmssK", "yyyyMMdd'T'HHmmK"];
 
@@ -86,7 +89,7 @@ internal static class DateText
             ' ',
             words.Where(static word => word.Contains(':', StringComparison.Ordinal) && !word.Contains('T', StringComparison.Ordinal))
         );
-        var end = day.AsSpan().IndexOfAnyExcept("0123456789./- ") is >= 0 and var other ? other : day.Length;
+        var end = day.AsSpan().IndexOfAnyExcept(s_dayCharacters) is >= 0 and var other ? other : day.Length;
         if (Numbers(day[..end]) is [{ Length: <= 2 }, _, ..] numbers)
         {
             string[] readings = [.. Readings(numbers)];

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 
 namespace Wetware.Core.Text;
@@ -13,6 +14,9 @@ internal static class DurationText
 
     /// <summary>About 31 years. It is effectively no limit, and can still be added to any date of our time.</summary>
     private const long TicksMax = 1_000_000_000 * TimeSpan.TicksPerSecond;
+
+    private static readonly SearchValues<char> s_isoDateCharacters = SearchValues.Create("0123456789.WD");
+    private static readonly SearchValues<char> s_isoTimeCharacters = SearchValues.Create("0123456789.HMS");
 
     private static readonly (string Unit, long Ticks)[] s_written =
     [
@@ -102,8 +106,8 @@ internal static class DurationText
     {
         var (date, time) = iso.Split('T') is [var before, [_, ..] after] ? (before, after) : (iso, "");
         return
-            !date.AsSpan().ContainsAnyExcept("0123456789.WD")
-            && !time.AsSpan().ContainsAnyExcept("0123456789.HMS")
+            !date.AsSpan().ContainsAnyExcept(s_isoDateCharacters)
+            && !time.AsSpan().ContainsAnyExcept(s_isoTimeCharacters)
             && date is "" or [.., 'W' or 'D']
             ? ReadUnits(date + time, bare: 0, text)
             : throw new ValueException(Expected, text);

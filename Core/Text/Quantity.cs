@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 
 namespace Wetware.Core.Text;
@@ -10,6 +11,8 @@ internal readonly record struct Quantity(string Number, string Unit)
     /// <summary>Larger numbers are refused. With the largest unit, this still fits in a <see cref="decimal"/>.</summary>
     private const decimal ProductMax = 1e28m;
 
+    private static readonly SearchValues<char> s_numberCharacters = SearchValues.Create("0123456789.,_");
+
     /// <summary>Removes white space and the sign from a text.</summary>
     public static ReadOnlySpan<char> Unsigned(string text, out bool isNegative)
     {
@@ -21,7 +24,7 @@ internal readonly record struct Quantity(string Number, string Unit)
     /// <summary>Takes a number, its unit and the white space around that from the start of a text.</summary>
     public static Quantity Take(ref ReadOnlySpan<char> rest)
     {
-        var end = rest.IndexOfAnyExcept("0123456789.,_") is >= 0 and var other ? other : rest.Length;
+        var end = rest.IndexOfAnyExcept(s_numberCharacters) is >= 0 and var other ? other : rest.Length;
         if (end > 0 && rest[end..] is ['e' or 'E', >= '0' and <= '9', ..] or ['e' or 'E', '+' or '-', >= '0' and <= '9', ..])
         {
             end = rest[(end + 2)..].IndexOfAnyExceptInRange('0', '9') is >= 0 and var digits ? end + 2 + digits : rest.Length;

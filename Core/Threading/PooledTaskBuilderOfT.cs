@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Core.Threading;
@@ -7,6 +8,7 @@ namespace Wetware.Core.Threading;
 /// <see cref="PoolingAsyncValueTaskMethodBuilder{T}"/> keeps one state for each thread and processor, which is too few for hundreds of
 /// calls in progress, and for calls that end on another thread than they begin on.
 /// </summary>
+[SuppressMessage("Performance", "CA1822", Justification = "The compiler calls these methods on an instance.")]
 internal struct PooledTaskBuilder<T>
 {
     // Null while the method has neither waited nor failed.

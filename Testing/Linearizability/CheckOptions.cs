@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Wetware.Linearizability;
 
 /// <summary>The budgets of a check. The problem is NP-complete, so some histories exhaust any budget.</summary>
@@ -18,6 +20,7 @@ public sealed record CheckOptions
     /// <summary>The longest time to minimize a counterexample. After it, the smallest so far is reported. 5 s by default.</summary>
     public TimeSpan MinimizeTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
+    [SuppressMessage("Usage", "MA0015", Justification = "The exception names the option.")]
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Timeout, TimeSpan.Zero);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
 namespace Wetware.Linearizability;
@@ -45,6 +46,7 @@ public sealed record FuzzOptions
     public CheckOptions Check { get; init; } = CheckOptions.Default;
 
     /// <summary>Checks the options, and returns the seed.</summary>
+    [SuppressMessage("Usage", "MA0015", Justification = "The exception names the option.")]
     internal ulong Begin()
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Programs);

@@ -88,7 +88,7 @@ public sealed class CheckerTests
     [Fact]
     public void States_and_outputs_are_compared_by_content()
     {
-        var model = Model.Create(ImmutableDictionary<string, int>.Empty, (ImmutableDictionary<string, int> state, string key) =>
+        var model = Model.Create([], (ImmutableDictionary<string, int> state, string key) =>
             (state.SetItem(key, 1), new Page([.. state.Keys.Order(StringComparer.Ordinal)]))
         );
         Assert.Equal(Verdict.Linearizable, model.InTurn(("a", new([])), ("b", new(["a"]))).Verdict);

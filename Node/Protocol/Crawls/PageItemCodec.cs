@@ -107,8 +107,8 @@ public static class PageItemCodec
             ETag = wire.ETag.ToString(),
             LastModified = wire.LastModified.ToString(),
             UnchangedSince = wire.UnchangedSince,
-            Items = wire.Items.Count > 0 ? TextList.Read(wire.Items) : Array.Empty<string>(),
-            Targets = wire.Targets.Count > 0 ? TextList.Read(wire.Targets) : Array.Empty<string>(),
+            Items = wire.Items.Count > 0 ? TextList.Read(wire.Items) : [],
+            Targets = wire.Targets.Count > 0 ? TextList.Read(wire.Targets) : [],
             Skipped = wire.Skipped is { Count: >= SkipReasons } n ? new SkippedLinks(n[0], n[1], n[2], n[3], n[4], n[5]) : default,
         };
 }

@@ -89,7 +89,7 @@ internal sealed class FileModels(List<Operation<FileCall, bool>> calls, CheckOpt
         operation.Input switch
         {
             { Function: "enqueue", Argument: null } call => throw new HistoryFormatException(call.Line, "null cannot be enqueued"),
-            { Function: "enqueue" } call => (QueueCall<object>.Enqueue(call.Argument!), Done(operation)),
+            { Function: "enqueue" } call => (QueueCall<object>.Enqueue(call.Argument), Done(operation)),
             { Function: "dequeue" } call => (QueueCall<object>.Dequeue(), call.Result ?? call.Value),
             var call => throw NoSuch(call, "queue", "enqueue and dequeue"),
         };
@@ -121,13 +121,13 @@ internal sealed class FileModels(List<Operation<FileCall, bool>> calls, CheckOpt
             operation.Input switch
             {
                 { Key: null } call => throw new HistoryFormatException(call.Line, "the calls of a map need a 'key'"),
-                { Function: "get" or "read" } call => (new(Verb.Read, call.Key!), Read(call.Result ?? call.Value)),
-                { Function: "put" or "write" } call => (new(Verb.Write, call.Key!, call.Argument), Done(operation)),
-                { Function: "append", Argument: string } call => (new(Verb.Append, call.Key!, call.Argument), Done(operation)),
+                { Function: "get" or "read" } call => (new(Verb.Read, call.Key), Read(call.Result ?? call.Value)),
+                { Function: "put" or "write" } call => (new(Verb.Write, call.Key, call.Argument), Done(operation)),
+                { Function: "append", Argument: string } call => (new(Verb.Append, call.Key, call.Argument), Done(operation)),
                 { Function: "append" } call => throw new HistoryFormatException(call.Line, "the value of an append must be a string"),
-                { Function: "remove" or "delete" } call => (new(Verb.Remove, call.Key!), Flag(call)),
+                { Function: "remove" or "delete" } call => (new(Verb.Remove, call.Key), Flag(call)),
                 { Function: "cas" } call when Pair(call) is var (expected, value) => (
-                    new(Verb.CompareAndSwap, call.Key!, value, Read(expected)),
+                    new(Verb.CompareAndSwap, call.Key, value, Read(expected)),
                     Flag(call) ?? true
                 ),
                 var call => throw NoSuch(call, "map", "get, put, append, remove and cas"),
