@@ -19,7 +19,7 @@ internal sealed class SiteAccess(FetchSettings settings)
 
     private readonly ILookup<string, SiteHeader> _headers = (
         from header in settings.Headers
-        let site = SiteOf(header.Site)!
+        let site = SiteOf(header.Site)
         from origin in site is { Scheme: "http", Port: 80 } ? [site.Origin, "https://" + site.Host] : new[] { site.Origin }
         select (origin, header)
     ).ToLookup(static one => one.origin, static one => one.header, StringComparer.Ordinal);

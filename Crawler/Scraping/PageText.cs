@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using AngleSharp.Dom;
@@ -7,6 +8,9 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>Writes elements as plain text or as Markdown (CommonMark with tables), in one pass with bounded output.</summary>
 internal sealed class PageText
 {
+    private static readonly SearchValues<char> s_spaces = SearchValues.Create(" \t\n\f\r\u00A0");
+    private static readonly SearchValues<char> s_marks = SearchValues.Create(@"\`*_[]<>|#");
+
     private readonly StringBuilder _text = new();
     private readonly PageTree _tree;
     private readonly bool _isMarkdown;
@@ -201,7 +205,7 @@ internal sealed class PageText
     {
         while (!text.IsEmpty)
         {
-            var length = text.IndexOfAny(" \t\n\f\r\u00A0") is >= 0 and var space ? space : text.Length;
+            var length = text.IndexOfAny(s_spaces) is >= 0 and var space ? space : text.Length;
             if (length > 0)
             {
                 Append(_isMarkdown ? Escape(text[..length].ToString()) : text[..length]);
@@ -261,7 +265,5 @@ internal sealed class PageText
     }
 
     private static string Escape(string word) =>
-        word.AsSpan().ContainsAny(@"\`*_[]<>|#")
-            ? string.Concat(word.Select(static one => @"\`*_[]<>|#".Contains(one, StringComparison.Ordinal) ? $"\\{one}" : $"{one}"))
-            : word;
+        word.AsSpan().ContainsAny(s_marks) ? string.Concat(word.Select(static one => s_marks.Contains(one) ? $"\\{one}" : $"{one}")) : word;
 }

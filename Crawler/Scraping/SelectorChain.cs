@@ -64,7 +64,7 @@ internal sealed class SelectorChain
                 }
 
                 tree.CheckTime();
-                matches[i] = reached?[i] != false && (compound?.Match(place.Element, root) ?? i == 0);
+                matches[i] = reached?[i] != false && (compound?.Match(place.Element, root) ?? (i == 0));
             }
 
             before = matches;

@@ -1,7 +1,6 @@
 using FsCheck;
 using Wetware.Core;
 using Wetware.Linearizability;
-using Wetware.Linearizability.Fuzzing;
 using Wetware.Protocol.Machines;
 using Wetware.Testing.Machines;
 

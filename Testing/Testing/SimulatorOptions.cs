@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Wetware.Linearizability;
 
 namespace Wetware.Testing;
@@ -32,6 +33,7 @@ public sealed record SimulatorOptions
     /// <summary>The budgets for the check of each history.</summary>
     public CheckOptions Check { get; init; } = CheckOptions.Default;
 
+    [SuppressMessage("Usage", "MA0015", Justification = "The exception names the option.")]
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Scenarios);

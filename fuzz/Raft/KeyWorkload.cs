@@ -95,7 +95,7 @@ internal sealed class KeyWorkload(IScript<MapCall<string, string>> script) : IWo
 
     public string? Check() => _testimony.Check();
 
-    private static object Told(in MapCall<string, string> call, ReadOnlySpan<byte> reply)
+    private static string Told(in MapCall<string, string> call, ReadOnlySpan<byte> reply)
     {
         if (call.Verb == Verb.Read)
         {

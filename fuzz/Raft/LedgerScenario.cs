@@ -15,12 +15,9 @@ internal static class LedgerScenario
     public static SimulationSummary Run(SimulatorOptions options)
     {
         // Clients do not see the switch, so any transfer may be the first with a fee.
-        var model = Model.Nondeterministic(
-            (Balances: Enumerable.Repeat(LedgerMachine.Opening, LedgerMachine.Accounts).ToArray(), Fee: 0),
-            ((int[] Balances, int Fee) state, Transfer call) =>
-                Enumerable
-                    .Range(state.Fee, 2 - state.Fee)
-                    .Select(fee => Step(state.Balances, call == Transfer.Audit ? state.Fee : fee, call))
+        var opening = Enumerable.Repeat(LedgerMachine.Opening, LedgerMachine.Accounts).ToArray();
+        var model = Model.Nondeterministic((Balances: opening, Fee: 0), ((int[] Balances, int Fee) state, Transfer call) =>
+            Enumerable.Range(state.Fee, 2 - state.Fee).Select(fee => Step(state.Balances, call == Transfer.Audit ? state.Fee : fee, call))
         ) with
         {
             IsReadOnly = static call => call == Transfer.Audit,

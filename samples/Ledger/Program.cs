@@ -21,7 +21,14 @@ try
     {
         string[] arguments = [typeof(Ledger).Assembly.Location, "node", Path.Combine(folder.FullName, $"{i}"), .. addresses];
         nodes.Add(
-            Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!
+            Process.Start(
+                new ProcessStartInfo("dotnet", arguments)
+                {
+                    UseShellExecute = false,
+                    RedirectStandardInput = true,
+                    RedirectStandardOutput = true,
+                }
+            )!
         );
         addresses.Add(await nodes[i].StandardOutput.ReadLineAsync() ?? throw new IOException("a node did not start"));
     }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 using Wetware.Core;
@@ -30,6 +31,7 @@ public sealed record LockOptions
 
     /// <summary>Checks the options.</summary>
     /// <exception cref="WetwareException">One cannot work.</exception>
+    [SuppressMessage("Usage", "MA0015", Justification = "The exception names the option.")]
     public void Validate()
     {
         ArgumentNullException.ThrowIfNull(Owner);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using Wetware.Core;
 
 namespace Wetware.Client;
@@ -8,6 +9,7 @@ namespace Wetware.Client;
 /// counts the time to live from the commit of a renewal, and this counts four fifths of it from before the renewal was sent. Safe for
 /// concurrent use.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "Users keep its token after the end, and it has no timer or wait handle.")]
 internal sealed class TicketKeeper
 {
     private readonly TicketStore _store;

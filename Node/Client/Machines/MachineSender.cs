@@ -58,7 +58,7 @@ internal sealed class MachineSender
 
             call = _idleCalls.TryPop(out call) ? call : new(this);
             call.Begin(reply, cancellationToken);
-            _open!.Add(command, call);
+            _open.Add(command, call);
         }
 
         if (lane is not null)

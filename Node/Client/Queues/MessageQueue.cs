@@ -203,7 +203,7 @@ public sealed class MessageQueue
     public async IAsyncEnumerable<ScannedMessage> FollowAsync(
         QueuePosition start,
         Action<SkippedMessages> onSkipped,
-        [EnumeratorCancellation] CancellationToken cancellationToken
+        [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
         ArgumentNullException.ThrowIfNull(onSkipped);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
@@ -170,6 +171,7 @@ public sealed class QueueClient
     }
 
     /// <summary>Lists, retries and removes the dead letters of a queue.</summary>
+    [SuppressMessage("Performance", "CA1822", Justification = "Users find it on the client, beside the other verbs.")]
     public DeadLetterClient DeadLettersOf(MessageQueue queue)
     {
         ArgumentNullException.ThrowIfNull(queue);

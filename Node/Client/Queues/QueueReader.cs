@@ -30,7 +30,7 @@ public sealed class QueueReader
 
     /// <summary>Reads messages, and tells which ones were removed before the group reached them.</summary>
     /// <inheritdoc cref="MessageQueue.FollowAsync(QueuePosition, Action{SkippedMessages}, CancellationToken)"/>
-    public IAsyncEnumerable<ScannedMessage> ReadAsync(Action<SkippedMessages> onSkipped, CancellationToken cancellationToken)
+    public IAsyncEnumerable<ScannedMessage> ReadAsync(Action<SkippedMessages> onSkipped, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(onSkipped);
         return Queue.FollowInAsync(_binding, QueuePosition.At(Position), onSkipped, cancellationToken);

@@ -291,7 +291,7 @@ internal sealed class RaftGroup
     /// <summary>The time for commands. A test cluster moves it forward with <paramref name="floor"/>.</summary>
     public ulong ReadClock(long now, ulong floor = 0) => _heartbeats.Time(now, floor);
 
-    /// <inheritdoc cref="LeadershipTransfer.Transfer"/>
+    /// <inheritdoc cref="LeadershipTransfer.Transfer()"/>
     public void TransferLeadership() => _succession.Transfer();
 
     /// <summary>Ends the proposals in progress as unknown, because the leader has changed. Must be called on the loop.</summary>

@@ -13,12 +13,13 @@ namespace Wetware.Host.Machines;
 /// <param name="bytesMax">Bytes of later entries that it keeps. Beyond them, it can write no snapshot, so that the log keeps them.</param>
 internal sealed class DormantMachine(string name, StoredMachine? stored, long bytesMax) : IMachineState
 {
+    private StoredMachine? _stored = stored;
     private List<(LogIndex Index, ulong Time, byte[] Entry)>? _entries = [];
     private long _entryBytes;
 
     public string Trouble { get; } = $"machine '{name}' is not registered on this node";
 
-    public long Bytes => (stored?.Bytes.Length ?? 0) + _entryBytes;
+    public long Bytes => (_stored?.Bytes.Length ?? 0) + _entryBytes;
 
     public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
     {
@@ -28,26 +29,26 @@ internal sealed class DormantMachine(string name, StoredMachine? stored, long by
     }
 
     public IStateCapture Capture() =>
-        new Copy(stored is null ? null : stored with { Bytes = stored.Bytes.Share() }, _entries?.ToArray(), Trouble);
+        new Copy(_stored is null ? null : _stored with { Bytes = _stored.Bytes.Share() }, _entries?.ToArray(), Trouble);
 
     public void Dispose()
     {
-        stored?.Bytes.Dispose();
-        (stored, _entries) = (null, null);
+        _stored?.Bytes.Dispose();
+        (_stored, _entries) = (null, null);
     }
 
-    private sealed class Copy(StoredMachine? stored, (LogIndex, ulong, byte[])[]? entries, string trouble) : IStateCapture
+    private sealed class Copy(StoredMachine? _stored, (LogIndex, ulong, byte[])[]? entries, string trouble) : IStateCapture
     {
         public void WriteTo(IBufferWriter<byte> output)
         {
             var later = entries ?? throw new IOException($"{trouble}, and too many of its entries wait");
             using var section = new ChunkWriter(output);
-            using var saved = stored?.OpenSaved();
+            using var saved = _stored?.OpenSaved();
             saved?.CopyTo(section);
             section.End();
-            StoredMachine.WriteEntries(output, (stored?.ReadEntries() ?? []).Concat(later));
+            StoredMachine.WriteEntries(output, (_stored?.ReadEntries() ?? []).Concat(later));
         }
 
-        public void Dispose() => stored?.Bytes.Dispose();
+        public void Dispose() => _stored?.Bytes.Dispose();
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using Wetware.Client.Net;
@@ -63,6 +64,7 @@ internal sealed class TestNetwork
             await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
+        [SuppressMessage("Usage", "MA0022", Justification = "Null means that there is nothing to wait for.")]
         Task? Obstacle()
         {
             lock (_lock)

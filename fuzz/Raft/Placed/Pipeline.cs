@@ -4,7 +4,6 @@ using Wetware.Core;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Protocol.Queues;
-using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft.Placed;
 

@@ -3,7 +3,6 @@ using Wetware.Core;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;
-using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft.Placed;
 

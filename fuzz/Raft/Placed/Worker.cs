@@ -1,7 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Queues;
-using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft.Placed;
 

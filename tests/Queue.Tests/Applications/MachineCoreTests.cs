@@ -111,7 +111,7 @@ public sealed class MachineCoreTests
                     break;
                 case Kind.Retry when sent.Count > 0:
                     var (age, earlier) = (drawn % sent.Count, sent[^(1 + (drawn % sent.Count))]);
-                    byte[] expected =
+                    var expected =
                         MachineRequest.Read(earlier.Entry).Session != pair.Session ? [(byte)MachineStatus.SessionUnknown]
                         : age >= QueueLimits.SessionWindow ? [(byte)MachineStatus.SessionStale]
                         : earlier.Reply;

@@ -188,7 +188,7 @@ internal sealed class PooledCommand : Completion<QueueStatus>
             {
                 Status = Status,
                 Clock = Clock,
-                Outcomes = Outcomes.ToArray(),
+                Outcomes = [.. Outcomes],
             }
             : QueueCodec.DecodeReply(Reply.ToArray());
 

@@ -35,7 +35,12 @@ internal static class ConsumerErrors
 
     /// <summary>Describes why an ack or nack has failed.</summary>
     public static MessageException Unsettled(Lease lease, Exception failure) =>
-        (failure as WetwareException)?.Reason is var reason && reason == FailureReason.Conflict
+        failure is WetwareException { Reason: FailureReason.Conflict }
             ? Lost(lease, failure)
-            : new(lease, reason ?? FailureReason.Closed, $"it may be delivered again: {failure.Message}", failure);
+            : new(
+                lease,
+                failure is WetwareException known ? known.Reason : FailureReason.Closed,
+                $"it may be delivered again: {failure.Message}",
+                failure
+            );
 }

@@ -40,7 +40,7 @@ public sealed class PartitionedQueue
     }
 
     /// <summary>Publishes a message to the partition from <see cref="Choose"/>.</summary>
-    /// <inheritdoc cref="MessageQueue.PublishAsync"/>
+    /// <inheritdoc cref="MessageQueue.PublishAsync(ReadOnlyMemory{byte}, PublishOptions, CancellationToken)"/>
     public ValueTask<PublishResult> PublishAsync(
         ReadOnlyMemory<byte> payload,
         PublishOptions options = default,

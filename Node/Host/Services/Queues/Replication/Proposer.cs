@@ -125,7 +125,15 @@ internal sealed class Proposer(RaftLoop loop, RaftGroup group, Forwarder forward
         asked.Request = (machine, query, answer);
         while (true)
         {
-            await (isLinear ? _reads.RunAsync(asked.Ask, resumption) : new(AskLocalAsync(asked))).ConfigureAwait(false);
+            if (isLinear)
+            {
+                await _reads.RunAsync(asked.Ask, resumption).ConfigureAwait(false);
+            }
+            else
+            {
+                await AskLocalAsync(asked).ConfigureAwait(false);
+            }
+
             if (asked.Damaged is not { } damaged)
             {
                 asked.Request = default;
