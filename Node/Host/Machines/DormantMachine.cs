@@ -37,18 +37,18 @@ internal sealed class DormantMachine(string name, StoredMachine? stored, long by
         (_stored, _entries) = (null, null);
     }
 
-    private sealed class Copy(StoredMachine? _stored, (LogIndex, ulong, byte[])[]? entries, string trouble) : IStateCapture
+    private sealed class Copy(StoredMachine? stored, (LogIndex, ulong, byte[])[]? entries, string trouble) : IStateCapture
     {
         public void WriteTo(IBufferWriter<byte> output)
         {
             var later = entries ?? throw new IOException($"{trouble}, and too many of its entries wait");
             using var section = new ChunkWriter(output);
-            using var saved = _stored?.OpenSaved();
+            using var saved = stored?.OpenSaved();
             saved?.CopyTo(section);
             section.End();
-            StoredMachine.WriteEntries(output, (_stored?.ReadEntries() ?? []).Concat(later));
+            StoredMachine.WriteEntries(output, (stored?.ReadEntries() ?? []).Concat(later));
         }
 
-        public void Dispose() => _stored?.Bytes.Dispose();
+        public void Dispose() => stored?.Bytes.Dispose();
     }
 }

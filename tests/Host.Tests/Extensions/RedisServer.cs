@@ -34,7 +34,10 @@ internal sealed class RedisServer : IDisposable
             "--dbfilename",
             $"{Guid.NewGuid():N}.rdb",
         ];
-        var server = new RedisServer(Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!, port);
+        var server = new RedisServer(
+            Process.Start(new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true })!,
+            port
+        );
         try
         {
             for (var said = ""; !said.Contains("Ready to accept connections", StringComparison.Ordinal); )

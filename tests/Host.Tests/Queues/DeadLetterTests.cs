@@ -21,7 +21,7 @@ public sealed class DeadLetterTests(QueueNode shared) : IClassFixture<QueueNode>
             Limit
         );
         var headers = new Dictionary<string, string>(StringComparer.Ordinal) { ["trace"] = "7" };
-        await queue.PublishAsync(new byte[] { 9 }, PublishOptions.Keyed("k") with { Headers = headers, Priority = 5, Group = "g" }, Limit);
+        await queue.PublishAsync(new byte[] { 1 }, PublishOptions.Keyed("k") with { Headers = headers, Priority = 5, Group = "g" }, Limit);
         await FailAsync(queue, 1, "first");
         await FailAsync(queue, 1, "second");
 
