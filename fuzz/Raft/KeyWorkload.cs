@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Buffers;
 using System.Globalization;
 using System.Text;
@@ -95,7 +96,8 @@ internal sealed class KeyWorkload(IScript<MapCall<string, string>> script) : IWo
 
     public string? Check() => _testimony.Check();
 
-    private static string Told(in MapCall<string, string> call, ReadOnlySpan<byte> reply)
+    [SuppressMessage("Performance", "CA1859", Justification = "A compare-and-swap answers with a Boolean.")]
+    private static object Told(in MapCall<string, string> call, ReadOnlySpan<byte> reply)
     {
         if (call.Verb == Verb.Read)
         {

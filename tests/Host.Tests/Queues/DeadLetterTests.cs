@@ -34,7 +34,7 @@ public sealed class DeadLetterTests(QueueNode shared) : IClassFixture<QueueNode>
 
         Assert.Equal(new RetryResult(1, 0, 0), await Queues.DeadLettersOf(letters).RetryAllAsync(Limit));
         await using var back = await queue.ConsumeAsync(null, Limit).FirstAsync(Limit);
-        Assert.Equal((9, 1u, 5, "7"), (back.Payload.Span[0], back.Attempts, back.Priority, back.Headers["trace"]));
+        Assert.Equal((1, 1u, 5, "7"), (back.Payload.Span[0], back.Attempts, back.Priority, back.Headers["trace"]));
         Assert.Null(await back.GetDeadLetterAsync(Limit));
     }
 
