@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Wetware.Cli.Help;
 
-/// <summary>The examples of commands, from the files in the folder Examples: a command line in each row, and a comment before some.</summary>
+/// <summary>The examples of commands, from the folder Examples: a command line in each row, and a comment before some.</summary>
 internal static class ExampleLines
 {
     private const string Folder = "Examples/";

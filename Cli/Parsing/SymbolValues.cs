@@ -5,7 +5,7 @@ using Wetware.Host.Settings;
 
 namespace Wetware.Cli.Parsing;
 
-/// <summary>Reads the values of options and arguments with the shared readers, and writes them as the parser library expects them.</summary>
+/// <summary>Reads the values of options and arguments with the shared readers, and writes them for the parser library.</summary>
 internal static class SymbolValues
 {
     public static bool IsFlag(Option option) => (Nullable.GetUnderlyingType(option.ValueType) ?? option.ValueType) == typeof(bool);

@@ -23,7 +23,7 @@ public sealed class KeyCommandTests(LiveNode live) : IClassFixture<LiveNode>
     [Fact]
     public async Task Commands_that_change_queues_print_json()
     {
-        await PrintsAsync("""{"queue":"q","group":1}""", "queue", "create", "q", "--bytes", "1MiB");
+        await PrintsAsync("""{"queue":"q","group":1,"placementGroup":1}""", "queue", "create", "q", "--bytes", "1MiB");
         await PrintsAsync("""{"queue":"q","published":1,"duplicates":0,"refused":0}""", "queue", "pub", "q", "one");
         Assert.Equal(["one"], (await RunAsync("queue", "peek", "q", "--since", "1d")).Succeeded().OutputLines);
         await PrintsAsync("""{"queue":"q","removed":1}""", "queue", "purge", "q", "--yes");
