@@ -226,7 +226,7 @@ internal sealed class ServiceStack : IAsyncDisposable
     private MemberAdminService NewMemberAdmin(MemberDesk desk, ConsensusStack consensus) =>
         new(
             new MemberAdminServer(desk, consensus.Loop, _groups!.Backups, _groups.Admin, _groups.Upgrade, Security, Revocations),
-            new PolicyDesk(_admission.Rules, _policy, Policies)
+            new PolicyDesk(_admission.Rules, _policy, Policies, () => consensus.Group.Status.Level)
         );
 
     private ConsensusServer NewConsensusServer(ConsensusStack consensus, MemberDesk desk, KnownSenders known, PeerId peer, Route? route) =>

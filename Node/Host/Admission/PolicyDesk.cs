@@ -6,7 +6,8 @@ namespace Wetware.Host.Admission;
 /// <param name="rules">The rules of this node.</param>
 /// <param name="watch">Reads policies.</param>
 /// <param name="book">The policy of the cluster.</param>
-internal sealed class PolicyDesk(GrantRules rules, PolicyWatch watch, PolicyBook book)
+/// <param name="level">Returns the level of the cluster.</param>
+internal sealed class PolicyDesk(GrantRules rules, PolicyWatch watch, PolicyBook book, Func<int> level)
 {
     /// <summary>The policy that applies on this node.</summary>
     public ClusterPolicy? Current => rules.Policy;
@@ -28,7 +29,7 @@ internal sealed class PolicyDesk(GrantRules rules, PolicyWatch watch, PolicyBook
         }
 
         // Checked here, so that the operator learns of an error, and not only the logs of the nodes.
-        watch.Read(text);
+        watch.Check(text, level());
         await book.SetAsync(text, cancellationToken).ConfigureAwait(false);
     }
 }

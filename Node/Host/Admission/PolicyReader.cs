@@ -22,8 +22,10 @@ internal sealed class PolicyReader
     private readonly string _source;
     private readonly IReadOnlyCollection<string> _services;
     private readonly Dictionary<string, List<string>> _sections = new(StringComparer.Ordinal);
+    private readonly bool _isStored;
 
-    private PolicyReader(string source, IReadOnlyCollection<string> services) => (_source, _services) = (source, services);
+    private PolicyReader(string source, IReadOnlyCollection<string> services, bool isStored) =>
+        (_source, _services, _isStored) = (source, services, isStored);
 
     /// <summary>Reads a file.</summary>
     /// <exception cref="WetwareOptionsException">It cannot be read or is invalid. The message contains the line.</exception>
@@ -43,10 +45,21 @@ internal sealed class PolicyReader
     /// <param name="text">The content.</param>
     /// <param name="source">Its name, for messages.</param>
     /// <param name="services">The names of the node's services.</param>
+    /// <param name="isStored">Whether the cluster has accepted it, so that an ambiguous number keeps the value that it had then.</param>
     /// <exception cref="WetwareOptionsException">It is invalid. The message contains the line.</exception>
-    public static ClusterPolicy Read(string text, string source, IReadOnlyCollection<string> services)
+    public static ClusterPolicy Read(string text, string source, IReadOnlyCollection<string> services, bool isStored = false) =>
+        new(source, text, ReadGrants(text, source, services, isStored).ToDictionary(one => one.Key, one => SessionGrant.Parse(one.Value)));
+
+    /// <summary>Reads the grants of each section of a policy.</summary>
+    /// <inheritdoc cref="Read"/>
+    public static Dictionary<string, List<string>> ReadGrants(
+        string text,
+        string source,
+        IReadOnlyCollection<string> services,
+        bool isStored
+    )
     {
-        var policy = new PolicyReader(source, services);
+        var policy = new PolicyReader(source, services, isStored);
         policy.Require(text.Length <= BytesMax, 1, $"the policy has {text.Length:N0} characters; the limit is {BytesMax:N0}");
         try
         {
@@ -65,7 +78,7 @@ internal sealed class PolicyReader
             throw new WetwareOptionsException($"{source}:{failure.Line}: {what.ReplaceLineEndings(" ")}");
         }
 
-        return new ClusterPolicy(source, text, policy._sections.ToDictionary(one => one.Key, one => SessionGrant.Parse(one.Value)));
+        return policy._sections;
     }
 
     /// <summary>Reads <c>[anyone]</c>, or all sections for roles or peers.</summary>
@@ -155,6 +168,10 @@ internal sealed class PolicyReader
         {
             SessionGrant.Parse(grant);
             _sections[section].Add(grant);
+        }
+        catch (WetwareOptionsException) when (_isStored && FirstLevelLimits.Read(grant) is { } plain && plain != grant)
+        {
+            Add(section, plain, line);
         }
         catch (WetwareOptionsException failure)
         {

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Storage;
+using Wetware.Protocol;
 
 namespace Wetware.Host.Admission;
 
@@ -11,6 +12,8 @@ namespace Wetware.Host.Admission;
 /// </summary>
 internal sealed class PolicyWatch
 {
+    private const string Source = "the cluster's policy";
+
     private readonly GrantRules _rules;
     private readonly DataFolder _folder;
     private readonly string? _file;
@@ -103,10 +106,27 @@ internal sealed class PolicyWatch
     /// <summary>Makes the next check read the file, even if it seems unchanged. Safe for concurrent use.</summary>
     public void Reload() => Volatile.Write(ref _isReloadDue, true);
 
+    /// <summary>Checks a policy before it is stored.</summary>
+    /// <param name="text">The policy.</param>
+    /// <param name="level">The level of the cluster.</param>
+    /// <exception cref="WetwareException">It is invalid, or nodes at that level may not be able to read it.</exception>
+    public void Check(string text, int level)
+    {
+        var grants = PolicyReader.ReadGrants(text, Source, _services, isStored: false).Values.SelectMany(static section => section);
+        _ = Read(text);
+        if (level == ClusterLevel.First && grants.FirstOrDefault(static grant => FirstLevelLimits.Read(grant) is null) is { } newer)
+        {
+            throw new WetwareException(
+                FailureReason.Unsupported,
+                $"the spelling '{newer}' needs cluster level 2; write a value such as 64MiB or 90s, or run 'ww upgrade finalize'"
+            );
+        }
+    }
+
     /// <summary>Reads a policy of the cluster.</summary>
     /// <returns>Null if it is empty: there is no policy.</returns>
     /// <exception cref="WetwareOptionsException">It is invalid.</exception>
-    public ClusterPolicy? Read(string text) => text.Length == 0 ? null : PolicyReader.Read(text, "the cluster's policy", _services);
+    private ClusterPolicy? Read(string text) => text.Length == 0 ? null : PolicyReader.Read(text, Source, _services, isStored: true);
 
     private void AdoptLatest()
     {

@@ -58,6 +58,30 @@ public sealed class PolicyReaderTests
     public void An_error_names_its_line(string text, string message) =>
         Assert.StartsWith(message, Assert.Throws<WetwareOptionsException>(() => Read(text)).Message, StringComparison.Ordinal);
 
+    [Fact]
+    public void An_ambiguous_number_is_refused_unless_the_cluster_has_stored_it()
+    {
+        const string Text = "[anyone]\nqueues.bytes-max = \"1,024MiB\"";
+        Assert.Contains(
+            "the comma is ambiguous",
+            Assert.Throws<WetwareOptionsException>(() => Read(Text)).Message,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(["queues.bytes-max=1024MiB"], PolicyReader.ReadGrants(Text, "", ServiceNames.All, isStored: true)["anyone"]);
+    }
+
+    [Theory]
+    [InlineData("queues.publish=10GB", true)]
+    [InlineData("queues.bytes-max=1.5 gib", true)]
+    [InlineData("processes.wall-time-max=00:01:30", true)]
+    [InlineData("processes.count-max=4", true)]
+    [InlineData("queues.bytes-max=10GB", false)]
+    [InlineData("queues.bytes-max=0.1MiB", false)]
+    [InlineData("processes.wall-time-max=1h30m", false)]
+    [InlineData("processes.count-max=1_000", false)]
+    public void The_first_level_knows_fewer_spellings(string grant, bool isKnown) =>
+        Assert.Equal(isKnown, FirstLevelLimits.Read(grant) is not null);
+
     private static ClusterPolicy Read(string text) => PolicyReader.Read(text, "test.toml", ServiceNames.All);
 
     private static string[] Of(PeerId peer, string[] roles, ClusterPolicy policy) =>
