@@ -9,6 +9,30 @@ namespace Wetware.Cli.Tests.BadInput;
 public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
 {
     [Fact]
+    public async Task A_key_counts_for_a_line_of_input_and_a_wait_ends_on_an_empty_queue()
+    {
+        (await RunAsync("queue", "create", "keyed", "--dedupe")).Succeeded();
+        (await PublishAsync("charge", "1")).Succeeded();
+        (await PublishAsync("charge", "2")).Succeeded();
+        Assert.Contains("skipped 1 duplicate", (await PublishAsync("refund", "2")).Succeeded().Error, StringComparison.Ordinal);
+        (await PublishAsync("a\nb", "3")).Refused(2, "--key names one message");
+        Assert.Equal(["charge", "charge"], (await RunAsync("queue", "sub", "keyed", "--count", "2")).Succeeded().OutputLines);
+        (await RunAsync("queue", "sub", "keyed", "--wait", "0", "--count", "1")).Refused(1, "0 of 1 messages arrived");
+
+        Task<Ended> PublishAsync(string input, string key) =>
+            Ww.RunUnderAsync(
+                ["sh", "-c", """echo "$0" | "$@" """, input],
+                "queue",
+                "pub",
+                "keyed",
+                "--key",
+                key,
+                "--join",
+                live.Nodes[0].Address
+            );
+    }
+
+    [Fact]
     public async Task Messages_are_published_printed_consumed_and_removed()
     {
         (await RunAsync("queue", "create", "jobs", "--attempts", "1")).Succeeded();

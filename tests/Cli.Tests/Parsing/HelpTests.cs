@@ -1,0 +1,55 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Text.RegularExpressions;
+using Wetware.Cli.Help;
+using Wetware.Cli.Parsing;
+using Wetware.Cli.Tests.Compatibility;
+
+namespace Wetware.Cli.Tests.Parsing;
+
+/// <summary>What the help of every command has.</summary>
+public sealed partial class HelpTests
+{
+    private readonly RootCommand _root = CommandSurface.Root();
+
+    private IEnumerable<ManualPage> Runnable => new ManualPage("ww", _root).Tree().Where(static page => page.Command.Action is not null);
+
+    [Fact]
+    public void Every_command_has_an_example() =>
+        Assert.Empty(Runnable.Where(static page => !page.Examples.Any()).Select(static page => page.Path));
+
+    [Fact]
+    public void Every_example_is_a_valid_command_line()
+    {
+        var calls = ExampleLines.All.SelectMany(static example => Call().Matches(example.Line.Replace('\'', '"')));
+        Assert.All(calls.Select(static call => call.Groups[1].Value), call =>
+        {
+            var line = new WordReader(_root, CommandLineParser.SplitCommandLine(call)).Read();
+            line.RefuseConflicts();
+            UsageError.Require(line.Parse());
+        });
+    }
+
+    [Theory]
+    [InlineData("kv get k", "--placement-group")]
+    [InlineData("queue create q", "--placement-group")]
+    [InlineData("queue pub q", "--message-group")]
+    [InlineData("queue peek q", "--reader")]
+    public void Group_is_a_hidden_alias_of_each_of_its_meanings(string words, string name)
+    {
+        var line = new WordReader(_root, [.. words.Split(' '), "--group", "2"]).Read();
+        Assert.Equal("2", Assert.Single(line.Parse().GetResult(name)!.Tokens).Value);
+        var help = new HelpText(80).Of(new ManualPage(line.Path, line.Command), Array.Empty<string>().ToLookup(static task => task));
+        Assert.Contains(name, help, StringComparison.Ordinal);
+        Assert.DoesNotContain("--group", help, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a key is 1025, more than KeyNameBytesMax = 1024", "the key has 1,025 bytes; the limit is 1,024")]
+    [InlineData("line 3: a lease is 172800000, more than DelayMillisecondsMax = 86400000", "line 3: the lease is 2d; the limit is 1d")]
+    [InlineData("queue 'q' is full (BytesMax = 4096)", "queue 'q' is full (the limit of 4,096 bytes)")]
+    public void A_limit_is_reported_in_words(string message, string plain) => Assert.Equal(plain, LimitText.Plain(message));
+
+    [GeneratedRegex("""(?:^|\| )ww ((?:"[^"]*"|[^|<>"])*)""")]
+    private static partial Regex Call();
+}
