@@ -173,7 +173,7 @@ internal sealed class ServiceStack : IAsyncDisposable
                 .. NamesAndBlobs(server, hosts, service => new ReservedKeys(service, queues, query =>
                     groups.ReadAsync(query, isLinear: true)
                 )),
-                groups.Machines.Service,
+                .. _options.Services.Any(static own => own.Name == ServiceNames.Machines) ? [] : (IService[])[groups.Machines.Service],
                 new ExtraServices([
                     new RelayService(membership.AddressesOf, _options.DialTimeout, pool.Reservations),
                     .. _options.Services,

@@ -36,7 +36,7 @@ internal sealed class PolicyWatch
     public PolicyWatch(WetwareOptions options, DataFolder folder, GrantRules rules, ILogger logger)
     {
         (_rules, _folder, _file, _logger) = (rules, folder, options.PolicyFile, logger);
-        _services = [.. ServiceNames.All, .. options.Services.Select(static service => service.Name)];
+        _services = [.. ServiceNames.All.Union(options.Services.Select(static service => service.Name), StringComparer.Ordinal)];
         if (_file is not null)
         {
             _stamp = FileStamp.Of(_file);
