@@ -11,6 +11,10 @@ public partial class DeadCodeTests
     /// <summary>Entry points for tests and reflection, each with its reason. Properties that only tests read need no line here.</summary>
     private static readonly Dictionary<string, string> Seams = new(StringComparer.Ordinal)
     {
+        ["Wetware.Core.Threading.PooledTaskBuilder.AwaitOnCompleted"] = "the compiler requires it of a builder",
+        ["Wetware.Core.Threading.PooledTaskBuilder`1.AwaitOnCompleted"] = "the compiler requires it of a builder",
+        ["Wetware.Fuzz.Disk.SimulatedDisk.CorruptAt"] = "the tests of the log damage a chosen byte",
+        ["Wetware.Fuzz.Disk.SimulatedInode.Flip"] = "the tests of the log damage a chosen byte",
         ["Wetware.Host.Consensus.Proposals.Proposal..ctor"] = "the simulator proposes without the pool, which belongs to threads",
         ["Wetware.Hosting.CapnpServer..ctor"] = "the service container creates it",
         ["Wetware.Hosting.LeakLog..ctor"] = "the service container creates it",
@@ -24,10 +28,19 @@ public partial class DeadCodeTests
     {
         // The compiler has no public members. Its users are two programs.
         var tools = Words("Cli/Schemas/", "Rpc/Generator/");
+        var cli = Words("Cli/");
+        var pooled = Sources
+            .All.SelectMany(static source => Pooled().Matches(source.Tree.ToString()))
+            .Select(static match => match.Value)
+            .ToHashSet();
         var live = new Liveness(CodeGraph.Instance, method =>
-            method.Module.Name == "Wetware.Compiler.dll"
-            && tools.Contains(method.DeclaringType!.Name)
-            && (method.IsConstructor || tools.Contains(method.Name.Split('_')[^1]))
+            (
+                method.Module.Name == "Wetware.Compiler.dll"
+                && tools.Contains(method.DeclaringType!.Name)
+                && (method.IsConstructor || tools.Contains(method.Name.Split('_')[^1]))
+            )
+            || (method.DeclaringType is { Namespace: "Wetware.Core.Text" } reader && cli.Contains(reader.Name) && cli.Contains(method.Name))
+            || (method.IsConstructor && pooled.Contains(method.DeclaringType!.Name.Split('`')[0]))
         );
         var (programs, tests) = (Words("Cli/", "Testing/"), Words("tests/", "fuzz/", "bench/"));
         var dead =
@@ -67,6 +80,10 @@ public partial class DeadCodeTests
                 .SelectMany(source => Word().Matches(source.Tree.ToString()))
                 .Select(match => match.Value),
         ];
+
+    /// <summary>A type that a pool creates through its constraint, so that no code names its constructor.</summary>
+    [GeneratedRegex(@"(?<=\bPool<)\w+", RegexOptions.None, 10_000)]
+    private static partial Regex Pooled();
 
     [GeneratedRegex("\\w+", RegexOptions.NonBacktracking)]
     private static partial Regex Word();

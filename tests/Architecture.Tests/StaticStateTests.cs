@@ -10,7 +10,7 @@ public class StaticStateTests
     /// <summary>The types that have static state, by its reason.</summary>
     private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
     {
-        ["pools of buffers"] = ["ByteArrays", "PageBuffers"],
+        ["pools of buffers"] = ["ByteArrays", "PageBuffers", "PooledCommand"],
         ["caches and tables that are the same for all users"] =
         [
             "DelegateShape",

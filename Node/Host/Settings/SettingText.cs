@@ -52,9 +52,6 @@ internal static class SettingText
             _ => value.ToString() ?? "",
         };
 
-    /// <summary>Parses a duration; null if the text is invalid.</summary>
-    public static TimeSpan? ParseDuration(string text) => (TimeSpan?)Parse(typeof(TimeSpan), text);
-
     /// <summary>The framework would combine several names into a value that is none of them.</summary>
     private static object ReadName(Type type, string text) =>
         !text.Contains(',', StringComparison.Ordinal)
