@@ -63,10 +63,11 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     }
 
     /// <summary>Whether another task than that of a URL has or will have the target of its redirect.</summary>
-    public async Task<bool> IsTakenAsync(CanonicalUrl target, CanonicalUrl url, CancellationToken stop) =>
+    /// <remarks>Even if others have reached the target, this task may own it, from an attempt that died before it stored the page.</remarks>
+    public async Task<bool> IsTakenAsync(CanonicalUrl target, CanonicalUrl url, bool wasReached, CancellationToken stop) =>
         _areUsed && await store.GetAsync(KeyOf(target), stop).ConfigureAwait(false) is { } claim && KindOf(claim) != Kind.Tentative
             ? !Owns(url, claim)
-            : await IsInFrontierAsync(target, stop).ConfigureAwait(false);
+            : wasReached || await IsInFrontierAsync(target, stop).ConfigureAwait(false);
 
     /// <summary>
     /// Whether the task of a URL may report the page to which it redirects. The answer stays the same for a repeated attempt.

@@ -19,7 +19,7 @@ internal sealed class Visitor
     private readonly HostTurns _turns;
     private readonly SessionPages _sessions = new();
 
-    /// <summary>Pages that this node has reached by redirects. They need neither a lookup nor a probe.</summary>
+    /// <summary>Pages that this node has reached by redirects. They need no probe.</summary>
     private readonly KnownUrls _targets = new();
 
     public Visitor(CrawlPlan plan, ICrawlStore store, IFetcher fetcher, FetcherOptions options, IItemProcessor? processor = null)
@@ -162,7 +162,7 @@ internal sealed class Visitor
                     break;
                 case VisitState.LookingUp:
                     var wasReached = _targets.Contains(subject.Text);
-                    machine.OnLookUp(wasReached || await _claims.IsTakenAsync(subject, task.Url, stop).ConfigureAwait(false), wasReached);
+                    machine.OnLookUp(await _claims.IsTakenAsync(subject, task.Url, wasReached, stop).ConfigureAwait(false), wasReached);
                     break;
                 case VisitState.Claiming:
                     machine.OnClaim(await _claims.ClaimAsync(subject, task.Url, stop).ConfigureAwait(false));
