@@ -252,6 +252,16 @@ public sealed class TestCluster : IAsyncDisposable
         // With an even number of nodes, one may stay a learner.
         var voters = (_options.Count(static options => options.Votes) - 1) | 1;
         await WaitAsync($"{voters} voters", () => _nodes.TrueForAll(IsSettled), cancellationToken).ConfigureAwait(false);
+        if (voters > 1)
+        {
+            // The new voters count only with the founder until the joint configuration ends. Any later command follows that entry.
+            await _nodes[0].Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick, cancellationToken).ConfigureAwait(false);
+            foreach (var consensus in _nodes.Select(static node => node.Consensus))
+            {
+                await consensus.Loop.ReadAsync(consensus.Group.Id, s_patience, null).ConfigureAwait(false);
+            }
+        }
+
         ClientOptions = ClientOptions with
         {
             Namespace = _options[0].Namespace,

@@ -85,7 +85,13 @@ public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
     public async Task Streams_are_limited_and_a_closed_one_makes_room()
     {
         const string Listen = "GET /api/topic?name=quiet";
-        var open = await Task.WhenAll(Enumerable.Range(0, HttpLimits.StreamsMax).Select(_ => SendAsync(served.Node, Listen)));
+        // One after another, because too many connections that have not sent a request yet push each other out.
+        var open = new HttpResponseMessage[HttpLimits.StreamsMax];
+        for (var i = 0; i < open.Length; i++)
+        {
+            open[i] = await SendAsync(served.Node, Listen);
+        }
+
         await ExpectAsync(429, served.Node, Listen);
         await ExpectAsync(200, served.Node, "GET /readyz");
         Array.ForEach(open, static stream => stream.Dispose());
