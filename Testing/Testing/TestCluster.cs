@@ -230,11 +230,14 @@ public sealed class TestCluster : IAsyncDisposable
         var common = WetwareOptions.Default with { Namespace = $"test-{Guid.NewGuid():N}", FoundAfter = TimeSpan.Zero };
         for (var i = 0; i < count; i++)
         {
+            // Others dial the node before its start returns.
+            var port = Ports.Take();
+            _network.Add(i, port);
             var options = configure(
                 common with
                 {
                     DataFolder = Path.Combine(_folder.FullName, $"{i}"),
-                    Listen = [$"/ip4/127.0.0.1/tcp/{Ports.Take()}"],
+                    Listen = [$"/ip4/127.0.0.1/tcp/{port}"],
                     Join = Addresses,
                 },
                 i

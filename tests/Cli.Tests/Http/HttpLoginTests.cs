@@ -78,7 +78,7 @@ public sealed class HttpLoginTests
 
     [Theory]
     [InlineData("http://0.0.0.0:0", "--open")]
-    [InlineData("8823", "such as http://127.0.0.1:8823")]
+    [InlineData("ftp://127.0.0.1:8823", "such as http://127.0.0.1:8823")]
     [InlineData("https://127.0.0.1:0", "--http-certificate")]
     public async Task An_unsafe_or_malformed_address_is_refused(string url, string advice) =>
         (await Ww.RunAsync("config", "check", "--http", url)).Refused(2, advice);
