@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Diagnostics.CodeAnalysis;
 using Wetware.Cli.Access;
 using Wetware.Cli.Administration;
 using Wetware.Cli.Anchors;
@@ -119,6 +120,7 @@ internal static class Commands
         return await OnceAsync().ConfigureAwait(false);
 
         // Up to its first await, a command reads local files, and does not watch its token.
+        [SuppressMessage("Usage", "MA0100", Justification = "The scope ends at the first await on purpose.")]
         Task<int> OnceAsync()
         {
             using var blocking = Interruption.Blocking();

@@ -111,7 +111,10 @@ internal sealed class EmbeddedNode : IAsyncDisposable
     {
         try
         {
-            await (_node?.DisposeAsync() ?? default).ConfigureAwait(false);
+            if (_node is not null)
+            {
+                await _node.DisposeAsync().ConfigureAwait(false);
+            }
         }
         finally
         {

@@ -63,7 +63,7 @@ internal sealed class LinkReport(UrlNormalization normalization)
         var broken = new Dictionary<string, Target>(StringComparer.Ordinal);
         foreach (var (key, item) in _suspects)
         {
-            var (last, seen) = ((PageItem?)item, new HashSet<string>(StringComparer.Ordinal));
+            var (last, seen) = (item, new HashSet<string>(StringComparer.Ordinal));
             while (last is not null && IsRedirect(last) && seen.Add(last.Url))
             {
                 last = _suspects.GetValueOrDefault(KeyOf(last.FinalUrl));

@@ -60,7 +60,7 @@ internal sealed partial record UrlListLayout(string Separator, int Column, int H
         CsvCells
             .Split(WithoutComment(line), Separators)
             .Exists(static cell =>
-                LooksLikeUrl(cell.TrimStart('\'', '<')) || cell.Split(' ').Any(HasScheme) && cell.Split(' ').Length == 2
+                LooksLikeUrl(cell.TrimStart('\'', '<')) || (cell.Split(' ').Any(HasScheme) && cell.Split(' ').Length == 2)
             );
 
     private static string SeparatorOf(string[] head, string[] rows, string name, bool hasColumn)

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Wetware.Cli.ConsoleIO;
-using Wetware.Compiler;
 using Wetware.Compiler.Emit;
 using Wetware.Compiler.Naming;
 using Wetware.Compiler.Request;

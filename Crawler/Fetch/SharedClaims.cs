@@ -63,7 +63,7 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     }
 
     /// <summary>Whether another task than that of a URL has or will have the target of its redirect.</summary>
-    /// <remarks>Even if others have reached the target, this task may own it, from an attempt that died before it stored the page.</remarks>
+    /// <remarks>Even if others have reached the target, this task may own it from an attempt that died.</remarks>
     public async Task<bool> IsTakenAsync(CanonicalUrl target, CanonicalUrl url, bool wasReached, CancellationToken stop) =>
         _areUsed && await store.GetAsync(KeyOf(target), stop).ConfigureAwait(false) is { } claim && KindOf(claim) != Kind.Tentative
             ? !Owns(url, claim)

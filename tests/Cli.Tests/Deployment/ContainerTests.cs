@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Wetware.Cli.Tests.Programs;
-using Wetware.Core;
 using Wetware.Core.Text;
 using Wetware.Samples.Scheduler;
 using Wetware.Testing;

@@ -13,10 +13,8 @@ internal static class ConsumerSnippets
         await orders.ProcessAsync(async (message, token) => await ShipAsync(message.Payload, token), options, stopping);
     }
 
-    public static void Register(IServiceCollection services)
-    {
+    public static void Register(IServiceCollection services) =>
         services.AddQueueConsumer<BillingHandler>("orders", new() { Handling = new() { Concurrency = 16 } });
-    }
 
     public static async Task LoopAsync(MessageQueue orders, CancellationToken stopping)
     {
@@ -24,7 +22,7 @@ internal static class ConsumerSnippets
         {
             await using var lease = next;
             await ShipAsync(lease.Payload, stopping);
-            await lease.TryAckAsync();
+            await lease.TryAckAsync(CancellationToken.None);
         }
     }
 
@@ -33,9 +31,7 @@ internal static class ConsumerSnippets
 
     internal sealed class BillingHandler(WetwareSession session) : IQueueHandler
     {
-        public async ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken)
-        {
+        public async ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken) =>
             await session.Keys.PutAsync($"bills/{message.Offset}", message.Payload, default, cancellationToken);
-        }
     }
 }

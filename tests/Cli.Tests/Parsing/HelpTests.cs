@@ -50,6 +50,6 @@ public sealed partial class HelpTests
     [InlineData("queue 'q' is full (BytesMax = 4096)", "queue 'q' is full (the limit of 4,096 bytes)")]
     public void A_limit_is_reported_in_words(string message, string plain) => Assert.Equal(plain, LimitText.Plain(message));
 
-    [GeneratedRegex("""(?:^|\| )ww ((?:"[^"]*"|[^|<>"])*)""")]
+    [GeneratedRegex("""(?:^|\| )ww ((?:"[^"]*"|[^|<>"])*)""", RegexOptions.None, 10_000)]
     private static partial Regex Call();
 }

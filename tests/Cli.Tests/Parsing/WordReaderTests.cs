@@ -111,7 +111,7 @@ public sealed class WordReaderTests
     [Fact]
     public void No_line_crashes_the_reader()
     {
-        string[] words =
+        var words =
             "kv|put|queue|pub|k|-|--|-j|--json|--json=|-wj|-w=|--ttl|--ttl:1|1|true||@|/?|--discover|-p7|-h|-=|--=|-:|=|[x]|1,5".Split('|');
         var (root, random) = (CommandSurface.Root(), new Prng(Testing.Property.Seed()));
         var read = 0;
