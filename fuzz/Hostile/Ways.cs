@@ -65,6 +65,7 @@ internal static class Ways
         ["Registry.Registration"] = new([0], s_provided),
         ["ProcessNames"] = new([0, 12]),
         ["BlobStore"] = new([0, 13]),
+        ["MachineService"] = new([0, 14]),
         ["Relay"] = new(null),
         ["Relay.Bytes"] = new([0], s_relayed),
         ["Guide"] = new([2]),

@@ -22,7 +22,7 @@ public sealed partial class HelpTests
     public void Every_example_is_a_valid_command_line()
     {
         var calls = ExampleLines.All.SelectMany(static example => Call().Matches(example.Line.Replace('\'', '"')));
-        Assert.All(calls.Select(static call => call.Groups[1].Value), call =>
+        Assert.All(calls.Select(static call => call.Groups["words"].Value), call =>
         {
             var line = new WordReader(_root, CommandLineParser.SplitCommandLine(call)).Read();
             line.RefuseConflicts();
@@ -50,6 +50,6 @@ public sealed partial class HelpTests
     [InlineData("queue 'q' is full (BytesMax = 4096)", "queue 'q' is full (the limit of 4,096 bytes)")]
     public void A_limit_is_reported_in_words(string message, string plain) => Assert.Equal(plain, LimitText.Plain(message));
 
-    [GeneratedRegex("""(?:^|\| )ww ((?:"[^"]*"|[^|<>"])*)""", RegexOptions.None, 10_000)]
+    [GeneratedRegex("""(?:^|\| )ww (?<words>(?:"[^"]*"|[^|<>"])*)""", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Call();
 }
