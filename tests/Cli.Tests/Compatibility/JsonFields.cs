@@ -45,8 +45,14 @@ internal static class JsonFields
 
     private static bool UsesNodes(Type type) => type.IsAssignableTo(typeof(JsonNode)) || type.GenericTypeArguments.Any(UsesNodes);
 
-    private static IEnumerable<(string Path, Type Type)> Fields(Type type, string above, JsonSerializerOptions options)
+    private static IEnumerable<(string Path, Type Type)> Fields(Type type, string above, JsonSerializerOptions options, params Type[] outer)
     {
+        // A type can contain itself, and the anonymous types of queries hold objects that are never written.
+        if (outer.Contains(type) || type.Namespace is "System.CommandLine" or "System.Reflection" || type == typeof(Type))
+        {
+            return [];
+        }
+
         var info = options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
         var inner = info.Kind switch
         {
@@ -57,7 +63,8 @@ internal static class JsonFields
             _ => [],
         };
         return inner.SelectMany(field =>
-            Fields(field.Type, field.Path, options).Prepend((field.Path, Nullable.GetUnderlyingType(field.Type) ?? field.Type))
+            Fields(field.Type, field.Path, options, [.. outer, type])
+                .Prepend((field.Path, Nullable.GetUnderlyingType(field.Type) ?? field.Type))
         );
     }
 
