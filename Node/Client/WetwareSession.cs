@@ -135,6 +135,23 @@ public sealed class WetwareSession
         }
     }
 
+    /// <summary>Runs a query on the node, and shows each record to a function, without an allocation for a record.</summary>
+    /// <param name="query">The query.</param>
+    /// <param name="visit">
+    /// Returns false to end the query. It must not block: a client calls it on the thread that receives the records, and an embedded node
+    /// on the caller's.
+    /// </param>
+    /// <param name="cancellationToken">Ends the query.</param>
+    /// <returns>The number of records that the function has seen.</returns>
+    /// <exception cref="WetwareException">The node refused, or was lost after the first record.</exception>
+    [OverloadResolutionPriority(-1)]
+    public ValueTask<int> QueryAsync(Query query, Func<ClusterRecordView, bool> visit, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        ArgumentNullException.ThrowIfNull(visit);
+        return RecordVisit.RunAsync(_source, query, visit, cancellationToken);
+    }
+
     private async IAsyncEnumerable<ClusterRecord> StreamAsync(Query query, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var reversed = Reversed(query, cancellationToken);

@@ -124,7 +124,7 @@ internal sealed class MessagePage
         _manyTries?[place] = 0;
         Count--;
         _least = index == _least ? index + 1 : _least;
-        if (IsClosed && Count > 0 && Count < _messages.Length / ThinPart)
+        if (IsClosed && Count > 0 && Count < _messages.Length / ThinPart && !IsDraining())
         {
             Thin();
         }
@@ -222,6 +222,9 @@ internal sealed class MessagePage
         image.Slice(sizeof(int), bytes.Length).CopyTo(bytes);
         image = image[(sizeof(int) + bytes.Length)..];
     }
+
+    /// <summary>Whether only the last messages of a whole page are left. They usually leave next, and then the page can be used again.</summary>
+    private bool IsDraining() => IsWhole && (_least = FindFrom(0)) >= Length - (2 * Length / ThinPart);
 
     private int PlaceOf(int index) => _places is null ? index : _places[index];
 

@@ -1,5 +1,7 @@
+using Wetware.Client;
 using Wetware.Host.Membership;
 using Wetware.Membership.Routing;
+using Wetware.Protocol;
 using Wetware.Protocol.Routing;
 using Wetware.Rpc;
 using Wire = Wetware.Protocol.Wire;
@@ -12,10 +14,35 @@ namespace Wetware.Host.Services.View;
 /// <param name="isReverse">Whether results are in descending order.</param>
 /// <param name="ended">Ends the queries that follow changes.</param>
 internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse = false, CancellationToken ended = default)
-    : Wire.View.IServer
+    : Wire.View.IServer,
+        ILocalView
 {
     /// <summary>Whether records have their peer id in base58, instead of its bytes.</summary>
     public bool HasTextPeerIds { get; init; }
+
+    public int? Visit(Query query, Func<ClusterRecordView, bool> visit, CancellationToken cancellationToken)
+    {
+        if (ended.IsCancellationRequested)
+        {
+            return null;
+        }
+
+        var count = 0;
+        foreach (ref readonly var record in table.Snapshot.Select(Directed(query)))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            using var message = ScratchBuilder.Begin();
+            var wire = message.InitRoot<Wire.Record.Builder>();
+            RecordWriter.Write(wire, record, textPeerIds: false);
+            count++;
+            if (!visit(new ClusterRecordView(wire.AsReader())))
+            {
+                break;
+            }
+        }
+
+        return count;
+    }
 
     public ValueTask LookupAsync(CallContext<Wire.View.LookupParams.Reader, Wire.View.LookupResults.Builder> call)
     {
