@@ -45,11 +45,12 @@ internal static class Suites
             smoke,
             filter,
         };
-        command.SetAction(parsed => Run(parsed.GetValue(smoke), parsed.GetValue(filter)!));
+        command.SetAction(parsed => Run(s_all, parsed.GetValue(smoke), parsed.GetValue(filter)!));
         return command;
     }
 
-    private static int Run(bool isSmoke, string filter)
+    /// <summary>Runs some suites, and returns the exit code.</summary>
+    public static int Run(Type[] suites, bool isSmoke, string filter)
     {
         // Each benchmark has its own process and starts with a cold runtime, so that they do not affect each other.
         var job = isSmoke ? s_smoke.WithToolchain(InProcessEmitToolchain.Instance) : Job.ShortRun;
@@ -63,13 +64,13 @@ internal static class Suites
             .WithOptions(ConfigOptions.DisableOptimizationsValidator | ConfigOptions.JoinSummary);
         EnterProject();
         var summaries = isSmoke
-            ? BenchmarkRunner.Run(s_all, config)
-            : [.. BenchmarkSwitcher.FromTypes(s_all).Run(["--filter", filter], config)];
+            ? BenchmarkRunner.Run(suites, config)
+            : [.. BenchmarkSwitcher.FromTypes(suites).Run(["--filter", filter], config)];
         var leaks = Leaks(summaries);
         if (leaks.Length > 0)
         {
             // The runtime itself allocates now and then, on a busy machine more. What the benchmark allocates it allocates again.
-            var again = BenchmarkSwitcher.FromTypes(s_all).Run(["--filter", .. leaks.Select(NameOf)], config);
+            var again = BenchmarkSwitcher.FromTypes(suites).Run(["--filter", .. leaks.Select(NameOf)], config);
             leaks = Leaks(again);
         }
 
