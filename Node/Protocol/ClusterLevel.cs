@@ -12,9 +12,12 @@ public static class ClusterLevel
     /// <summary>The level of release 0.2.0: commands do their work in bounded steps, and the data folder has format 4.</summary>
     internal const int Second = 2;
 
+    /// <summary>The level of release 0.3.0: the data folder has format 5.</summary>
+    internal const int Third = 3;
+
     /// <summary>The lowest level at which this release can run.</summary>
     public static int Min => First;
 
     /// <summary>The highest level at which this release can run. A new cluster starts at it.</summary>
-    public static int Max => Second;
+    public static int Max => Third;
 }
