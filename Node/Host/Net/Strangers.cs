@@ -23,7 +23,7 @@ internal sealed class Strangers(int perAddressMax, int max)
         {
             oldest =
                 _all.Count >= max ? _all[0]
-                : _all.Count(other => other.Address.Equals(stranger.Address)) >= perAddressMax
+                : _all.Count >= perAddressMax && _all.Count(other => other.Address.Equals(stranger.Address)) >= perAddressMax
                     ? _all.Find(other => other.Address.Equals(stranger.Address))
                 : null;
             if (oldest is not null)
