@@ -42,6 +42,12 @@ internal sealed class LockstepCluster
         Assert.All(_nodes, one => Assert.Equal(_nodes[node].Raft[group].Applied, one.Raft[group].Applied));
     }
 
+    /// <summary>The node that leads a group.</summary>
+    public int LeaderOf(int group) => Array.FindIndex(_nodes, node => node.Raft[group].SoftState.Role == Role.Leader);
+
+    /// <inheritdoc cref="RaftGroups.ReportStarvation"/>
+    public void ReportStarvation(int node, TimeSpan starved) => _nodes[node].ReportStarvation(starved);
+
     /// <summary>Ticks every node, and handles all resulting events.</summary>
     public void Tick()
     {
@@ -120,6 +126,8 @@ internal sealed class LockstepCluster
         public Queue<List<RaftEvent>> Arrived { get; } = new();
 
         public void Turn(List<RaftEvent> arrived, bool isTick) => _groups.Turn(_logs, _queues, arrived, isTick, now: 0);
+
+        public void ReportStarvation(TimeSpan starved) => _groups.ReportStarvation(starved);
 
         SendOutcome IMessageTransport.Carry(MessageBatch batch)
         {
