@@ -1,8 +1,9 @@
 using System.Diagnostics;
+using Wetware.Core.Identity;
 
 namespace Wetware.Cli;
 
-/// <summary>Starts this program again with other arguments, and without the options in the environment.</summary>
+/// <summary>Starts this program again with other arguments, and without the options in the environment, except for WW_CRYPTO.</summary>
 internal static class Self
 {
     public static ProcessStartInfo StartInfo(IEnumerable<string> arguments)
@@ -25,6 +26,11 @@ internal static class Self
         )
         {
             start.Environment.Remove(name);
+        }
+
+        if (Environment.GetEnvironmentVariable(P256Provider.Variable) is { } provider)
+        {
+            start.Environment[P256Provider.Variable] = provider;
         }
 
         return start;

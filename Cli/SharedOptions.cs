@@ -4,6 +4,7 @@ using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Core.Identity;
 using Wetware.Core.Text;
 using Wetware.Host.Membership.Boot;
 using Wetware.Membership.Boot;
@@ -55,6 +56,19 @@ internal static class SharedOptions
         {
             Description =
                 "Connect without encryption and without proof of identity. All nodes and clients of a cluster must use the same value.",
+        };
+
+    public static Option<CryptoProvider> Crypto() =>
+        new("--crypto")
+        {
+            Description = "Provider of keys and TLS: the operating system or managed code. Auto is system on Linux, and managed elsewhere.",
+            HelpName = "auto|system|managed",
+            CustomParser = static result =>
+                Read("--crypto", result, static text =>
+                    text.All(char.IsAsciiLetter) && Enum.TryParse<CryptoProvider>(text, ignoreCase: true, out var provider)
+                        ? provider
+                        : throw new ValueException("auto, system or managed", text)
+                ) ?? CryptoProvider.Auto,
         };
 
     public static Option<string> Namespace() =>

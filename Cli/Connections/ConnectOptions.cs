@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Parsing;
 using Wetware.Client;
+using Wetware.Core.Identity;
 
 namespace Wetware.Cli.Connections;
 
@@ -18,11 +19,12 @@ internal sealed class ConnectOptions
     private readonly Option<string> _namespace = SharedOptions.Namespace();
     private readonly Option<string?> _identity = SharedOptions.Identity();
     private readonly Option<bool> _insecure = SharedOptions.Insecure();
+    private readonly Option<CryptoProvider> _crypto = SharedOptions.Crypto();
     private readonly Option<double> _timeout = SharedOptions.Timeout();
 
     private ConnectOptions() { }
 
-    public IEnumerable<Option> All => [_join, _discover, _namespace, _identity, _insecure, _timeout, Contexts.Option];
+    public IEnumerable<Option> All => [_join, _discover, _namespace, _identity, _insecure, _crypto, _timeout, Contexts.Option];
 
     /// <summary>The options of a command; null if it connects to no node.</summary>
     public static ConnectOptions? Of(Command command) => s_added.TryGetValue(command, out var options) ? options : null;
@@ -70,6 +72,7 @@ internal sealed class ConnectOptions
                 Namespace = parsed.GetValue(_namespace)!,
                 IdentityFile = parsed.GetValue(_identity),
                 Insecure = parsed.GetValue(_insecure),
+                Crypto = parsed.GetValue(_crypto),
                 Timeout = TimeSpan.FromSeconds(parsed.GetValue(_timeout)),
                 OutageMax = parsed.GetResult(_timeout) is { Implicit: false }
                     ? TimeSpan.FromSeconds(parsed.GetValue(_timeout))

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Membership.Boot;
 using Wetware.Protocol.Routing;
@@ -17,6 +18,9 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
 
     /// <summary>How long to wait for a node to answer.</summary>
     public TimeSpan Timeout => options.Timeout;
+
+    /// <summary>The provider of keys and TLS.</summary>
+    public CryptoProvider Crypto => options.Crypto;
 
     /// <summary>Name of the cluster.</summary>
     public string Namespace => options.Namespace;

@@ -75,7 +75,7 @@ internal sealed class CrawlCommand
             hasFollow: parsed.GetResult("--follow") is System.CommandLine.Parsing.OptionResult { Implicit: false }
         );
         await using var node = await NeedsNodeAsync(parsed, cancellationToken).ConfigureAwait(false)
-            ? await EmbeddedNode.StartAsync(parsed.GetValue(_data), connector.Timeout, cancellationToken).ConfigureAwait(false)
+            ? await EmbeddedNode.StartAsync(parsed.GetValue(_data), connector, cancellationToken).ConfigureAwait(false)
             : null;
         connector = node?.Connector ?? connector;
         await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);

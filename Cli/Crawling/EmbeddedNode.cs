@@ -49,7 +49,7 @@ internal sealed class EmbeddedNode : IAsyncDisposable
         }
     }
 
-    public static async Task<EmbeddedNode> StartAsync(string? data, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async Task<EmbeddedNode> StartAsync(string? data, Connector asked, CancellationToken cancellationToken)
     {
         RootCertificates.Keep();
         var self = new EmbeddedNode(data);
@@ -60,11 +60,12 @@ internal sealed class EmbeddedNode : IAsyncDisposable
             {
                 DataFolder = data ?? Path.Combine(self._temporary[0].FullName, "data"),
                 Listen = [address],
+                Crypto = asked.Crypto,
                 Processes = WetwareOptions.Default.Processes with { Engines = [new WasmtimeEngine()] },
             };
             self._node = await WetwareNode.StartAsync(options, null, cancellationToken).ConfigureAwait(false);
             await self._node.WhenReadyAsync(cancellationToken).WaitAsync(options.JoinTimeout, cancellationToken).ConfigureAwait(false);
-            self.Connector = new Connector([address], [], WetwareClientOptions.Default with { Timeout = timeout });
+            self.Connector = new Connector([address], [], WetwareClientOptions.Default with { Timeout = asked.Timeout, Crypto = asked.Crypto });
             return self;
         }
         catch (Exception failure)

@@ -3,15 +3,21 @@ using System.Security.Cryptography;
 namespace Wetware.Core.Identity;
 
 /// <summary>
-/// Parses a P-256 public key in the only accepted form: a SubjectPublicKeyInfo with a named curve and an uncompressed point (RFC 5480). The
-/// header of this form is constant, so no other input reaches the platform's parser.
+/// What the providers of P-256 share. A public key has one accepted form: a SubjectPublicKeyInfo with a named curve and an uncompressed
+/// point (RFC 5480). The header of this form is constant, so no other input reaches a provider's parser.
 /// </summary>
 internal static class P256
 {
     /// <summary>The object identifier of the curve.</summary>
     internal const string Oid = "1.2.840.10045.3.1.7";
 
-    private const int CoordinateBytes = 32;
+    internal const int CoordinateBytes = 32;
+
+    /// <summary>The longest signature in DER.</summary>
+    internal const int SignatureBytesMax = 72;
+
+    /// <summary>The byte before the two coordinates of a point (SEC 1).</summary>
+    internal const byte Uncompressed = 4;
 
     private static ReadOnlySpan<byte> Head =>
         [
@@ -44,51 +50,45 @@ internal static class P256
             0x04,
         ];
 
-    /// <summary>
-    /// Returns the point of a SubjectPublicKeyInfo, or false if it has another form. The import of the key checks that it is on the curve.
-    /// </summary>
-    internal static bool TryParse(ReadOnlySpan<byte> info, out ECParameters parameters)
+    /// <summary>Returns the point of a SubjectPublicKeyInfo, or false if it has another form. The point may be off the curve.</summary>
+    internal static bool TryParse(ReadOnlySpan<byte> info, out ReadOnlySpan<byte> point)
     {
-        parameters = default;
-        if (info.Length != Head.Length + (2 * CoordinateBytes) || !info.StartsWith(Head))
-        {
-            return false;
-        }
-
-        parameters = new ECParameters
-        {
-            Curve = ECCurve.NamedCurves.nistP256,
-            Q = new ECPoint
-            {
-                X = info.Slice(Head.Length, CoordinateBytes).ToArray(),
-                Y = info[(Head.Length + CoordinateBytes)..].ToArray(),
-            },
-        };
-        return true;
+        var isValid = info.Length == Head.Length + (2 * CoordinateBytes) && info.StartsWith(Head);
+        point = isValid ? info[Head.Length..] : default;
+        return isValid;
     }
 
-    /// <summary>The coordinates of a key's point, one after the other.</summary>
-    internal static byte[] PointOf(ECDsa key)
-    {
-        var point = key.ExportParameters(includePrivateParameters: false).Q;
-        Invariant.Check(point.X?.Length == CoordinateBytes && point.Y?.Length == CoordinateBytes);
-        return [.. point.X, .. point.Y];
-    }
+    /// <summary>The SubjectPublicKeyInfo of a point.</summary>
+    internal static byte[] InfoOf(ReadOnlySpan<byte> point) => [.. Head, .. point];
 
     /// <summary>Makes 32 random bytes, from a new private key.</summary>
-    internal static byte[] NewSecret()
+    internal static byte[] NewSecret(P256Provider provider)
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        return SHA256.HashData(key.ExportParameters(includePrivateParameters: true).D!);
+        using var key = provider.Create();
+        return SHA256.HashData(key.ExportScalar());
     }
 
     /// <summary>Derives a private key from a secret, always the same one.</summary>
-    internal static ECDsa Derive(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> purpose)
+    internal static P256Key Derive(P256Provider provider, ReadOnlySpan<byte> secret, ReadOnlySpan<byte> purpose)
     {
         var number = new byte[CoordinateBytes];
         HKDF.DeriveKey(HashAlgorithmName.SHA256, secret, number, salt: [], info: purpose);
         // Without its first bit, the number is below the order of the curve.
         number[0] &= 0x7f;
-        return ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = number });
+        return provider.Import(number);
+    }
+
+    /// <summary>Derives the secret for a purpose that a key shares with the owner of a point; null if that is not a valid point.</summary>
+    internal static byte[]? Agree(P256Key key, ReadOnlySpan<byte> point, ReadOnlySpan<byte> purpose)
+    {
+        if (point.Length != 2 * CoordinateBytes || key.Agree(point) is not { } shared)
+        {
+            return null;
+        }
+
+        var secret = new byte[SHA256.HashSizeInBytes];
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, shared, secret, salt: [], info: purpose);
+        CryptographicOperations.ZeroMemory(shared);
+        return secret;
     }
 }

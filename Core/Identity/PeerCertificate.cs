@@ -22,32 +22,38 @@ public static class PeerCertificate
     private const string MembershipOid = "2.25.155843029613408352497211680137458931072";
 
     private const string SignaturePrefix = "libp2p-tls-handshake:";
-    private const string EcdsaSha256 = "1.2.840.10045.4.3.2";
 
-    /// <summary>Makes a certificate with a new private key, which exists in memory only.</summary>
+    /// <summary>Makes a certificate for the system's TLS with a new private key, which exists in memory only, except on Windows.</summary>
     /// <param name="key">The peer's key.</param>
     /// <param name="notBefore">The start of its validity.</param>
     /// <param name="notAfter">The end of its validity.</param>
     public static X509Certificate2 Create(PeerKey key, DateTimeOffset notBefore, DateTimeOffset notAfter)
     {
         ArgumentNullException.ThrowIfNull(key);
-        using var own = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var signature = key.Sign(SignedBytes(own.ExportSubjectPublicKeyInfo()));
-        var request = new CertificateRequest("CN=ww", own, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509Extension(ExtensionOid, EncodeExtension(key.Public.Encoded, signature), critical: false));
-        if (!key.Certificate.IsEmpty)
+        ArgumentOutOfRangeException.ThrowIfLessThan(notAfter, notBefore);
+        using var own = (SystemP256.Key)SystemP256.Instance.Create();
+        using var certificate = X509CertificateLoader.LoadCertificate(Encode(key, own, notBefore, notAfter));
+        if (!OperatingSystem.IsWindows())
         {
-            request.CertificateExtensions.Add(new X509Extension(MembershipOid, key.Certificate.Span, critical: false));
+            return certificate.CopyWithPrivateKey(own.Signer);
         }
 
-        return request.CreateSelfSigned(notBefore, notAfter);
+        // Schannel signs in another process, so it needs the key in the user's key store. Disposing the certificate deletes it there.
+        using var ephemeral = certificate.CopyWithPrivateKey(own.Signer);
+        return X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), password: null);
     }
 
     /// <summary>The membership certificate in a verified TLS certificate; empty if there is none.</summary>
     public static ReadOnlyMemory<byte> FindMembership(ReadOnlySpan<byte> der)
     {
-        using var certificate = X509CertificateLoader.LoadCertificate(der);
-        return certificate.Extensions.FirstOrDefault(extension => extension.Oid?.Value == MembershipOid)?.RawData;
+        try
+        {
+            return new CertificateFields(der.ToArray()).Find(MembershipOid);
+        }
+        catch (AsnContentException failure)
+        {
+            throw new CryptographicException("the certificate is malformed", failure);
+        }
     }
 
     /// <summary>Verifies a certificate and returns its peer, or false and the reason if it is invalid.</summary>
@@ -60,26 +66,7 @@ public static class PeerCertificate
         DateTimeOffset now,
         [NotNullWhen(true)] out PublicKey? peer,
         out CertificateFault fault
-    )
-    {
-        peer = null;
-        if (der.IsEmpty || der.Length > IdentityLimits.CertificateBytesMax)
-        {
-            fault = der.IsEmpty ? CertificateFault.Missing : CertificateFault.Malformed;
-            return false;
-        }
-
-        try
-        {
-            fault = Verify(der.ToArray(), now, out peer);
-        }
-        catch (Exception failure) when (failure is CryptographicException or AsnContentException)
-        {
-            fault = CertificateFault.Malformed;
-        }
-
-        return fault == CertificateFault.None;
-    }
+    ) => (fault = Verify(der, now, CryptoProvider.Auto, out peer)) == CertificateFault.None && peer is not null;
 
     /// <summary>The text for a fault.</summary>
     public static string Explain(CertificateFault fault) =>
@@ -96,49 +83,74 @@ public static class PeerCertificate
             _ => "the peer key in its certificate did not sign it",
         };
 
-    private static CertificateFault Verify(byte[] der, DateTimeOffset now, out PublicKey? peer)
+    /// <summary>Makes a certificate in DER.</summary>
+    /// <param name="key">The peer's key.</param>
+    /// <param name="own">The certificate's key.</param>
+    /// <param name="notBefore">The start of its validity.</param>
+    /// <param name="notAfter">The end of its validity.</param>
+    internal static byte[] Encode(PeerKey key, P256Key own, DateTimeOffset notBefore, DateTimeOffset notAfter)
+    {
+        var signature = key.Sign(SignedBytes(P256.InfoOf(own.Point)));
+        List<(string, byte[])> extensions = [(ExtensionOid, EncodeExtension(key.Public.Encoded, signature))];
+        if (key.Certificate is { IsEmpty: false } membership)
+        {
+            extensions.Add((MembershipOid, membership.ToArray()));
+        }
+
+        return CertificateFields.Write(own, notBefore, notAfter, extensions);
+    }
+
+    /// <summary>Like <see cref="TryVerify"/>, with a given provider. The peer is null unless the certificate is valid.</summary>
+    internal static CertificateFault Verify(ReadOnlySpan<byte> der, DateTimeOffset now, CryptoProvider provider, out PublicKey? peer)
     {
         peer = null;
-        using var certificate = X509CertificateLoader.LoadCertificate(der);
-        if (!certificate.RawDataMemory.Span.SequenceEqual(der))
+        try
+        {
+            return der.IsEmpty ? CertificateFault.Missing
+                : der.Length > IdentityLimits.CertificateBytesMax ? CertificateFault.Malformed
+                : Verify(new CertificateFields(der.ToArray()), now, provider, out peer);
+        }
+        catch (AsnContentException)
         {
             return CertificateFault.Malformed;
         }
+    }
 
-        if (now.UtcDateTime < certificate.NotBefore.ToUniversalTime())
+    private static CertificateFault Verify(CertificateFields certificate, DateTimeOffset now, CryptoProvider provider, out PublicKey? peer)
+    {
+        peer = null;
+        if (now < certificate.NotBefore)
         {
             return CertificateFault.NotYetValid;
         }
 
-        if (now.UtcDateTime > certificate.NotAfter.ToUniversalTime())
+        if (now > certificate.NotAfter)
         {
             return CertificateFault.Expired;
         }
 
-        var info = certificate.PublicKey.ExportSubjectPublicKeyInfo();
-        if (!IsSelfSigned(der, info))
+        if (!certificate.IsSelfSigned(P256Provider.For(provider)))
         {
             return CertificateFault.NotSelfSigned;
         }
 
-        if (certificate.Extensions.Any(static extension => extension.Critical && extension.Oid?.Value != ExtensionOid))
+        if (certificate.Extensions.Exists(static extension => extension.IsCritical && extension.Oid != ExtensionOid))
         {
             return CertificateFault.Malformed;
         }
 
-        var extension = certificate.Extensions.FirstOrDefault(extension => extension.Oid?.Value == ExtensionOid);
-        if (extension is null)
+        if (certificate.Find(ExtensionOid) is not { } named)
         {
             return CertificateFault.NoPeerKey;
         }
 
-        var (encoded, signature) = DecodeExtension(extension.RawData);
+        var (encoded, signature) = DecodeExtension(named);
         if (!PublicKey.TryParse(encoded, out var key) || key.Kind == KeyKind.Rsa)
         {
             return CertificateFault.BadPeerKey;
         }
 
-        if (!key.Verify(SignedBytes(info), signature))
+        if (!key.Verify(SignedBytes(certificate.KeyInfo.Span), signature, provider))
         {
             return CertificateFault.BadPeerSignature;
         }
@@ -147,24 +159,7 @@ public static class PeerCertificate
         return CertificateFault.None;
     }
 
-    /// <summary>Whether the certificate is signed by its own key, which must be on P-256.</summary>
-    private static bool IsSelfSigned(byte[] der, byte[] info)
-    {
-        var certificate = new AsnReader(der, AsnEncodingRules.DER).ReadSequence();
-        var signed = certificate.ReadEncodedValue();
-        var algorithm = certificate.ReadSequence().ReadObjectIdentifier();
-        var signature = certificate.ReadBitString(out var unusedBits);
-        certificate.ThrowIfNotEmpty();
-        if (unusedBits != 0 || algorithm != EcdsaSha256 || !P256.TryParse(info, out var parameters))
-        {
-            return false;
-        }
-
-        using var key = ECDsa.Create(parameters);
-        return key.VerifyData(signed.Span, signature, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
-    }
-
-    private static byte[] SignedBytes(byte[] info) => [.. Encoding.ASCII.GetBytes(SignaturePrefix), .. info];
+    private static byte[] SignedBytes(ReadOnlySpan<byte> info) => [.. Encoding.ASCII.GetBytes(SignaturePrefix), .. info];
 
     private static byte[] EncodeExtension(ReadOnlySpan<byte> key, ReadOnlySpan<byte> signature)
     {

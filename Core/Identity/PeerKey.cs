@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace Wetware.Core.Identity;
 
 /// <summary>
@@ -7,16 +5,14 @@ namespace Wetware.Core.Identity;
 /// </summary>
 public sealed class PeerKey : IDisposable
 {
-    private const int SignatureBytesMax = 72;
-
     /// <summary>An ECDSA key, or for Ed25519 the key on P-256 that follows from it. That one only agrees on secrets.</summary>
-    private readonly ECDsa _key;
+    private readonly P256Key _key;
 
     /// <summary>The Ed25519 key; null for ECDSA.</summary>
     private readonly byte[]? _seed;
     private readonly Membership _membership;
 
-    private PeerKey(ECDsa key, byte[]? seed, Membership membership)
+    private PeerKey(P256Key key, byte[]? seed, Membership membership)
     {
         (_key, _seed, _membership) = (key, seed, membership);
         Public = seed is null ? PublicKey.FromEcdsa(key) : PublicKey.FromEd25519(Curves.PublicOfEd25519(seed));
@@ -42,18 +38,15 @@ public sealed class PeerKey : IDisposable
     /// The public key on P-256 with which others agree on a secret with this peer, as the coordinates of its point; empty if that is the
     /// peer's own key.
     /// </summary>
-    public ReadOnlyMemory<byte> Exchange => _seed is null ? default : P256.PointOf(_key);
+    public ReadOnlyMemory<byte> Exchange => _seed is null ? default : _key.Point;
+
+    /// <summary>The provider of this key, and of the session keys and TLS connections that are made for it.</summary>
+    internal CryptoProvider Provider => _key.Provider.Kind;
 
     /// <summary>Makes a new random key.</summary>
     /// <param name="kind">ECDSA or Ed25519.</param>
     /// <exception cref="ArgumentOutOfRangeException">The kind is another one.</exception>
-    public static PeerKey Create(KeyKind kind = KeyKind.Ecdsa) =>
-        kind switch
-        {
-            KeyKind.Ecdsa => new(ECDsa.Create(ECCurve.NamedCurves.nistP256), null, new Membership()),
-            KeyKind.Ed25519 => FromSeed(P256.NewSecret(), new Membership()),
-            _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "a new key is Ecdsa or Ed25519"),
-        };
+    public static PeerKey Create(KeyKind kind = KeyKind.Ecdsa) => Create(kind, CryptoProvider.Auto);
 
     /// <summary>Parses a key from PEM text.</summary>
     /// <exception cref="FormatException">The text is not an unencrypted P-256 or Ed25519 private key.</exception>
@@ -63,26 +56,13 @@ public sealed class PeerKey : IDisposable
     /// <param name="pem">The key.</param>
     /// <param name="certificate">See <see cref="Certificate"/>.</param>
     /// <exception cref="FormatException">The text is not an unencrypted P-256 or Ed25519 private key.</exception>
-    public static PeerKey FromPem(string pem, ReadOnlyMemory<byte> certificate)
-    {
-        ArgumentNullException.ThrowIfNull(pem);
-        var membership = new Membership { Certificate = certificate.ToArray() };
-        return Ed25519Pem.TryRead(pem, out var seed) ? FromSeed(seed, membership) : new PeerKey(ReadEcdsa(pem), null, membership);
-    }
+    public static PeerKey FromPem(string pem, ReadOnlyMemory<byte> certificate) => FromPem(pem, certificate, CryptoProvider.Auto);
 
     /// <summary>Makes a copy for another thread. The caller must dispose it.</summary>
-    public PeerKey Copy()
-    {
-        if (_seed is not null)
-        {
-            return FromSeed(_seed, _membership);
-        }
-
-        return new PeerKey(ECDsa.Create(_key.ExportParameters(includePrivateParameters: true)), null, _membership);
-    }
+    public PeerKey Copy() => new(_key.Copy(), _seed, _membership);
 
     /// <summary>The key as PKCS#8 PEM text. Keep it secret: its owner can act as this peer.</summary>
-    public string ToPem() => _seed is null ? _key.ExportPkcs8PrivateKeyPem() : Ed25519Pem.Write(_seed);
+    public string ToPem() => _seed is null ? P256Pem.Write(_key) : Ed25519Pem.Write(_seed);
 
     /// <summary>
     /// Signs <paramref name="message"/>, in at most 72 bytes: ECDSA over its SHA-256, in DER, or Ed25519 (RFC 8032).
@@ -90,52 +70,40 @@ public sealed class PeerKey : IDisposable
     public byte[] Sign(ReadOnlySpan<byte> message)
     {
         var signature = _seed is null
-            ? _key.SignData(message, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence)
+            ? _key.Sign(message)
             : Curves.SignEd25519(_seed, message);
-        Invariant.Check(signature.Length <= SignatureBytesMax);
+        Invariant.Check(signature.Length <= P256.SignatureBytesMax);
         return signature;
     }
 
     /// <summary>Computes the secret shared with the owner of a <see cref="SessionKey"/>; null if that is not a valid key.</summary>
     /// <param name="session">The public session key.</param>
     /// <param name="purpose">The purpose of the secret. Each purpose has an independent secret.</param>
-    public byte[]? Agree(ReadOnlySpan<byte> session, ReadOnlySpan<byte> purpose)
-    {
-        if (!SessionKey.TryParse(session, out var theirs))
-        {
-            return null;
-        }
-
-        using var mine = ECDiffieHellman.Create(_key.ExportParameters(includePrivateParameters: true));
-        return SessionKey.Agree(mine, theirs, purpose);
-    }
+    public byte[]? Agree(ReadOnlySpan<byte> session, ReadOnlySpan<byte> purpose) => P256.Agree(_key, session, purpose);
 
     /// <inheritdoc/>
     public void Dispose() => _key.Dispose();
 
-    private static PeerKey FromSeed(byte[] seed, Membership membership) => new(P256.Derive(seed, "ww-exchange"u8), seed, membership);
-
-    private static ECDsa ReadEcdsa(string pem)
+    internal static PeerKey Create(KeyKind kind, CryptoProvider option)
     {
-        var key = ECDsa.Create();
-        try
+        var provider = P256Provider.For(option);
+        return kind switch
         {
-            key.ImportFromPem(pem);
-            // The import also accepts a public key. The export of the private key fails for it.
-            if (key.ExportParameters(includePrivateParameters: true).Curve.Oid.Value == P256.Oid)
-            {
-                return key;
-            }
-        }
-        catch (Exception failure) when (failure is CryptographicException or ArgumentException)
-        {
-            key.Dispose();
-            throw new FormatException("not an unencrypted PEM private key", failure);
-        }
-
-        key.Dispose();
-        throw new FormatException("the private key is neither on the curve P-256 nor Ed25519");
+            KeyKind.Ecdsa => new(provider.Create(), null, new Membership()),
+            KeyKind.Ed25519 => FromSeed(provider, P256.NewSecret(provider), new Membership()),
+            _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "a new key is Ecdsa or Ed25519"),
+        };
     }
+
+    internal static PeerKey FromPem(string pem, ReadOnlyMemory<byte> certificate, CryptoProvider option)
+    {
+        ArgumentNullException.ThrowIfNull(pem);
+        var (provider, membership) = (P256Provider.For(option), new Membership { Certificate = certificate.ToArray() });
+        return Ed25519Pem.TryRead(pem, out var seed) ? FromSeed(provider, seed, membership) : new(provider.ReadPem(pem), null, membership);
+    }
+
+    private static PeerKey FromSeed(P256Provider provider, byte[] seed, Membership membership) =>
+        new(P256.Derive(provider, seed, "ww-exchange"u8), seed, membership);
 
     /// <summary>The certificate that all copies of a key share.</summary>
     private sealed class Membership

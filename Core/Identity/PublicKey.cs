@@ -67,22 +67,7 @@ public sealed class PublicKey : IEquatable<PublicKey>
     /// <summary>
     /// Verifies a signature of <paramref name="message"/>: ECDSA with SHA-256 in DER, or Ed25519. Returns false for RSA keys.
     /// </summary>
-    public bool Verify(ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
-    {
-        switch (Kind)
-        {
-            case KeyKind.Ed25519:
-                return Curves.VerifyEd25519(_data, message, signature);
-            case KeyKind.Secp256k1:
-                return Curves.VerifySecp256k1(_data, SHA256.HashData(message), signature);
-            default:
-                using (var key = ImportEcdsa())
-                {
-                    return key is not null
-                        && key.VerifyData(message, signature, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
-                }
-        }
-    }
+    public bool Verify(ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) => Verify(message, signature, CryptoProvider.Auto);
 
     /// <inheritdoc/>
     public bool Equals(PublicKey? other) => other is not null && Encoded.SequenceEqual(other.Encoded);
@@ -93,25 +78,16 @@ public sealed class PublicKey : IEquatable<PublicKey>
     /// <inheritdoc/>
     public override int GetHashCode() => Peer.GetHashCode();
 
-    internal static PublicKey FromEcdsa(ECDsa key) => new(KeyKind.Ecdsa, key.ExportSubjectPublicKeyInfo());
+    internal static PublicKey FromEcdsa(P256Key key) => new(KeyKind.Ecdsa, P256.InfoOf(key.Point));
 
     internal static PublicKey FromEd25519(byte[] key) => new(KeyKind.Ed25519, key);
 
-    private ECDsa? ImportEcdsa()
-    {
-        if (Kind != KeyKind.Ecdsa || !P256.TryParse(_data, out var parameters))
+    internal bool Verify(ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature, CryptoProvider provider) =>
+        Kind switch
         {
-            return null;
-        }
-
-        try
-        {
-            return ECDsa.Create(parameters);
-        }
-        catch (CryptographicException)
-        {
-            // The point is not on the curve, so no signature is valid.
-            return null;
-        }
-    }
+            KeyKind.Ed25519 => Curves.VerifyEd25519(_data, message, signature),
+            KeyKind.Secp256k1 => Curves.VerifySecp256k1(_data, SHA256.HashData(message), signature),
+            KeyKind.Ecdsa => P256.TryParse(_data, out var point) && P256Provider.For(provider).Verify(point, message, signature),
+            _ => false,
+        };
 }

@@ -14,6 +14,9 @@ public sealed record WetwareClientOptions
     /// <summary>Whether to connect without encryption, to nodes that were started in the same way.</summary>
     public bool Insecure { get; init; }
 
+    /// <summary>The implementation of this client's key and of its TLS. The nodes may use another one.</summary>
+    public CryptoProvider Crypto { get; init; }
+
     /// <summary>The timeout for connecting to one node, including the login.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 
@@ -29,7 +32,7 @@ public sealed record WetwareClientOptions
     /// <inheritdoc cref="Net.Dialer.Network"/>
     internal Net.INetwork? Network { get; init; }
 
-    internal PeerKey LoadKey() => IdentityFile is { } path ? Identity.IdentityFile.Load(path) : PeerKey.Create();
+    internal PeerKey LoadKey() => IdentityFile is { } path ? Identity.IdentityFile.Load(path, Crypto) : PeerKey.Create(KeyKind.Ecdsa, Crypto);
 
     /// <summary>Reads the certificate of the key again, if it was renewed. The client keeps its own if the new one is unusable.</summary>
     internal void RenewCertificate(PeerKey key)

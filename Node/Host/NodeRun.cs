@@ -154,7 +154,8 @@ internal sealed class NodeRun : IAsyncDisposable
             TellClosed(logger, folder);
             var identity = options.IdentityFile ?? folder.IdentityFile;
             var hasNewKey = !File.Exists(identity);
-            node = new NodeRun(options, session, folder, IdentityFile.LoadOrCreate(identity, options.KeyType), hasNewKey, logger);
+            var key = IdentityFile.LoadOrCreate(identity, options.KeyType, options.Crypto);
+            node = new NodeRun(options, session, folder, key, hasNewKey, logger);
             await node.RunAsync(joinsInBackground, cancellationToken).ConfigureAwait(false);
             return node;
         }

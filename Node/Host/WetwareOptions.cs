@@ -114,6 +114,16 @@ public sealed record WetwareOptions
     public KeyKind KeyType { get; init; } = KeyKind.Ecdsa;
 
     /// <summary>
+    /// The implementation of this node's keys, key agreement and TLS. Its peers and clients may use another one. Signed records of others
+    /// are always verified by <see cref="CryptoProvider.Auto"/>.
+    /// </summary>
+    [Setting(
+        "Provider of keys and TLS: the operating system or managed code. Auto is system on Linux, and managed elsewhere.",
+        Value = "auto, system or managed"
+    )]
+    public CryptoProvider Crypto { get; init; }
+
+    /// <summary>
     /// Whether connections are unencrypted, instead of TLS in which both sides prove their peer ids. All nodes and clients of a cluster
     /// must use the same value. Only for networks that are protected in another way.
     /// </summary>
@@ -405,6 +415,7 @@ public sealed record WetwareOptions
         Require(twins is null, $"{string.Join(" and ", twins?.ToArray() ?? [])} would share one account; replace the newer key");
         Require(DropSecurity.All(SecurityGuard.Droppable.Contains), $"DropSecurity takes {string.Join(", ", SecurityGuard.Droppable)}");
         Require(KeyType is KeyKind.Ecdsa or KeyKind.Ed25519, "KeyType is ecdsa or ed25519");
+        Require(Enum.IsDefined(Crypto), "Crypto is auto, system or managed");
         Require(
             MemoryBudgetBytes is <= 0 or >= MemoryBudget.BytesMin,
             $"MemoryBudgetBytes must be at least {MemoryBudget.BytesMin >> 20}MiB, or 0 for the heap limit of the process"

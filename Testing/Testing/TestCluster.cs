@@ -269,6 +269,7 @@ public sealed class TestCluster : IAsyncDisposable
         {
             Namespace = _options[0].Namespace,
             Insecure = _options[0].Insecure,
+            Crypto = _options[0].Crypto,
             Network = _network.Of(TestNetwork.Outside),
         };
         _client = await WetwareClient.ConnectAsync(Addresses, ClientOptions, cancellationToken).ConfigureAwait(false);

@@ -10,8 +10,8 @@ namespace Wetware.Bench.Rpc;
 /// <summary>A connected server and client, which can be connected again.</summary>
 internal sealed class SecurePair : IAsyncDisposable
 {
-    private readonly PeerKey _serverKey = PeerKey.Create();
-    private readonly PeerKey _clientKey = PeerKey.Create();
+    private readonly PeerKey _serverKey;
+    private readonly PeerKey _clientKey;
     private readonly IConnectionSecurity _server;
     private readonly IConnectionSecurity _client;
     private readonly RpcListener _listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
@@ -21,8 +21,9 @@ internal sealed class SecurePair : IAsyncDisposable
     private RpcConnection _serving = null!;
     private RpcConnection _calling = null!;
 
-    private SecurePair(bool isInsecure, RpcOptions options, Func<BenchServer, ICapabilityServer> wrap)
+    private SecurePair(bool isInsecure, RpcOptions options, Func<BenchServer, ICapabilityServer> wrap, CryptoProvider provider)
     {
+        (_serverKey, _clientKey) = (PeerKey.Create(KeyKind.Ecdsa, provider), PeerKey.Create(KeyKind.Ecdsa, provider));
         (_isInsecure, _options) = (isInsecure, options);
         _bootstrap = Capability.Serve(wrap(new BenchServer()));
         _server = Dialer.NewSecurity(_serverKey, "bench", isInsecure);
@@ -35,13 +36,15 @@ internal sealed class SecurePair : IAsyncDisposable
     /// <param name="isInsecure">Whether the connection is plain TCP.</param>
     /// <param name="options">The options of the server; the defaults if null.</param>
     /// <param name="wrap">Wraps the server; null for none.</param>
+    /// <param name="provider">The provider of both sides.</param>
     public static async Task<SecurePair> ConnectAsync(
         bool isInsecure,
         RpcOptions? options = null,
-        Func<BenchServer, ICapabilityServer>? wrap = null
+        Func<BenchServer, ICapabilityServer>? wrap = null,
+        CryptoProvider provider = CryptoProvider.Auto
     )
     {
-        var pair = new SecurePair(isInsecure, options ?? RpcOptions.Inline, wrap ?? (static server => server));
+        var pair = new SecurePair(isInsecure, options ?? RpcOptions.Inline, wrap ?? (static server => server), provider);
         (pair._serving, pair._calling) = await pair.OpenAsync();
         pair.Bench = pair._calling.Bootstrap<Generated.Bench.Client>();
         return pair;

@@ -1,9 +1,10 @@
 using System.Globalization;
+using Wetware.Core.Identity;
 
 namespace Wetware.Bench.Rpc;
 
 /// <summary>
-/// Compares TLS between peers with unencrypted connections: the handshake, calls, streams, and managed bytes. Both ends are in this
+/// Compares both providers of TLS with unencrypted connections: the handshake, calls, streams, and managed bytes. Both ends are in this
 /// process, over loopback.
 /// </summary>
 internal static class TlsBench
@@ -17,9 +18,11 @@ internal static class TlsBench
         var scale = isSmoke ? 50 : 1;
         s_warmUp = TimeSpan.FromMilliseconds(isSmoke ? 10 : 1_000);
         await using var plain = await SecurePair.ConnectAsync(isInsecure: true);
-        await using var secured = await SecurePair.ConnectAsync(isInsecure: false);
-        Console.WriteLine("| load | plain TCP | TLS 1.3 |");
-        Console.WriteLine("| --- | --- | --- |");
+        await using var secured = await SecurePair.ConnectAsync(isInsecure: false, provider: CryptoProvider.System);
+        await using var managed = await SecurePair.ConnectAsync(isInsecure: false, provider: CryptoProvider.Managed);
+        SecurePair[] pairs = [plain, secured, managed];
+        Console.WriteLine("| load | plain TCP | TLS 1.3, system | TLS 1.3, managed |");
+        Console.WriteLine("| --- | --- | --- | --- |");
         string[][] loads =
         [
             ["ping", $"{50_000 / scale}"],
@@ -30,16 +33,12 @@ internal static class TlsBench
         ];
         foreach (var load in loads)
         {
-            Row(string.Join(' ', load), await LoadAsync(plain, load), await LoadAsync(secured, load));
+            await RowAsync(string.Join(' ', load), pairs, pair => LoadAsync(pair, load));
         }
 
         await CompareAsync(plain, secured, scale);
-        Row(
-            "connect and first call, resumed: p50 / p99 us",
-            await HandshakesAsync(plain, 500 / scale),
-            await HandshakesAsync(secured, 500 / scale)
-        );
-        Row("managed bytes per ping, both ends", await BytesAsync(plain, 20_000 / scale), await BytesAsync(secured, 20_000 / scale));
+        await RowAsync("connect and first call (only the system resumes): p50 / p99 us", pairs, pair => HandshakesAsync(pair, 500 / scale));
+        await RowAsync("managed bytes per ping, both ends", pairs, pair => BytesAsync(pair, 20_000 / scale));
         return 0;
     }
 
@@ -72,7 +71,11 @@ internal static class TlsBench
         return ratios[Rounds / 2].ToString("0.00 x", CultureInfo.InvariantCulture);
     }
 
-    private static void Row(string what, string plain, string secured) => Console.WriteLine($"| {what} | {plain} | {secured} |");
+    private static void Row(string what, string plain, string system, string managed = "") =>
+        Console.WriteLine($"| {what} | {plain} | {system} | {managed} |");
+
+    private static async Task RowAsync(string what, SecurePair[] pairs, Func<SecurePair, Task<string>> measure) =>
+        Row(what, await measure(pairs[0]), await measure(pairs[1]), await measure(pairs[2]));
 
     private static async Task<string> LoadAsync(SecurePair pair, string[] load)
     {

@@ -28,7 +28,7 @@ internal sealed class FrameSeal : IDisposable
     private readonly ulong _self;
     private readonly byte[] _purpose;
     private readonly Dictionary<(ulong Peer, byte Keys), SecurityAssociation> _associations = [];
-    private SessionKey _current = new();
+    private SessionKey _current;
     private SessionKey? _last;
     private byte _epoch;
     private ulong _settlesAt;
@@ -40,6 +40,7 @@ internal sealed class FrameSeal : IDisposable
     internal FrameSeal(PeerKey key, string ns, ServerId server)
     {
         (_key, _self, _purpose) = (key, key.Peer.Tail, Encoding.UTF8.GetBytes("ww-frame/" + ns));
+        _current = new SessionKey(key.Provider);
         _epoch = (byte)(1 + (server.Value % EpochMax));
         Session = [_epoch, .. _current.Public];
     }
@@ -51,7 +52,7 @@ internal sealed class FrameSeal : IDisposable
     internal void Renew(ulong now)
     {
         _last?.Dispose();
-        (_last, _current) = (_current, new SessionKey());
+        (_last, _current) = (_current, new SessionKey(_key.Provider));
         _settlesAt = now + SettleMs;
         _epoch = Next(_epoch);
         Session = [_epoch, .. _current.Public];

@@ -16,15 +16,16 @@ internal static class IdentityFile
     /// <summary>Loads the key. Creates the file, and its folder, if they do not exist.</summary>
     /// <param name="path">The file.</param>
     /// <param name="kind">The kind of a new key.</param>
+    /// <param name="provider">The provider that holds the key.</param>
     /// <exception cref="StorageException">The file cannot be used. It is never overwritten.</exception>
-    public static PeerKey LoadOrCreate(string path, KeyKind kind = KeyKind.Ecdsa) => Guard(path, () =>
+    public static PeerKey LoadOrCreate(string path, KeyKind kind = KeyKind.Ecdsa, CryptoProvider provider = CryptoProvider.Auto) => Guard(path, () =>
         {
             if (File.Exists(path))
             {
-                return Read(path);
+                return Read(path, provider);
             }
 
-            var key = PeerKey.Create(kind);
+            var key = PeerKey.Create(kind, provider);
             PrivateFile.CreateFolder(path);
             PrivateFile.Write(path, key.ToPem());
             return key;
@@ -32,7 +33,7 @@ internal static class IdentityFile
 
     /// <summary>Loads the key from an existing file.</summary>
     /// <exception cref="StorageException">The file cannot be used.</exception>
-    public static PeerKey Load(string path) => Guard(path, () => Read(path));
+    public static PeerKey Load(string path, CryptoProvider provider = CryptoProvider.Auto) => Guard(path, () => Read(path, provider));
 
     /// <summary>The path of a key's certificate: identity.cert for identity.pem. The content is base64.</summary>
     public static string CertificateOf(string path) => Path.ChangeExtension(path, ".cert");
@@ -67,9 +68,9 @@ internal static class IdentityFile
         return certificate;
     }
 
-    private static PeerKey Read(string path)
+    private static PeerKey Read(string path, CryptoProvider provider)
     {
-        var key = PeerKey.FromPem(TextFile.Read(path, BytesMax), ReadCertificate(path));
+        var key = PeerKey.FromPem(TextFile.Read(path, BytesMax), ReadCertificate(path), provider);
         if (!PrivateFile.IsShared(path))
         {
             return key;

@@ -1,6 +1,3 @@
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
-using Wetware.Core;
 using Wetware.Core.Identity;
 
 namespace Wetware.Client.Net;
@@ -10,37 +7,30 @@ namespace Wetware.Client.Net;
 /// contains it. Safe for concurrent use.
 /// </summary>
 /// <param name="key">The peer's key; owned.</param>
-/// <param name="make">Creates a TLS certificate for the key.</param>
-internal sealed class OwnCertificate(PeerKey key, Func<PeerKey, X509Certificate2> make) : IDisposable
+/// <param name="make">Creates a provider with a new TLS certificate for the key.</param>
+internal sealed class OwnCertificate(PeerKey key, Func<PeerKey, ITlsProvider> make) : IDisposable
 {
     private readonly Lock _lock = new();
 
     /// <summary>All certificates so far. Handshakes may still use the earlier ones.</summary>
-    private readonly List<X509Certificate2> _made = [];
+    private readonly List<ITlsProvider> _made = [];
     private ReadOnlyMemory<byte> _membership;
-    private Presented? _current;
 
-    /// <summary>The certificate for a new connection.</summary>
-    public Presented Current
+    /// <summary>The provider for a new connection.</summary>
+    public ITlsProvider Current
     {
         get
         {
             lock (_lock)
             {
                 var membership = key.Certificate;
-                if (_current is null || !membership.Equals(_membership))
+                if (_made.Count == 0 || !membership.Equals(_membership))
                 {
-                    var certificate = make(key);
-                    _made.Add(certificate);
+                    _made.Add(make(key));
                     _membership = membership;
-                    _current = new Presented(
-                        SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true),
-                        certificate.RawData
-                    );
                 }
 
-                Invariant.Check(_made.Count > 0);
-                return _current;
+                return _made[^1];
             }
         }
     }
@@ -50,9 +40,4 @@ internal sealed class OwnCertificate(PeerKey key, Func<PeerKey, X509Certificate2
         _made.ForEach(static certificate => certificate.Dispose());
         key.Dispose();
     }
-
-    /// <summary>A certificate as both sides of a connection see it.</summary>
-    /// <param name="Context">For the handshake.</param>
-    /// <param name="Der">Its bytes, for the channel binding.</param>
-    public sealed record Presented(SslStreamCertificateContext Context, byte[] Der);
 }

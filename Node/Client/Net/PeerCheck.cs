@@ -1,15 +1,22 @@
-using System.Security.Cryptography.X509Certificates;
+using System.Security.Authentication;
 using Wetware.Core;
 using Wetware.Core.Identity;
 
 namespace Wetware.Client.Net;
 
-/// <summary>Checks the certificate of the other side in one handshake, and keeps the result.</summary>
+/// <summary>Checks the other side of one handshake, and keeps the result.</summary>
+/// <param name="protocol">The application protocol, which both sides must select.</param>
 /// <param name="expected">The expected peer; <see cref="PeerId.None"/> for any.</param>
 /// <param name="verified">Checks signatures and validity.</param>
 /// <param name="admission">Asked whether the peer is let in.</param>
-internal sealed class PeerCheck(PeerId expected, VerifiedCertificates verified, IAdmission admission)
+internal sealed class PeerCheck(byte[] protocol, PeerId expected, VerifiedCertificates verified, IAdmission admission)
 {
+    /// <summary>The application protocol.</summary>
+    public byte[] Protocol => protocol;
+
+    /// <summary>Whether the handshake ended without that protocol.</summary>
+    public bool HasOtherProtocol { get; private set; }
+
     /// <summary>The peer, after its identity has been proved.</summary>
     public PeerId Peer { get; private set; } = PeerId.None;
 
@@ -19,26 +26,33 @@ internal sealed class PeerCheck(PeerId expected, VerifiedCertificates verified, 
     /// <summary>Why the certificate was rejected; null if it was not.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>
-    /// Ignores the platform's result, because no authority is involved: a certificate is valid if its peer has signed it.
-    /// </summary>
-    public bool IsBelieved(X509Certificate? certificate, X509Chain? chain)
-    {
-        Certificate = certificate?.GetRawCertData() ?? [];
-        Refusal = Judge(certificate as X509Certificate2, chain);
-        return Refusal is null;
-    }
-
     /// <summary>The peer that answered instead of the expected one; <see cref="PeerId.None"/> if that was not the reason.</summary>
     public PeerId Other { get; private set; } = PeerId.None;
 
-    private string? Judge(X509Certificate2? certificate, X509Chain? chain)
+    /// <summary>Judges a certificate. No authority is involved: it is valid if its peer has signed it.</summary>
+    /// <param name="certificate">In DER; empty if there is none.</param>
+    /// <param name="hasOthers">Whether more certificates came with it.</param>
+    public bool IsBelieved(byte[] certificate, bool hasOthers)
     {
-        if (chain is not null && chain.ChainPolicy.ExtraStore.Any(extra => !extra.RawDataMemory.Span.SequenceEqual(Certificate)))
-        {
-            return "it sent more than one certificate";
-        }
+        Certificate = certificate;
+        Refusal = hasOthers ? "it sent more than one certificate" : Judge(certificate);
+        return Refusal is null;
+    }
 
+    /// <summary>Ends the check, after <see cref="IsBelieved"/>.</summary>
+    /// <param name="selected">The application protocol of the handshake.</param>
+    /// <exception cref="AuthenticationException">The peer is not proved, or has selected another protocol.</exception>
+    public void Finish(ReadOnlySpan<byte> selected)
+    {
+        HasOtherProtocol = !selected.SequenceEqual(protocol);
+        if (Peer.IsNone || HasOtherProtocol)
+        {
+            throw new AuthenticationException(Refusal ?? "no application protocol was selected");
+        }
+    }
+
+    private string? Judge(byte[] certificate)
+    {
         if (!verified.TryVerify(certificate, out var proved, out var fault))
         {
             return PeerCertificate.Explain(fault);

@@ -1,9 +1,6 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Wetware.Core;
 using Wetware.Core.Identity;
@@ -13,8 +10,8 @@ namespace Wetware.Client.Net;
 
 /// <summary>
 /// TLS 1.3 in which both sides prove their peer ids, as in libp2p's TLS specification. The application protocol, on which both must agree,
-/// contains this protocol's name, its major version and the cluster's namespace, so clusters do not mix. A resumed session
-/// contains the certificates of its first handshake, which are checked again.
+/// contains this protocol's name, its major version and the cluster's namespace, so clusters do not mix. The provider of the key
+/// also provides TLS.
 /// </summary>
 internal sealed class TlsSecurity : IConnectionSecurity
 {
@@ -29,7 +26,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
 
     private readonly VerifiedCertificates _verified;
     private readonly OwnCertificate _own;
-    private readonly SslApplicationProtocol _protocol;
+    private readonly byte[] _protocol;
     private readonly string _ns;
     private readonly IAdmission _admission;
 
@@ -39,94 +36,44 @@ internal sealed class TlsSecurity : IConnectionSecurity
     /// <param name="ns">The cluster's name.</param>
     /// <param name="clock">The clock for the validity of certificates.</param>
     /// <param name="admission">Decides which peers are accepted; null for all.</param>
+    /// <exception cref="WetwareOptionsException">The key is from the system's provider, which has no TLS 1.3.</exception>
     public TlsSecurity(PeerKey key, string ns, TimeProvider clock, IAdmission? admission = null)
-        : this(
-            key,
-            own => PeerCertificate.Create(own, clock.GetUtcNow() - s_validity, clock.GetUtcNow() + s_validity),
-            ns,
-            clock,
-            admission
-        ) { }
+        : this(key, own => NewProvider(own, clock.GetUtcNow()), ns, clock, admission)
+    {
+        if (key.Provider == CryptoProvider.System && !SystemTls.IsSupported)
+        {
+            Dispose();
+            throw new WetwareOptionsException("this system's cryptography has no TLS 1.3; choose the provider auto or managed");
+        }
+    }
 
     /// <param name="key">The key that identifies this side.</param>
     /// <param name="make">Creates the certificate of this side.</param>
     /// <param name="ns">The cluster's name.</param>
     /// <param name="clock">The clock for the validity of certificates.</param>
     /// <param name="admission">Decides which peers are accepted; null for all.</param>
-    internal TlsSecurity(PeerKey key, Func<PeerKey, X509Certificate2> make, string ns, TimeProvider clock, IAdmission? admission = null)
+    internal TlsSecurity(PeerKey key, Func<PeerKey, ITlsProvider> make, string ns, TimeProvider clock, IAdmission? admission = null)
     {
-        _verified = new VerifiedCertificates(clock);
+        _verified = new VerifiedCertificates(clock, key.Provider);
         _admission = admission ?? IAdmission.Open;
         _ns = ns;
         _own = new OwnCertificate(key.Copy(), make);
-        _protocol = new SslApplicationProtocol(Encoding.UTF8.GetBytes($"ww/{ProtocolMajor}/{ns}"));
+        _protocol = Encoding.UTF8.GetBytes($"ww/{ProtocolMajor}/{ns}");
     }
 
     public Task<PeerConnection> ConnectAsync(EndPoint endPoint, PeerId expected, CancellationToken cancellationToken) =>
-        ConnectAsync($"{endPoint}", expected, (options, agree) => Transports.ConnectTlsAsync(endPoint, options, agree, cancellationToken));
+        ConnectAsync(expected, (own, check) => own.ConnectAsync(endPoint, check, cancellationToken));
 
     public Task<PeerConnection> ConnectAsync(Stream stream, string name, PeerId expected, CancellationToken cancellationToken) =>
-        ConnectAsync(name, expected, async (options, agree) =>
-        {
-            var secured = new SslStream(stream);
-            try
-            {
-                await secured.AuthenticateAsClientAsync(options, cancellationToken).ConfigureAwait(false);
-                agree(secured);
-                return Transports.FromStream(secured, name);
-            }
-            catch
-            {
-                await secured.DisposeAsync().ConfigureAwait(false);
-                throw;
-            }
-        });
-
-    private async Task<PeerConnection> ConnectAsync(
-        string address,
-        PeerId expected,
-        Func<SslClientAuthenticationOptions, Action<SslStream>, Task<FrameTransport>> connect
-    )
-    {
-        var (check, own) = (new PeerCheck(expected, _verified, _admission), _own.Current);
-        var options = new SslClientAuthenticationOptions
-        {
-            TargetHost = SessionName(address, own.Der),
-            EnabledSslProtocols = SslProtocols.Tls13,
-            ApplicationProtocols = [_protocol],
-            ClientCertificateContext = own.Context,
-            RemoteCertificateValidationCallback = (_, certificate, chain, _) => check.IsBelieved(certificate, chain),
-            CertificateChainPolicy = NoChain(),
-        };
-        try
-        {
-            var transport = await connect(options, stream => Agree(stream, check)).ConfigureAwait(false);
-            return new PeerConnection(transport, check.Peer, ChannelBinding.Of(server: check.Certificate, client: own.Der));
-        }
-        catch (Exception failure) when (failure is AuthenticationException or IOException)
-        {
-            throw Explain(failure, check);
-        }
-    }
+        ConnectAsync(expected, (own, check) => own.ConnectAsync(stream, name, check, cancellationToken));
 
     public async Task<PeerConnection> AcceptAsync(Socket socket, CancellationToken cancellationToken)
     {
-        var (check, own) = (new PeerCheck(PeerId.None, _verified, _admission), _own.Current);
-        var options = new SslServerAuthenticationOptions
-        {
-            EnabledSslProtocols = SslProtocols.Tls13,
-            ApplicationProtocols = [_protocol],
-            ServerCertificateContext = own.Context,
-            ClientCertificateRequired = true,
-            RemoteCertificateValidationCallback = (_, certificate, chain, _) => check.IsBelieved(certificate, chain),
-            CertificateChainPolicy = NoChain(),
-        };
+        var (check, own) = (new PeerCheck(_protocol, PeerId.None, _verified, _admission), _own.Current);
         try
         {
-            var transport = await Transports
-                .AcceptTlsAsync(socket, options, stream => Agree(stream, check), cancellationToken)
-                .ConfigureAwait(false);
-            return new PeerConnection(transport, check.Peer, ChannelBinding.Of(server: own.Der, client: check.Certificate));
+            var transport = await own.AcceptAsync(socket, check, cancellationToken).ConfigureAwait(false);
+            return new PeerConnection(transport, check.Peer, ChannelBinding.Of(server: own.Certificate, client: check.Certificate));
         }
         catch (Exception failure) when (failure is AuthenticationException or IOException or SocketException)
         {
@@ -136,34 +83,22 @@ internal sealed class TlsSecurity : IConnectionSecurity
 
     public void Dispose() => _own.Dispose();
 
-    /// <summary>The platform does not build a certificate chain, because no authority is involved.</summary>
-    private static X509ChainPolicy NoChain() =>
-        new()
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
+    private static ITlsProvider NewProvider(PeerKey key, DateTimeOffset now) =>
+        key.Provider == CryptoProvider.Managed
+            ? ManagedTls.Create(key, now - s_validity, now + s_validity)
+            : new SystemTls(PeerCertificate.Create(key, now - s_validity, now + s_validity));
 
-    /// <summary>
-    /// The server name, under which the platform keeps a session. It is sent in the clear, so it names no peer. It depends on this side's
-    /// certificate, so a session never continues under another one.
-    /// </summary>
-    private static string SessionName(string address, byte[] certificate) =>
-        Convert.ToHexStringLower(HMACSHA256.HashData(certificate, Encoding.UTF8.GetBytes(address)).AsSpan(0, 16)) + ".invalid";
-
-    /// <summary>Rejects a peer that is not proved, or does not select the application protocol.</summary>
-    private void Agree(SslStream stream, PeerCheck check)
+    private async Task<PeerConnection> ConnectAsync(PeerId expected, Func<ITlsProvider, PeerCheck, Task<FrameTransport>> connect)
     {
-        // A platform need not ask for the validation of a resumed session.
-        if (check.Peer.IsNone && !check.IsBelieved(stream.RemoteCertificate, chain: null))
+        var (check, own) = (new PeerCheck(_protocol, expected, _verified, _admission), _own.Current);
+        try
         {
-            throw new AuthenticationException(check.Refusal);
+            var transport = await connect(own, check).ConfigureAwait(false);
+            return new PeerConnection(transport, check.Peer, ChannelBinding.Of(server: check.Certificate, client: own.Certificate));
         }
-
-        if (stream.NegotiatedApplicationProtocol != _protocol)
+        catch (Exception failure) when (failure is AuthenticationException or IOException)
         {
-            throw new HandshakeException(OtherProtocol);
+            throw Explain(failure, check);
         }
     }
 
@@ -185,7 +120,8 @@ internal sealed class TlsSecurity : IConnectionSecurity
         // The alert has a number (RFC 7301, 120) and, depending on the library's version, a name.
         var text = cause.Message.ReplaceLineEndings(" ");
         return
-            text.Contains("no application protocol", StringComparison.OrdinalIgnoreCase)
+            check.HasOtherProtocol
+            || text.Replace('_', ' ').Contains("no application protocol", StringComparison.OrdinalIgnoreCase)
             || text.Contains("reason(1120)", StringComparison.Ordinal)
             ? new HandshakeException(OtherProtocol, failure)
             : new HandshakeException(

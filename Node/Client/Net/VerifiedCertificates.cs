@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Security.Cryptography.X509Certificates;
 using Wetware.Core;
 using Wetware.Core.Identity;
 
@@ -9,7 +8,7 @@ namespace Wetware.Client.Net;
 /// Verifies the TLS certificates of peers, and remembers recent ones: their two signatures cost more than a resumed handshake. It keeps
 /// only what follows from a certificate's bytes, never whether its peer is let in. Safe for concurrent use.
 /// </summary>
-internal sealed class VerifiedCertificates(TimeProvider clock)
+internal sealed class VerifiedCertificates(TimeProvider clock, CryptoProvider provider)
 {
     /// <summary>Certificates that are remembered. A new one replaces the one with the same hash, so strangers cannot add memory.</summary>
     private const int CountMax = 128;
@@ -17,28 +16,29 @@ internal sealed class VerifiedCertificates(TimeProvider clock)
     private readonly Entry?[] _entries = new Entry?[CountMax];
 
     /// <summary>Like <see cref="PeerCertificate.TryVerify"/>, at the present time.</summary>
-    public bool TryVerify(X509Certificate2? certificate, [NotNullWhen(true)] out Entry? entry, out CertificateFault fault)
+    public bool TryVerify(byte[] der, [NotNullWhen(true)] out Entry? entry, out CertificateFault fault)
     {
-        var (der, now, hash) = (certificate?.RawData ?? [], clock.GetUtcNow(), default(HashCode));
+        var (now, hash) = (clock.GetUtcNow(), default(HashCode));
         hash.AddBytes(der);
         ref var slot = ref _entries[(uint)hash.ToHashCode() % CountMax];
         (entry, fault) = (Volatile.Read(ref slot), CertificateFault.None);
-        if (entry is not null && entry.Der.AsSpan().SequenceEqual(der) && entry.VerifiedAt <= now && now.UtcDateTime <= entry.NotAfter)
+        if (entry is not null && entry.Der.AsSpan().SequenceEqual(der) && entry.VerifiedAt <= now && now <= entry.NotAfter)
         {
             return true;
         }
 
-        if (!PeerCertificate.TryVerify(der, now, out var key, out fault))
+        fault = PeerCertificate.Verify(der, now, provider, out var key);
+        if (key is null)
         {
             entry = null;
             return false;
         }
 
-        entry = new Entry(der, key.Peer, PeerCertificate.FindMembership(der), now, certificate!.NotAfter.ToUniversalTime());
+        entry = new Entry(der, key.Peer, PeerCertificate.FindMembership(der), now, new CertificateFields(der).NotAfter);
         Volatile.Write(ref slot, entry);
         return true;
     }
 
     /// <summary>A certificate that its peer has signed.</summary>
-    public sealed record Entry(byte[] Der, PeerId Peer, ReadOnlyMemory<byte> Membership, DateTimeOffset VerifiedAt, DateTime NotAfter);
+    public sealed record Entry(byte[] Der, PeerId Peer, ReadOnlyMemory<byte> Membership, DateTimeOffset VerifiedAt, DateTimeOffset NotAfter);
 }

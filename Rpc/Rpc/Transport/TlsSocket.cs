@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Net.Security;
 using Wetware.Core;
 
 namespace Wetware.Rpc.Transport;
@@ -13,18 +12,22 @@ internal sealed class TlsSocket : StreamSocket
 {
     private readonly StreamSocket _socket;
     private readonly TlsRecords _records;
-    private readonly SslStream _tls;
+    private readonly Stream _tls;
 
     // A read of no bytes. It completes when the stream has decrypted bytes, or has ended, and holds no buffer until then.
     private ValueTask<int> _decrypted;
 
     /// <param name="socket">Connected; owned.</param>
-    public TlsSocket(StreamSocket socket)
+    /// <param name="wrap">
+    /// Makes the TLS stream over the encrypted one. After the handshake, a read of no bytes must wait for decrypted bytes and continue on
+    /// the thread that brings them, and only a write may send.
+    /// </param>
+    public TlsSocket(StreamSocket socket, Func<Stream, Stream> wrap)
         : base(socket.Socket)
     {
         _socket = socket;
         _records = new TlsRecords(socket);
-        _tls = new SslStream(_records, leaveInnerStreamOpen: true);
+        _tls = wrap(_records);
     }
 
     public override bool HasMore => _decrypted.IsCompleted;
@@ -32,13 +35,11 @@ internal sealed class TlsSocket : StreamSocket
     public override Poller? NextPoller() => _socket.NextPoller();
 
     /// <summary>Performs the handshake. Must be called once, before all other methods. No thread waits for the peer.</summary>
-    /// <param name="authenticate">Calls the stream's method for the client or the server.</param>
-    /// <param name="established">Checks the finished handshake.</param>
-    public async Task AuthenticateAsync(Func<SslStream, Task> authenticate, Action<SslStream>? established)
+    /// <param name="authenticate">Calls the stream's method for the client or the server, and checks the result.</param>
+    public async Task AuthenticateAsync(Func<Stream, Task> authenticate)
     {
         _socket.Waits = false;
         await authenticate(_tls).ConfigureAwait(false);
-        established?.Invoke(_tls);
         _records.IsOpen = true;
         _decrypted = _tls.ReadAsync(Memory<byte>.Empty);
     }

@@ -119,21 +119,32 @@ public static class Transports
     }
 
     /// <summary>Performs a handshake. Disposes the socket if it fails.</summary>
-    internal static async Task<FrameTransport> SecureAsync(
+    internal static Task<FrameTransport> SecureAsync(
         StreamSocket socket,
         Func<SslStream, Task> authenticate,
         Action<SslStream>? established,
         CancellationToken cancellationToken
-    )
+    ) =>
+        SecureAsync(
+            new TlsSocket(socket, static records => new SslStream(records, leaveInnerStreamOpen: true)),
+            async tls =>
+            {
+                await authenticate((SslStream)tls).ConfigureAwait(false);
+                established?.Invoke((SslStream)tls);
+            },
+            cancellationToken
+        );
+
+    /// <summary>Performs a handshake with any implementation of TLS. Disposes the socket if it fails.</summary>
+    internal static async Task<FrameTransport> SecureAsync(TlsSocket secured, Func<Stream, Task> authenticate, CancellationToken cancellationToken)
     {
-        var secured = new TlsSocket(socket);
         try
         {
-            Prepare(socket.Socket);
+            Prepare(secured.Socket);
             var transport = new SocketTransport(secured);
-            await using (cancellationToken.Register(() => socket.TryShutDown()).ConfigureAwait(false))
+            await using (cancellationToken.Register(() => secured.TryShutDown()).ConfigureAwait(false))
             {
-                await secured.AuthenticateAsync(authenticate, established).ConfigureAwait(false);
+                await secured.AuthenticateAsync(authenticate).ConfigureAwait(false);
             }
 
             cancellationToken.ThrowIfCancellationRequested();
@@ -158,7 +169,7 @@ public static class Transports
     }
 
     /// <summary>Connects on an extra thread. After one asynchronous call, each packet would wake a thread of the base library.</summary>
-    private static async Task<Socket> DialAsync(EndPoint endPoint, CancellationToken cancellationToken)
+    internal static async Task<Socket> DialAsync(EndPoint endPoint, CancellationToken cancellationToken)
     {
         var socket = NewSocket(endPoint);
         var connecting = Task.Factory.StartNew(

@@ -9,13 +9,15 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Rpc;
+using Wetware.Samples.Echo;
 
 namespace Wetware.Host.Tests.Net;
 
-public sealed class TlsTests : IDisposable
+/// <summary>The same contract for each pair of providers.</summary>
+public abstract class TlsTests(CryptoProvider serving, CryptoProvider calling) : IDisposable
 {
-    private readonly PeerKey _server = PeerKey.Create();
-    private readonly PeerKey _client = PeerKey.Create();
+    private readonly PeerKey _server = PeerKey.Create(KeyKind.Ecdsa, serving);
+    private readonly PeerKey _client = PeerKey.Create(KeyKind.Ecdsa, calling);
     private readonly RpcListener _listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -25,6 +27,7 @@ public sealed class TlsTests : IDisposable
         _listener.Dispose();
         _server.Dispose();
         _client.Dispose();
+        GC.SuppressFinalize(this);
     }
 
     [Fact]
@@ -71,7 +74,7 @@ public sealed class TlsTests : IDisposable
     [Long]
     public async Task A_certificate_that_proves_nothing_is_refused_on_either_side_with_the_reason(string flaw, string reason)
     {
-        using var bad = new TlsSecurity(_server, _ => Flawed(flaw), "ww", TimeProvider.System);
+        using var bad = new TlsSecurity(_server, _ => ProviderOf(Flawed(flaw)), "ww", TimeProvider.System);
         using var good = new TlsSecurity(_client, "ww", TimeProvider.System);
         var (_, dialled) = await MeetAsync(bad, good, PeerId.None);
         Assert.Equal(reason, dialled.Refusal);
@@ -117,6 +120,81 @@ public sealed class TlsTests : IDisposable
         var refusal = (await accepting).Refusal;
         Assert.NotNull(refusal);
         Assert.DoesNotContain('\n', refusal);
+    }
+
+    /// <summary>A stream is the connection through a relay. The sizes lie around that of a record, and beyond a send.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Messages_of_all_sizes_cross_in_both_directions_at_once(bool isStream)
+    {
+        var (served, connection) = await OpenAsync(isStream ? await DialAsync() : null);
+        await using (served)
+        await using (connection)
+        {
+            using var echo = connection.Bootstrap<Echo.Client>();
+            int[] sizes = [0, 1, 16_200, 16_384, 16_385, 70_000, 1_000_000];
+            await Task.WhenAll(sizes.Select(size => SayAsync(echo, size))).WaitAsync(Limit);
+            await served.DisposeAsync();
+            Assert.Equal(CloseKind.PeerClosed, (await connection.Closed.WaitAsync(Limit)).Kind);
+        }
+    }
+
+    [Fact]
+    public async Task A_changed_bit_ends_the_connection()
+    {
+        var line = await DialAsync();
+        var (served, connection) = await OpenAsync(line);
+        await using (served)
+        await using (connection)
+        {
+            using var echo = connection.Bootstrap<Echo.Client>();
+            await SayAsync(echo, 10);
+            line.IsNoisy = true;
+            Assert.Equal(RpcErrorType.Disconnected, (await Assert.ThrowsAsync<RpcException>(() => SayAsync(echo, 10))).Type);
+            Assert.Equal(CloseKind.ReceiveFailed, (await served.Closed.WaitAsync(Limit)).Kind);
+        }
+    }
+
+    private static async Task SayAsync(Echo.Client echo, int size)
+    {
+        var text = new Random(size).GetHexString(size);
+        using var answer = echo.Say(text, Limit);
+        Assert.Equal(text, (await answer).Text.ToString());
+    }
+
+    private async Task<Line> DialAsync()
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        await socket.ConnectAsync(_listener.EndPoint, Limit);
+        return new Line(socket);
+    }
+
+    private async Task<(RpcConnection Served, RpcConnection Calling)> OpenAsync(Stream? stream)
+    {
+        using var server = new TlsSecurity(_server, "ww", TimeProvider.System);
+        using var client = new TlsSecurity(_client, "ww", TimeProvider.System);
+        var accepting = AcceptAsync(server);
+        var dialled = stream is null
+            ? await client.ConnectAsync(_listener.EndPoint, _server.Peer, Limit)
+            : await client.ConnectAsync(stream, "a relay", _server.Peer, Limit);
+        using var echo = Capability.Serve(new EchoServer());
+        return (
+            RpcConnection.Start((await accepting).Connection!.Transport, RpcOptions.Default with { Bootstrap = echo }),
+            RpcConnection.Start(dialled.Transport)
+        );
+    }
+
+    private ITlsProvider ProviderOf(X509Certificate2 certificate)
+    {
+        if (serving == CryptoProvider.System)
+        {
+            return new SystemTls(certificate);
+        }
+
+        using var own = certificate;
+        using var key = own.GetECDsaPrivateKey()!;
+        return new ManagedTls(own.RawData, P256Provider.For(serving).ReadPem(key.ExportPkcs8PrivateKeyPem()));
     }
 
     private X509Certificate2 Flawed(string flaw)
@@ -181,4 +259,30 @@ public sealed class TlsTests : IDisposable
     }
 
     private sealed record Outcome(PeerConnection? Connection, string? Refusal);
+
+    private sealed class EchoServer : Echo.IServer
+    {
+        public ValueTask SayAsync(CallContext<Echo.SayParams.Reader, Echo.SayResults.Builder> call)
+        {
+            call.Results.SetText(call.Params.Text.ToString());
+            return default;
+        }
+    }
+
+    /// <summary>Can change the last bit of each write.</summary>
+    private sealed class Line(Socket socket) : NetworkStream(socket, ownsSocket: true)
+    {
+        public bool IsNoisy { get; set; }
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+            base.WriteAsync(IsNoisy ? (byte[])[.. buffer.Span[..^1], (byte)(buffer.Span[^1] ^ 1)] : buffer, cancellationToken);
+    }
+
+    public sealed class BothSystem() : TlsTests(CryptoProvider.System, CryptoProvider.System);
+
+    public sealed class BothManaged() : TlsTests(CryptoProvider.Managed, CryptoProvider.Managed);
+
+    public sealed class ManagedServer() : TlsTests(CryptoProvider.Managed, CryptoProvider.System);
+
+    public sealed class ManagedClient() : TlsTests(CryptoProvider.System, CryptoProvider.Managed);
 }

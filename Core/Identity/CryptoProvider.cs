@@ -1,0 +1,16 @@
+namespace Wetware.Core.Identity;
+
+/// <summary>The implementation of keys on P-256, of key agreement and of TLS 1.3. Peers with different providers work together.</summary>
+public enum CryptoProvider
+{
+    /// <summary>
+    /// What the environment variable <c>WW_CRYPTO</c> names. Without it, <see cref="System"/> on Linux and <see cref="Managed"/> elsewhere.
+    /// </summary>
+    Auto,
+
+    /// <summary>The operating system's library. It has no TLS 1.3 on macOS, or on Windows before 11 and Server 2022.</summary>
+    System,
+
+    /// <summary>BouncyCastle, which runs everywhere. Hashes and AES-GCM still come from the system.</summary>
+    Managed,
+}

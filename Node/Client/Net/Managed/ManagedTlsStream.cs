@@ -1,0 +1,196 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using System.Security.Authentication;
+using Org.BouncyCastle.Tls;
+
+namespace Wetware.Client.Net.Managed;
+
+/// <summary>
+/// TLS over a stream, for one reader and one writer at a time. After the handshake, only a write sends: the answer to a key update goes
+/// with the next data. A read of no bytes waits for decrypted bytes or the end.
+/// </summary>
+/// <param name="inner">Owned. Its reads of no bytes should wait too.</param>
+/// <param name="isServer">The role in the handshake.</param>
+internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Stream
+{
+    /// <summary>The most plain bytes in a record (RFC 8446, 5.1). Taking no more at once limits the protocol's own buffers.</summary>
+    private const int RecordBytesMax = 1 << 14;
+
+    /// <summary>Room for a full record with its header, padding and tag.</summary>
+    private const int ReceiveBytes = RecordBytesMax + 5 + 256;
+
+    /// <summary>Guards the protocol, whose directions share state. Never held during I/O.</summary>
+    private readonly Lock _lock = new();
+    private readonly RecordCrypto _crypto = new();
+    private TlsProtocol _protocol = null!;
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    private bool IsReadable
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _protocol.ApplicationDataAvailable > 0 || _protocol.IsClosed;
+            }
+        }
+    }
+
+    /// <summary>Performs the handshake. Must be called once, before all other methods.</summary>
+    /// <exception cref="AuthenticationException">One side refused it.</exception>
+    /// <exception cref="IOException">The connection ended.</exception>
+    public async Task AuthenticateAsync(Handshake handshake, CancellationToken cancellationToken)
+    {
+        _protocol = handshake.Begin(_crypto, isServer);
+        try
+        {
+            await SendAsync([], cancellationToken).ConfigureAwait(false);
+            while (_protocol.IsHandshaking)
+            {
+                await ReceiveAsync(cancellationToken).ConfigureAwait(false);
+                await SendAsync([], cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (TlsException refused)
+        {
+            // The alert tells the other side why, if that is still there.
+            await SendAsync([], cancellationToken).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw new AuthenticationException(refused.Message);
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        while (!IsReadable)
+        {
+            await ReceiveAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return Read(buffer.Span);
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
+
+    /// <summary>Takes decrypted bytes. It cannot wait, so a read of no bytes must have completed before.</summary>
+    public override int Read(Span<byte> buffer)
+    {
+        lock (_lock)
+        {
+            return IsReadable ? _protocol.ReadApplicationData(buffer) : throw new NotSupportedException("only asynchronous reads can wait");
+        }
+    }
+
+    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
+
+    public override void Write(ReadOnlySpan<byte> buffer)
+    {
+        for (int count; !buffer.IsEmpty; buffer = buffer[count..])
+        {
+            count = Math.Min(buffer.Length, RecordBytesMax);
+            var records = Encrypt(buffer[..count]);
+            inner.Write(records);
+            ArrayPool<byte>.Shared.Return(records.Array!);
+        }
+    }
+
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        for (int count; !buffer.IsEmpty; buffer = buffer[count..])
+        {
+            count = Math.Min(buffer.Length, RecordBytesMax);
+            await SendAsync(buffer.Span[..count], cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public override void Flush() => inner.Flush();
+
+    public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            inner.Dispose();
+            lock (_lock)
+            {
+                _crypto.Dispose();
+            }
+        }
+
+        base.Dispose(disposing);
+    }
+
+    /// <summary>Receives once. An idle connection holds no buffer of the pool.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask ReceiveAsync(CancellationToken cancellationToken)
+    {
+        _ = await inner.ReadAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
+        var buffer = ArrayPool<byte>.Shared.Rent(ReceiveBytes);
+        var count = await inner.ReadAsync(buffer.AsMemory(0, ReceiveBytes), cancellationToken).ConfigureAwait(false);
+        lock (_lock)
+        {
+            if (count > 0)
+            {
+                _protocol.OfferInput(buffer, 0, count);
+            }
+            else if (_protocol.IsHandshaking)
+            {
+                throw new IOException("the connection ended during the handshake");
+            }
+            else
+            {
+                _protocol.CloseInput();
+            }
+        }
+
+        ArrayPool<byte>.Shared.Return(buffer);
+    }
+
+    private ValueTask SendAsync(ReadOnlySpan<byte> plain, CancellationToken cancellationToken)
+    {
+        return SendRecordsAsync(Encrypt(plain));
+
+        async ValueTask SendRecordsAsync(ArraySegment<byte> records)
+        {
+            if (records.Count > 0)
+            {
+                await inner.WriteAsync(records, cancellationToken).ConfigureAwait(false);
+            }
+
+            ArrayPool<byte>.Shared.Return(records.Array!);
+        }
+    }
+
+    /// <summary>Returns all that waits to be sent, in an array of the pool.</summary>
+    private ArraySegment<byte> Encrypt(ReadOnlySpan<byte> plain)
+    {
+        lock (_lock)
+        {
+            if (!plain.IsEmpty)
+            {
+                _protocol.WriteApplicationData(plain);
+            }
+
+            var records = ArrayPool<byte>.Shared.Rent(_protocol.GetAvailableOutputBytes());
+            return new(records, 0, _protocol.ReadOutput(records, 0, records.Length));
+        }
+    }
+}

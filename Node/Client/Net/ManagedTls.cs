@@ -1,0 +1,64 @@
+using System.Net;
+using System.Net.Sockets;
+using Wetware.Client.Net.Managed;
+using Wetware.Core.Identity;
+using Wetware.Rpc.Transport;
+
+namespace Wetware.Client.Net;
+
+/// <summary>BouncyCastle's TLS. It resumes no sessions.</summary>
+/// <param name="certificate">The certificate of this side in DER.</param>
+/// <param name="key">The certificate's key, from the managed provider; owned.</param>
+internal sealed class ManagedTls(byte[] certificate, P256Key key) : ITlsProvider
+{
+    public byte[] Certificate => certificate;
+
+    /// <summary>Makes a certificate for a peer, with a new key that exists in memory only.</summary>
+    public static ManagedTls Create(PeerKey peer, DateTimeOffset notBefore, DateTimeOffset notAfter)
+    {
+        var own = P256Provider.For(CryptoProvider.Managed).Create();
+        return new ManagedTls(PeerCertificate.Encode(peer, own, notBefore, notAfter), own);
+    }
+
+    public async Task<FrameTransport> ConnectAsync(EndPoint endPoint, PeerCheck check, CancellationToken cancellationToken)
+    {
+        var socket = await Transports.DialAsync(endPoint, cancellationToken).ConfigureAwait(false);
+        return await SecureAsync(socket, isServer: false, check, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<FrameTransport> ConnectAsync(Stream stream, string name, PeerCheck check, CancellationToken cancellationToken)
+    {
+        var secured = new ManagedTlsStream(stream, isServer: false);
+        try
+        {
+            await AuthenticateAsync(secured, check, cancellationToken).ConfigureAwait(false);
+            return Transports.FromStream(secured, name);
+        }
+        catch
+        {
+            await secured.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    public Task<FrameTransport> AcceptAsync(Socket socket, PeerCheck check, CancellationToken cancellationToken) =>
+        SecureAsync(socket, isServer: true, check, cancellationToken);
+
+    public void Dispose() => key.Dispose();
+
+    private Task<FrameTransport> SecureAsync(Socket socket, bool isServer, PeerCheck check, CancellationToken cancellationToken) =>
+        Transports.SecureAsync(
+            new TlsSocket(StreamSocket.For(socket), records => new ManagedTlsStream(records, isServer)),
+            stream => AuthenticateAsync((ManagedTlsStream)stream, check, cancellationToken),
+            cancellationToken
+        );
+
+    private async Task AuthenticateAsync(ManagedTlsStream stream, PeerCheck check, CancellationToken cancellationToken)
+    {
+        // The certificate is judged after the handshake, which proves that the other side has its key.
+        var handshake = new Handshake(certificate, key, check.Protocol);
+        await stream.AuthenticateAsync(handshake, cancellationToken).ConfigureAwait(false);
+        _ = check.IsBelieved(handshake.PeerCertificates.FirstOrDefault([]), hasOthers: handshake.PeerCertificates.Count > 1);
+        check.Finish(handshake.SelectedProtocol);
+    }
+}

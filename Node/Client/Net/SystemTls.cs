@@ -1,0 +1,103 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Wetware.Rpc.Transport;
+
+namespace Wetware.Client.Net;
+
+/// <summary>The operating system's TLS. A resumed session contains the certificates of its first handshake, which are checked again.</summary>
+/// <param name="own">The certificate of this side with its key; owned.</param>
+internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
+{
+    private readonly SslStreamCertificateContext _context = SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true);
+
+    /// <summary>Whether <see cref="SslStream"/> has TLS 1.3 for both sides. On Windows, it begins with Server 2022.</summary>
+    public static bool IsSupported =>
+        !OperatingSystem.IsMacOS() && (!OperatingSystem.IsWindows() || OperatingSystem.IsWindowsVersionAtLeast(10, 0, 20348));
+
+    public byte[] Certificate { get; } = own.RawData;
+
+    public Task<FrameTransport> ConnectAsync(EndPoint endPoint, PeerCheck check, CancellationToken cancellationToken) =>
+        Transports.ConnectTlsAsync(endPoint, ClientOptions($"{endPoint}", check), stream => Finish(stream, check), cancellationToken);
+
+    public async Task<FrameTransport> ConnectAsync(Stream stream, string name, PeerCheck check, CancellationToken cancellationToken)
+    {
+        var secured = new SslStream(stream);
+        try
+        {
+            await secured.AuthenticateAsClientAsync(ClientOptions(name, check), cancellationToken).ConfigureAwait(false);
+            Finish(secured, check);
+            return Transports.FromStream(secured, name);
+        }
+        catch
+        {
+            await secured.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    public Task<FrameTransport> AcceptAsync(Socket socket, PeerCheck check, CancellationToken cancellationToken)
+    {
+        var options = new SslServerAuthenticationOptions
+        {
+            EnabledSslProtocols = SslProtocols.Tls13,
+            ApplicationProtocols = [new SslApplicationProtocol(check.Protocol)],
+            ServerCertificateContext = _context,
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) => IsBelieved(certificate, chain, check),
+            CertificateChainPolicy = NoChain(),
+        };
+        return Transports.AcceptTlsAsync(socket, options, stream => Finish(stream, check), cancellationToken);
+    }
+
+    public void Dispose() => own.Dispose();
+
+    /// <summary>The platform does not build a certificate chain, because no authority is involved.</summary>
+    private static X509ChainPolicy NoChain() =>
+        new()
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+
+    /// <summary>Ignores the platform's result: a certificate is valid if its peer has signed it.</summary>
+    private static bool IsBelieved(X509Certificate? certificate, X509Chain? chain, PeerCheck check)
+    {
+        var der = certificate?.GetRawCertData() ?? [];
+        return check.IsBelieved(der, chain?.ChainPolicy.ExtraStore.Any(extra => !extra.RawDataMemory.Span.SequenceEqual(der)) ?? false);
+    }
+
+    private static void Finish(SslStream stream, PeerCheck check)
+    {
+        // A platform need not ask for the validation of a resumed session.
+        if (check.Peer.IsNone)
+        {
+            _ = IsBelieved(stream.RemoteCertificate, chain: null, check);
+        }
+
+        check.Finish(stream.NegotiatedApplicationProtocol.Protocol.Span);
+    }
+
+    private SslClientAuthenticationOptions ClientOptions(string address, PeerCheck check) =>
+        new()
+        {
+            TargetHost = SessionName(address),
+            EnabledSslProtocols = SslProtocols.Tls13,
+            ApplicationProtocols = [new SslApplicationProtocol(check.Protocol)],
+            ClientCertificateContext = _context,
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) => IsBelieved(certificate, chain, check),
+            CertificateChainPolicy = NoChain(),
+        };
+
+    /// <summary>
+    /// The server name, under which the platform keeps a session. It is sent in the clear, so it names no peer. It depends on this side's
+    /// certificate, so a session never continues under another one.
+    /// </summary>
+    private string SessionName(string address) =>
+        Convert.ToHexStringLower(HMACSHA256.HashData(Certificate, Encoding.UTF8.GetBytes(address)).AsSpan(0, 16)) + ".invalid";
+}
