@@ -68,6 +68,7 @@ internal static class DurationText
             }
 
             (sum, last) = (sum + Math.Min(ticks, TicksMax), unit);
+            rest = WithoutJoint(rest);
         } while (!rest.IsEmpty);
 
         return sum is 0 or (>= 1 and < TicksMax)
@@ -75,6 +76,14 @@ internal static class DurationText
             : throw new ValueException(Expected, text, sum < 1 ? "it is too short" : "it is too long");
 
         static bool IsFraction(Quantity quantity) => quantity.Number.Contains('.', StringComparison.Ordinal);
+    }
+
+    /// <summary>Skips what stands between the parts of "1 day, 2 hours and 3 minutes". In "1h,5m", the comma may separate two values.</summary>
+    private static ReadOnlySpan<char> WithoutJoint(ReadOnlySpan<char> rest)
+    {
+        var next = rest is [',', ' ', .. var after] ? after.TrimStart() : rest;
+        next = next.StartsWith("and ", StringComparison.OrdinalIgnoreCase) ? next[4..].TrimStart() : next;
+        return next.IsEmpty ? rest : next;
     }
 
     private static long ReadClock(string clock, string text)

@@ -13,6 +13,9 @@ internal readonly record struct Quantity(string Number, string Unit)
 
     private static readonly SearchValues<char> s_numberCharacters = SearchValues.Create("0123456789.,_");
 
+    /// <summary>Separators of thousands that no country uses before a fraction: spaces, also non-breaking and thin ones, and apostrophes.</summary>
+    private static readonly SearchValues<char> s_spaces = SearchValues.Create(" \u00a0\u2009\u202f'\u2019");
+
     /// <summary>Removes white space and the sign from a text.</summary>
     public static ReadOnlySpan<char> Unsigned(string text, out bool isNegative)
     {
@@ -25,12 +28,17 @@ internal readonly record struct Quantity(string Number, string Unit)
     public static Quantity Take(ref ReadOnlySpan<char> rest)
     {
         var end = rest.IndexOfAnyExcept(s_numberCharacters) is >= 0 and var other ? other : rest.Length;
+        if (SpacedEnd(rest, end) is var spaced && spaced > end)
+        {
+            end = rest[spaced..].IndexOfAnyExcept(s_numberCharacters) is >= 0 and var after ? spaced + after : rest.Length;
+        }
+
         if (end > 0 && rest[end..] is ['e' or 'E', >= '0' and <= '9', ..] or ['e' or 'E', '+' or '-', >= '0' and <= '9', ..])
         {
             end = rest[(end + 2)..].IndexOfAnyExceptInRange('0', '9') is >= 0 and var digits ? end + 2 + digits : rest.Length;
         }
 
-        var number = rest[..end].ToString();
+        var number = string.Concat(rest[..end].ToString().Where(static one => !s_spaces.Contains(one)));
         rest = rest[end..].TrimStart();
         var letters = 0;
         while (letters < rest.Length && char.IsLetter(rest[letters]))
@@ -105,8 +113,28 @@ internal readonly record struct Quantity(string Number, string Unit)
         return null;
     }
 
+    /// <summary>The end of the groups in "1 000 000".</summary>
+    /// <param name="text">Starts with the number.</param>
+    /// <param name="end">The end of its first group.</param>
+    private static int SpacedEnd(ReadOnlySpan<char> text, int end)
+    {
+        var isFirstGroup = end <= 3 && text[..end] is [not '0', ..] && !text[..end].ContainsAnyExceptInRange('0', '9');
+        while (
+            isFirstGroup
+            && text[end..] is [var space, >= '0' and <= '9', >= '0' and <= '9', >= '0' and <= '9', .. var after]
+            && s_spaces.Contains(space)
+            && after is not [>= '0' and <= '9' or '_', ..]
+        )
+        {
+            end += 4;
+        }
+
+        return end;
+    }
+
+    /// <summary>In India, the groups before the last one have two digits: 10,00,000.</summary>
     private static bool AreThousands(string[] groups) =>
-        groups[0] is [not '0', ..] and { Length: <= 3 }
-        && groups.Skip(1).All(static group => group.Length == 3)
+        groups is [[not '0', ..] and { Length: <= 3 } first, .. var middle, { Length: 3 }]
+        && (middle.All(static group => group.Length == 3) || (first.Length <= 2 && middle.All(static group => group.Length == 2)))
         && groups.All(static group => group.All(char.IsAsciiDigit));
 }

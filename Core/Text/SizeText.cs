@@ -33,10 +33,17 @@ internal static class SizeText
             quantity.Unit is [var letter] && Prefixes.Contains(letter, StringComparison.Ordinal) && number.Length > 0
                 ? $"write {number}{letter}B for powers of 1,000, or {number}{letter}iB for powers of 1,024"
                 : null;
+
+        // 1,024MiB has one reading, because 1.024 MiB is no whole number of bytes. 1,500MiB has two.
+        var asFraction =
+            number.Split(',') is [var whole, { Length: 3 } thousandths] && factor > 1
+                ? new Quantity($"{whole}.{thousandths}", "").Times(factor, isIndivisible: false, out _)
+                : null;
+        var isIndivisible = factor == 1 || (asFraction is { } some && !decimal.IsInteger(some));
         return
             rest.IsEmpty
             && factor > 0
-            && quantity.Times(factor, isIndivisible: factor == 1, out advice) is { } bytes
+            && quantity.Times(factor, isIndivisible, out advice) is { } bytes
             && (decimal.IsInteger(bytes) || (factor > 1 && bytes >= 1))
             ? decimal.Truncate(isNegative ? -bytes : bytes)
             : throw new ValueException(Expected, text, advice);
@@ -62,6 +69,12 @@ internal static class SizeText
             return 1;
         }
 
+        // "megabytes" is MB, and "mebibytes" is MiB.
+        var word = unit.EndsWith('S') ? unit[..^1] : unit;
+        unit =
+            word is "KILOBYTE" or "MEGABYTE" or "GIGABYTE" or "TERABYTE" or "PETABYTE" ? $"{unit[0]}B"
+            : word is "KIBIBYTE" or "MEBIBYTE" or "GIBIBYTE" or "TEBIBYTE" or "PEBIBYTE" ? $"{unit[0]}I"
+            : unit;
         var (power, factor) = (Prefixes.IndexOf(unit[0], StringComparison.Ordinal) + 1, 1m);
         var radix =
             unit[1..] is "B" ? 1000

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
+using Wetware.Core.Text;
 
 namespace Wetware.Protocol.Routing;
 
@@ -128,9 +128,19 @@ public static class QueryParser
         private void ReadLimit(int at)
         {
             var word = scanner.ReadWord();
-            if (!long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out _limit) || _limit == 0)
+            string advice;
+            try
             {
-                scanner.Fail(at, word.Length == 0 ? "LIMIT needs a number" : $"LIMIT needs a number above zero, not '{word}'");
+                (_limit, advice) = (NumberText.Whole<long>(word), "");
+            }
+            catch (ValueException failure)
+            {
+                (_limit, advice) = (0, failure.Advice);
+            }
+
+            if (_limit <= 0)
+            {
+                scanner.Fail(at, word.Length == 0 ? "LIMIT needs a number" : $"LIMIT needs a number above zero, not '{word}'{advice}");
             }
         }
 

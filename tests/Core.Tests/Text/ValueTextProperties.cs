@@ -51,7 +51,9 @@ public sealed class ValueTextProperties
             Assert.Equal(bytes, SizeText.Parse<long>(Cased($"{count}{prefix}i", random)));
             Assert.Equal(count * (long)Math.Pow(1000, power), SizeText.Parse<long>(Cased($"{count} {prefix}B", random)));
             Refused(() => SizeText.Parse(Cased($"{count}{prefix}", random)));
-            Refused(() => SizeText.Parse($"{count},{random.Between(0, 9999)}{prefix}iB"));
+            Refused(() => SizeText.Parse($"{count},{random.Between(0, 99)}{prefix}iB"));
+            Refused(() => SizeText.Parse($"{count},{random.Between(0, 9999)}{prefix}B"));
+            Refused(() => SizeText.Parse($"{count},{125 * random.Between(0, 7):000}{prefix}iB"));
         });
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class ValueTextTests
         "90|90s|90 S|1.5m|1m30s|1 min 30 sec|00:01:30|0:1:30|PT1M30S|pt90s|+90|9e1|90_000ms|90,000ms|90000000us|90000000\u00b5s"
     )]
     [InlineData(300, "5m|5M|5min|5 minutes|00:05")]
-    [InlineData(5_400, "1h30m|1H 30M|1.5h|90min|01:30|1:30:00")]
+    [InlineData(5_400, "1h30m|1H 30M|1.5h|90min|1 hour and 30 minutes|1 hour, 30 minutes|5 400 s|01:30|1:30:00")]
     [InlineData(172_800, "48:00:00|2d|2 days|48h|2.00:00:00|2:00:00:00|P2D|P1DT24H")]
     [InlineData(604_800, "1w|1 week|7d|168:00:00|P1W")]
     [InlineData(0.5, ".5|0.5s|500ms|00:00:00.5")]
@@ -35,6 +35,7 @@ public sealed class ValueTextTests
     [Theory]
     [InlineData("0,5h", "write a decimal point: 0.5")]
     [InlineData("1,500s", "write 1500 or 1.500")]
+    [InlineData("1h,5m|1h,|1h and|and 1h|1h 30 500ms 1s|0 500ms", "1h30m")]
     [InlineData("90:00", "write 90h00m or 90m00s")]
     [InlineData("1mo", "write days")]
     [InlineData("2 years", "write days")]
@@ -53,8 +54,9 @@ public sealed class ValueTextTests
 
     [Theory]
     [InlineData(4_096, "4096|4096B|4096 bytes|4,096|4_096|4KiB|4ki|4 KIB|0x1000")]
-    [InlineData(10_000_000, "10MB|10mb|10 Mb|10000kB|0.01GB|1e7|10,000,000")]
-    [InlineData(10L << 20, "10MiB|10Mi|10mib")]
+    [InlineData(10_000_000, "10MB|10mb|10 Mb|10000kB|0.01GB|1e7|10,000,000|10 megabytes|10 000 kB")]
+    [InlineData(10L << 20, "10MiB|10Mi|10mib|10 mebibytes|10,240KiB")]
+    [InlineData(1L << 30, "1,024MiB|1,048,576KiB|1 024 MiB")]
     [InlineData(3L << 29, "1.5GiB|1,536.0MiB")]
     [InlineData(104_857, "0.1MiB")]
     public void Sizes(long bytes, string texts) => Assert.All(texts.Split('|'), text => Assert.Equal(bytes, SizeText.Parse<long>(text)));
@@ -62,14 +64,15 @@ public sealed class ValueTextTests
     [Theory]
     [InlineData("10m|10M|10 m", "write 10MB for powers of 1,000, or 10MiB")]
     [InlineData("1,5GiB", "write a decimal point: 1.5")]
-    [InlineData("1,500GB", "write 1500 or 1.500")]
+    [InlineData("1,500GB|1,500GiB", "write 1500 or 1.500")]
     [InlineData("4.096", "leave out separators of thousands: 4096")]
     [InlineData("8388608TiB", "the maximum is")]
     [InlineData("|MiB|1.5|0.0001KiB|10Mbit|1GiB1MiB|10XB|1,5", "64MiB")]
     public void Sizes_that_are_refused(string texts, string advice) => Refuses(texts, advice, static text => SizeText.Parse<long>(text));
 
     [Theory]
-    [InlineData(1_000, "1000| 1000 |+1000|1,000|1_000|1e3|1k|1000.0|01000|0x3E8")]
+    [InlineData(1_000, "1000| 1000 |+1000|1,000|1_000|1e3|1k|1000.0|01000|0x3E8|1 000|1\u00a0000|1\u202f000|1'000")]
+    [InlineData(1_000_000, "1 000 000|10,00,000")]
     [InlineData(-7, "-7|-0x7")]
     public void Whole_numbers(int number, string texts) =>
         Assert.All(texts.Split('|'), text => Assert.Equal(number, NumberText.Whole<int>(text)));
@@ -78,7 +81,10 @@ public sealed class ValueTextTests
     [InlineData("1.000|1.000.000", "leave out separators")]
     [InlineData("-1", "the minimum is 0")]
     [InlineData("4294967296", "the maximum is 4,294,967,295")]
-    [InlineData("|1,5|0,500|1,00|10,00,000|1.5|1m|1KiB|ten|1 000|0x|5-|1e-40|\u0663", "a whole number")]
+    [InlineData(
+        "|1,5|0,500|1,00|100,00,000|1,000,00,000|1.5|1m|1KiB|ten|1 00|1 0000|1000 000|1 000,000|0x|5-|1e-40|\u0663",
+        "a whole number"
+    )]
     public void Whole_numbers_that_are_refused(string texts, string advice) =>
         Refuses(texts, advice, static text => NumberText.Whole<uint>(text));
 
