@@ -43,6 +43,12 @@ public sealed class MessageQueue
     /// <summary>The options of the queue when this handle was opened.</summary>
     public QueueOptions Options { get; }
 
+    /// <summary>
+    /// Why its dead letters could not move when <c>OpenAsync</c> returned this handle; empty if they could.
+    /// <see cref="QueueClient.CheckDeadLettersAsync"/> checks again.
+    /// </summary>
+    public IReadOnlyList<string> Warnings { get; internal init; } = [];
+
     internal QueueCommands Commands => _commands;
 
     /// <summary>The queue in the incarnation of its last use.</summary>

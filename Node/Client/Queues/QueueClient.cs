@@ -26,6 +26,7 @@ public sealed class QueueClient
     public QueueClient Placed(QueuePlacement placement) => new(Commands, placement);
 
     /// <summary>Creates a queue, or finds an existing one.</summary>
+    /// <remarks>A dead-letter setting that cannot work is reported in <see cref="MessageQueue.Warnings"/> and in the node's log.</remarks>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
     /// <param name="options">The options. An existing queue must have the same ones.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -313,11 +314,15 @@ public sealed class QueueClient
         }
 
         QueueFailures.ThrowUnlessOk(reply.Status, name);
+        var warning = await DeadLetterCheck.WarnAsync(name, options, FindBesideAsync).ConfigureAwait(false);
         return
             placement.Group == default
             || await commands.Moves.WasInAsync(placement.Group, reply.Queue, cancellationToken).ConfigureAwait(false)
-            ? new MessageQueue(Commands, commands, name, reply.Queue, options)
+            ? new MessageQueue(Commands, commands, name, reply.Queue, options) { Warnings = warning is null ? [] : [warning] }
             : throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists in group {reply.Queue.Group}");
+
+        async Task<QueueInfo?> FindBesideAsync(string other) =>
+            (await commands.QueryAsync(QueueQuery.Find(other).In(reply.Queue.Group), cancellationToken).ConfigureAwait(false)).Queue;
     }
 
     /// <summary>Finds partitions. For one that does not answer, the directory has the number, and another one the options.</summary>

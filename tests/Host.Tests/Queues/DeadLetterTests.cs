@@ -100,7 +100,8 @@ public sealed class DeadLetterTests(QueueNode shared) : IClassFixture<QueueNode>
     [Fact]
     public async Task Settings_that_cannot_work_are_warned_of_at_creation_and_refused_in_an_update()
     {
-        await Queues.OpenAsync("odd", new() { DeadLetters = "odd-keyed" }, Limit);
+        var odd = await Queues.OpenAsync("odd", new() { DeadLetters = "odd-keyed" }, Limit);
+        Assert.Equal(await Queues.CheckDeadLettersAsync("odd", Limit), odd.Warnings);
         Assert.EndsWith("no message dies", Assert.Single(await Queues.CheckDeadLettersAsync("odd", Limit)), StringComparison.Ordinal);
         await Queues.UpdateAsync("odd", static options => options with { AttemptsMax = 1 }, Limit);
         Assert.Contains("does not exist", Assert.Single(await Queues.CheckDeadLettersAsync("odd", Limit)), StringComparison.Ordinal);

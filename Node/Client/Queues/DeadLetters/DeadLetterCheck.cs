@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -13,10 +14,30 @@ internal static class DeadLetterCheck
         return
         [
             .. all.Where(queue => queue.Options.DeadLetters is [_, ..] target && (queue.Name == first.Name || target == first.Name))
-                .Select(queue => Warning(queue, all.FirstOrDefault(other => other.Name == queue.Options.DeadLetters)))
+                .Select(queue => Warning(queue.Name, queue.Options, all.FirstOrDefault(other => other.Name == queue.Options.DeadLetters)))
                 .OfType<string>()
                 .Distinct(StringComparer.Ordinal),
         ];
+    }
+
+    /// <summary>Why dead letters cannot move from a queue that has just been opened; null if they can, or if that is unknown.</summary>
+    /// <param name="queue">Its name.</param>
+    /// <param name="options">Its options; null to ask for them.</param>
+    /// <param name="find">Finds a queue in its placement group.</param>
+    public static async Task<string?> WarnAsync(string queue, QueueOptions? options, Func<string, Task<QueueInfo?>> find)
+    {
+        try
+        {
+            options ??= (await find(queue).ConfigureAwait(false))?.Options;
+            return options is { DeadLetters: [_, ..] target } known
+                ? Warning(queue, known, await find(target).ConfigureAwait(false))
+                : null;
+        }
+        catch (WetwareException)
+        {
+            // The queue exists, so its creation must not fail.
+            return null;
+        }
     }
 
     /// <summary>Why a queue cannot get another one as its dead-letter queue; null if it can.</summary>
@@ -29,16 +50,16 @@ internal static class DeadLetterCheck
             : null;
     }
 
-    private static string? Warning(QueueInfo queue, QueueInfo? target)
+    private static string? Warning(string queue, QueueOptions options, QueueInfo? target)
     {
         var reason =
-            queue.Options.AttemptsMax == 0 ? "without a limit on attempts, no message dies"
+            options.AttemptsMax == 0 ? "without a limit on attempts, no message dies"
             : target is null ? "that queue does not exist; until it does, they stay where they are"
             : target.Options.Dedupe ? "that queue has deduplication, so they stay where they are"
             : target.Options.AcceptedMax > 0 && target.Stats.Accepted >= target.Options.AcceptedMax
                 ? "that queue accepts no more messages, so they stay where they are"
             : null;
-        var name = PartitionNames.QueueOf(queue.Name) ?? queue.Name;
-        return reason is null ? null : $"dead letters of queue '{name}' cannot move to '{queue.Options.DeadLetters}': {reason}";
+        var name = PartitionNames.QueueOf(queue) ?? queue;
+        return reason is null ? null : $"dead letters of queue '{name}' cannot move to '{options.DeadLetters}': {reason}";
     }
 }

@@ -20,6 +20,9 @@ internal static partial class Log
     )]
     public static partial void PayloadsAwaited(ILogger logger, double seconds);
 
+    [LoggerMessage(302, LogLevel.Warning, "{Warning}")]
+    public static partial void DeadLettersCannotMove(ILogger logger, string warning);
+
     [LoggerMessage(531, LogLevel.Warning, "group {Group}: a message of {Outbox} is dropped, because its queue can never take it: {Status}")]
     public static partial void MessageUndeliverable(ILogger logger, ulong group, string outbox, QueueStatus status);
 

@@ -21,6 +21,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="homes">Knows the group of each queue.</param>
 /// <param name="outboxes">Take the messages for other groups.</param>
 /// <param name="probes">Know which groups answer.</param>
+/// <param name="warnings">Log dead-letter settings that cannot work.</param>
 /// <param name="gate">Decides which queues can be used.</param>
 /// <param name="limiter">Limits the commands in flight.</param>
 /// <param name="rights">The rights of the session.</param>
@@ -29,6 +30,7 @@ internal sealed class QueueServer(
     QueueHomes homes,
     Outboxes outboxes,
     GroupProbes probes,
+    DeadLetterWarnings warnings,
     QueueGate gate,
     CommandLimiter limiter,
     SessionRights rights
@@ -81,6 +83,11 @@ internal sealed class QueueServer(
         }
 
         gate.Learn(name, group, reply);
+        if (command.DeadLetters.Length > 0 && QueueCodec.DecodeReply(reply).Status == QueueStatus.Ok)
+        {
+            await warnings.CheckAsync(name, group, call.Cancellation).ConfigureAwait(false);
+        }
+
         call.Results.Group = group.Value;
         call.Results.SetReply(reply.Span);
     }

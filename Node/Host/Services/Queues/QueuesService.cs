@@ -32,6 +32,7 @@ internal sealed class QueuesService(
     private readonly Outboxes _outboxes = new(queues, logger);
     private readonly FairSemaphore<CommandLimiter> _commandBytes = CommandLimiter.NewShared(budget);
     private readonly GroupProbes _probes = new(queues);
+    private readonly DeadLetterWarnings _warnings = new(queues, logger);
     private readonly ConditionalWeakTable<RightsLife, TenantUsage> _usages = [];
 
     /// <summary>Returns what any member has no more memory for.</summary>
@@ -51,7 +52,16 @@ internal sealed class QueuesService(
             )
             : queues;
         var gate = new QueueGate(_names, _placed, session.Rights, Alarms, memory);
-        var server = new QueueServer(guarded, homes, _outboxes, _probes, gate, new CommandLimiter(_commandBytes), session.Rights);
+        var server = new QueueServer(
+            guarded,
+            homes,
+            _outboxes,
+            _probes,
+            _warnings,
+            gate,
+            new CommandLimiter(_commandBytes),
+            session.Rights
+        );
         var queue = session.Rights.Serve<QueueService.Client>(server);
         return new Lent(wire => wire.SetQueue(queue), queue);
     }
