@@ -45,6 +45,7 @@ internal static class QueueText
             {
                 queue = queue.Name,
                 group = queue.Id.Group.Value,
+                placementGroup = queue.Id.Group.Value,
                 dedupe = queue.Options.Dedupe,
                 dedupeMilliseconds = queue.Options.DedupeMilliseconds,
                 attemptsMax = queue.Options.AttemptsMax,
