@@ -14,9 +14,7 @@ internal static class Failures
     public static string? Explain(Exception failure) =>
         failure switch
         {
-            WetwareOptionsException or StorageException or LogException or WetwareException or CommandException => LimitText.Plain(
-                failure.Message
-            ),
+            WetwareOptionsException or StorageException or LogException or WetwareException or CommandException => failure.Message,
             FileNotFoundException { FileName: { } file } => $"{file} does not exist",
             SocketException socket => socket.Message,
             UnauthorizedAccessException or IOException or InvalidDataException => failure.Message,

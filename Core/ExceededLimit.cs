@@ -34,6 +34,6 @@ public readonly record struct ExceededLimit(string Name, long Value)
     /// <inheritdoc/>
     public override int GetHashCode() => Value.GetHashCode();
 
-    /// <summary>The form that messages use: "PayloadBytesMax = 262144".</summary>
+    /// <summary>The name and the value: "PayloadBytesMax = 262144".</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Name} = {Value}");
 }

@@ -1,3 +1,5 @@
+using Wetware.Core.Text;
+
 namespace Wetware.Core;
 
 /// <summary>
@@ -36,5 +38,5 @@ public class WetwareException : Exception
     /// <param name="actual">Its size.</param>
     /// <param name="limit">The limit.</param>
     public static WetwareException TooLarge(string what, long actual, ExceededLimit limit) =>
-        new(FailureReason.TooLarge, $"{what} is {actual}, more than {limit}") { Limit = limit };
+        new(FailureReason.TooLarge, LimitText.Exceeded(what, actual, limit)) { Limit = limit };
 }

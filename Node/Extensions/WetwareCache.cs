@@ -38,7 +38,7 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
         ArgumentNullException.ThrowIfNull(options);
         if (value.Length > EntryBytesMax)
         {
-            throw WetwareException.TooLarge("the size of a cache entry", value.Length, new(nameof(EntryBytesMax), EntryBytesMax));
+            throw WetwareException.TooLarge("a cache entry", value.Length, new(nameof(EntryBytesMax), EntryBytesMax));
         }
 
         if (options.AbsoluteExpiration <= time.GetUtcNow())

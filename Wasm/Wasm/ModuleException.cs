@@ -1,3 +1,5 @@
+using Wetware.Core.Text;
+
 namespace Wetware.Wasm;
 
 /// <summary>A module was rejected before any of its code ran.</summary>
@@ -23,4 +25,8 @@ public sealed class ModuleException : Exception
 
     /// <summary>The error, for people.</summary>
     public string Reason { get; }
+
+    /// <summary>For a module that exceeds the limit with a name.</summary>
+    internal static ModuleException Exceeds(long offset, string name, long limit) =>
+        new(ModuleFault.LimitExceeded, offset, $"the module is too large: {LimitText.Named(name, limit)}");
 }

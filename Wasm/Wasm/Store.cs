@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Wasm.Platform;
 using Wetware.Wasm.Runtime;
 
@@ -147,7 +148,7 @@ public sealed unsafe class Store : IDisposable, ITurnTaker
     {
         if (Instances >= Options.InstancesMax)
         {
-            throw new LinkException($"more than {nameof(StoreOptions.InstancesMax)} = {Options.InstancesMax} allows");
+            throw new LinkException(LimitText.Named(nameof(StoreOptions.InstancesMax), Options.InstancesMax));
         }
 
         // Also an instance without a memory can keep a thread.

@@ -242,7 +242,7 @@ public sealed class BoundTests
 
         root.GetPointer(Capabilities).SetData(new byte[Limits.FrameBytesMax - (Capabilities * 16)]);
         using var answer = request.Send();
-        Assert.Contains(nameof(Limits.FrameBytesMax), Refusal(answer)?.Message, StringComparison.Ordinal);
+        Assert.Contains("the limit is 67,108,864", Refusal(answer)?.Message, StringComparison.Ordinal);
         Assert.Null(peer.Connection.CloseReason);
     }
 

@@ -23,7 +23,7 @@ public class JitBudgetTests
 
     [Theory]
     [InlineData(20, "16 MiB")]
-    [InlineData(100_000, nameof(ModuleLimits.ModuleLocalsMax))]
+    [InlineData(100_000, "limit on module locals")]
     public void A_few_bytes_cannot_declare_billions_of_locals(int functions, string reason)
     {
         var module = new ModuleWriter();

@@ -104,9 +104,9 @@ public sealed class LegacyExceptionTests
         var wide = string.Concat(Enumerable.Repeat(" i32", 900));
         var tags = string.Concat(Enumerable.Range(0, 20).Select(i => $"(type (func (param {wide}))) (tag (type {i}))"));
         var pairs = string.Concat(Enumerable.Range(0, 400).Select(static i => $"try (type {i / 20}) catch {i % 20} end "));
-        Refused($"(module {tags} (func {pairs}))", nameof(ModuleLimits.LegacyTypeBytesMax));
-        Refused($"(module (tag) (func try {Repeat("catch 0 ", 200_001)} end))", nameof(ModuleLimits.LegacyBlocksMax));
-        Refused(Repeat("(component ", 40) + Repeat(")", 40), nameof(ModuleLimits.LegacyComponentDepthMax));
+        Refused($"(module {tags} (func {pairs}))", "limit on legacy type bytes");
+        Refused($"(module (tag) (func try {Repeat("catch 0 ", 200_001)} end))", "limit on legacy blocks");
+        Refused(Repeat("(component ", 40) + Repeat(")", 40), "limit on legacy component depth");
         var editor = new Binary.ModuleEditor(new byte[2], growthBytesMax: 100);
         editor.Add(new byte[100]);
         Assert.Throws<ModuleException>(() => editor.Copy(1));

@@ -12,9 +12,9 @@ public class LimitTests
     public static TheoryData<string, ModuleLimits, byte[]> Modules { get; } =
         new()
         {
-            { nameof(ModuleLimits.ModuleBytesMax), s_limits with { ModuleBytesMax = 10 }, Build(static _ => { }) },
+            { "limit on module bytes", s_limits with { ModuleBytesMax = 10 }, Build(static _ => { }) },
             {
-                nameof(ModuleLimits.TypesMax),
+                "limit on types",
                 s_limits with
                 {
                     TypesMax = 2,
@@ -26,7 +26,7 @@ public class LimitTests
                 })
             },
             {
-                nameof(ModuleLimits.FunctionsMax),
+                "limit on functions",
                 s_limits with
                 {
                     FunctionsMax = 2,
@@ -37,19 +37,19 @@ public class LimitTests
                     module.Function(0, [], []);
                 })
             },
-            { nameof(ModuleLimits.ImportsMax), s_limits with { ImportsMax = 0 }, Build(static module => module.Import("a", "b", 0)) },
-            { nameof(ModuleLimits.ExportsMax), s_limits with { ExportsMax = 1 }, Build(static module => module.Export("again", 0, 0)) },
+            { "limit on imports", s_limits with { ImportsMax = 0 }, Build(static module => module.Import("a", "b", 0)) },
+            { "limit on exports", s_limits with { ExportsMax = 1 }, Build(static module => module.Export("again", 0, 0)) },
             {
-                nameof(ModuleLimits.GlobalsMax),
+                "limit on globals",
                 s_limits with
                 {
                     GlobalsMax = 0,
                 },
                 Build(static module => module.Global(ModuleWriter.I32, false, [0x41, 0]))
             },
-            { nameof(ModuleLimits.TablesMax), s_limits with { TablesMax = 0 }, Build(static module => module.Table(1)) },
+            { "limit on tables", s_limits with { TablesMax = 0 }, Build(static module => module.Table(1)) },
             {
-                nameof(ModuleLimits.SegmentsMax),
+                "limit on segments",
                 s_limits with
                 {
                     SegmentsMax = 0,
@@ -61,7 +61,7 @@ public class LimitTests
                 })
             },
             {
-                nameof(ModuleLimits.SegmentElementsMax),
+                "limit on segment elements",
                 s_limits with
                 {
                     SegmentElementsMax = 2,
@@ -74,7 +74,7 @@ public class LimitTests
                 })
             },
             {
-                nameof(ModuleLimits.LocalsMax),
+                "limit on locals",
                 s_limits with
                 {
                     LocalsMax = 99,
@@ -82,7 +82,7 @@ public class LimitTests
                 Build(static module => module.Function(0, [(60, ModuleWriter.I32), (40, ModuleWriter.I64)], []))
             },
             {
-                nameof(ModuleLimits.ParametersMax),
+                "limit on parameters",
                 s_limits with
                 {
                     ParametersMax = 1,
@@ -90,30 +90,23 @@ public class LimitTests
                 Build(static module => module.Type([ModuleWriter.I32, ModuleWriter.I32], []))
             },
             {
-                nameof(ModuleLimits.BodyBytesMax),
+                "limit on body bytes",
                 s_limits with
                 {
                     BodyBytesMax = 8,
                 },
                 Build(static module => module.Function(0, [], [1, 1, 1, 1, 1, 1, 1, 1]))
             },
+            { "limit on nesting", s_limits with { NestingMax = Depth }, Build(static module => module.Function(0, [], Nested())) },
             {
-                nameof(ModuleLimits.NestingMax),
-                s_limits with
-                {
-                    NestingMax = Depth,
-                },
-                Build(static module => module.Function(0, [], Nested()))
-            },
-            {
-                nameof(ModuleLimits.BranchTargetsMax),
+                "limit on branch targets",
                 s_limits with
                 {
                     BranchTargetsMax = 1,
                 },
                 Build(static module => module.Function(0, [], [0x41, 0, 0x0e, 2, 0, 0, 0]))
             },
-            { nameof(ModuleLimits.CompileTimeMax), s_limits with { CompileTimeMax = TimeSpan.FromTicks(1) }, Build(static _ => { }) },
+            { "limit on compile time", s_limits with { CompileTimeMax = TimeSpan.FromTicks(1) }, Build(static _ => { }) },
         };
 
     /// <summary>Blocks inside blocks.</summary>
@@ -158,7 +151,7 @@ public class LimitTests
     public void Tables_and_instances_are_limited()
     {
         Assert.Contains(
-            "TableElementsMax",
+            "limit on table elements",
             Assert.Throws<LinkException>(() => Guests.Instantiate(Guests.Misbehaving(), new StoreOptions { TableElementsMax = 1 })).Message,
             StringComparison.Ordinal
         );
@@ -166,7 +159,7 @@ public class LimitTests
         var module = CompiledModule.Compile(Guests.Misbehaving());
         Instance.Create(store, module, new Imports());
         Assert.Contains(
-            "InstancesMax",
+            "limit on instances",
             Assert.Throws<LinkException>(() => Instance.Create(store, module, new Imports())).Message,
             StringComparison.Ordinal
         );
@@ -254,7 +247,7 @@ public class LimitTests
         more.Function(unit, [], [0x10, 0, 0x10, 0, 0x10, 0, 0], null);
         var refused = Assert.Throws<ModuleException>(() => CompiledModule.Compile(more.ToArray()));
         Assert.Equal(ModuleFault.LimitExceeded, refused.Fault);
-        Assert.Contains(nameof(ModuleLimits.OperandsMax), refused.Message, StringComparison.Ordinal);
+        Assert.Contains("limit on operands", refused.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Doubles the depth of the recursion until the guest traps, on a new thread.</summary>

@@ -1,5 +1,6 @@
 using System.Text;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
@@ -134,5 +135,5 @@ internal sealed class MachineCalls(ISessionSource source, string name)
                 or FailureReason.Unsupported;
 
     private WetwareException Exceeds(FailureReason reason, string what, ExceededLimit limit) =>
-        new(reason, $"machine '{name}': {what} ({limit})") { Limit = limit };
+        new(reason, $"machine '{name}': {what} (the limit is {LimitText.Amount(limit)})") { Limit = limit };
 }

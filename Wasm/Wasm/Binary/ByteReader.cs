@@ -34,8 +34,7 @@ internal ref struct ByteReader
 
     public readonly ModuleException Malformed(string reason) => new(ModuleFault.Malformed, Offset, reason);
 
-    public readonly ModuleException Limit(string name, long limit) =>
-        new(ModuleFault.LimitExceeded, Offset, $"more than {name} = {limit} allows");
+    public readonly ModuleException Limit(string name, long limit) => ModuleException.Exceeds(Offset, name, limit);
 
     public byte U8() => _at < _bytes.Length ? _bytes[_at++] : throw Malformed("unexpected end");
 

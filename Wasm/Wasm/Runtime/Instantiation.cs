@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Wetware.Core.Text;
 using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasm.Runtime;
@@ -118,8 +119,8 @@ internal static unsafe class Instantiation
             if (type.Size.Minimum > share)
             {
                 throw new LinkException(
-                    $"a table of {type.Size.Minimum}: more than {nameof(StoreOptions.TableElementsMax)} = "
-                        + $"{store.Options.TableElementsMax} allows"
+                    $"a table of {type.Size.Minimum} elements is too large: "
+                        + LimitText.Named(nameof(StoreOptions.TableElementsMax), store.Options.TableElementsMax)
                 );
             }
 
@@ -133,8 +134,8 @@ internal static unsafe class Instantiation
             if (size.Minimum > share)
             {
                 throw new LinkException(
-                    $"a memory of {size.Minimum} pages: more than {nameof(StoreOptions.MemoryPagesMax)} = "
-                        + $"{store.Options.MemoryPagesMax} allows"
+                    $"a memory of {size.Minimum} pages of 64 KiB is too large: "
+                        + LimitText.Named(nameof(StoreOptions.MemoryPagesMax), store.Options.MemoryPagesMax)
                 );
             }
 

@@ -31,7 +31,7 @@ internal sealed class Deadline(TimeSpan allowed, CancellationToken cancellationT
         // The wall clock is cheaper to read, and never behind.
         if (Stopwatch.GetElapsedTime(_began) > allowed && HostThread.ProcessorTime - _used > allowed)
         {
-            throw new ModuleException(ModuleFault.LimitExceeded, offset, $"longer than {nameof(ModuleLimits.CompileTimeMax)} allows");
+            throw new ModuleException(ModuleFault.LimitExceeded, offset, "the module exceeds the limit on compile time");
         }
     }
 }

@@ -43,7 +43,7 @@ internal static class ModuleValidator
     {
         if (count > limit)
         {
-            throw new ModuleException(ModuleFault.LimitExceeded, 0, $"more than {name} = {limit} allows");
+            throw ModuleException.Exceeds(0, name, limit);
         }
     }
 

@@ -101,11 +101,7 @@ internal sealed class TypeStack(ModuleLimits limits)
     {
         if (_frames.Count >= limits.NestingMax)
         {
-            throw new ModuleException(
-                ModuleFault.LimitExceeded,
-                Offset,
-                $"more than {nameof(ModuleLimits.NestingMax)} = {limits.NestingMax} allows"
-            );
+            throw ModuleException.Exceeds(Offset, nameof(ModuleLimits.NestingMax), limits.NestingMax);
         }
 
         _frames.Add(new ControlFrame(opcode, type, _operands.Count));
@@ -158,11 +154,7 @@ internal sealed class TypeStack(ModuleLimits limits)
         Peak = Math.Max(Peak, _operands.Count);
         if (Peak > limits.OperandsMax)
         {
-            throw new ModuleException(
-                ModuleFault.LimitExceeded,
-                Offset,
-                $"more than {nameof(ModuleLimits.OperandsMax)} = {limits.OperandsMax} allows"
-            );
+            throw ModuleException.Exceeds(Offset, nameof(ModuleLimits.OperandsMax), limits.OperandsMax);
         }
     }
 }

@@ -44,12 +44,6 @@ public sealed partial class HelpTests
         Assert.DoesNotContain("--group", help, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("a key is 1025, more than KeyNameBytesMax = 1024", "the key has 1,025 bytes; the limit is 1,024")]
-    [InlineData("line 3: a lease is 172800000, more than DelayMillisecondsMax = 86400000", "line 3: the lease is 2d; the limit is 1d")]
-    [InlineData("queue 'q' is full (BytesMax = 4096)", "queue 'q' is full (the limit of 4,096 bytes)")]
-    public void A_limit_is_reported_in_words(string message, string plain) => Assert.Equal(plain, LimitText.Plain(message));
-
     [GeneratedRegex("""(?:^|\| )ww (?<words>(?:"[^"]*"|[^|<>"])*)""", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Call();
 }

@@ -57,7 +57,7 @@ public sealed class DetourTests : IDisposable
         var refused = await Assert.ThrowsAnyAsync<WetwareException>(() =>
             client.OpenSessionAsync([.. Enumerable.Repeat("processes", 50_000)], Limit)
         );
-        Assert.Contains("GrantsBytesMax", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("the list of grants has", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -56,7 +56,7 @@ public sealed class MachineTests : IAsyncDisposable
         await Session.DoAsync("add 5");
         await FailsAsync(FailureReason.NotFound, "there is no machine 'none'", () => Session.DoAsync("add 1", "none"));
         await FailsAsync(FailureReason.Invalid, "the name of a machine", () => Session.DoAsync("add 1", "no name"));
-        await FailsAsync(FailureReason.TooLarge, "CommandBytesMax", () => Session.DoAsync(new('x', MachineLimits.CommandBytesMax + 1)));
+        await FailsAsync(FailureReason.TooLarge, "bytes; the limit is", () => Session.DoAsync(new('x', MachineLimits.CommandBytesMax + 1)));
         await FailsAsync(FailureReason.Invalid, "rejected the command: no such word", () =>
             Session.DoAsync(new('x', MachineLimits.CommandBytesMax))
         );

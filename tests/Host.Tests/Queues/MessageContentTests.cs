@@ -45,7 +45,7 @@ public sealed class MessageContentTests(QueueNode shared) : IClassFixture<QueueN
         [
             (new() { At = now, Delay = day }, "not both"),
             (new() { At = now, Group = "g" }, "of a group"),
-            (new() { At = DateTimeOffset.MaxValue }, "TimeToLiveMillisecondsMax"),
+            (new() { At = DateTimeOffset.MaxValue }, "the limit is 36500d"),
             (new() { At = now + (2 * day), TimeToLive = day }, "would expire before"),
             (new() { Delay = day, TimeToLive = day }, "would expire before"),
             (new() { Delay = 10 * day }, "the retention of queue 'times'"),

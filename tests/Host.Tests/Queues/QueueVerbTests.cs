@@ -193,7 +193,8 @@ public sealed partial class QueueVerbTests(QueueNode shared) : IClassFixture<Que
     {
         var failure = await Assert.ThrowsAnyAsync<WetwareException>(what);
         Assert.Equal((reason, limit), (failure.Reason, failure.Limit?.ToString()));
-        Assert.Contains(limit ?? "", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(limit is null ? "" : "the limit is", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("Max", failure.Message, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', failure.Message);
     }
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -177,6 +178,9 @@ internal static class QueueFailures
     private static WetwareException Full(string queue, string what, string limit, ulong value) =>
         Exhausted($"queue '{queue}' has as many {what} as it can have", limit, (long)value);
 
-    private static WetwareException Exhausted(string message, string limit, long value, string advice = "") =>
-        new(FailureReason.Exhausted, $"{message} ({new ExceededLimit(limit, value)}){advice}") { Limit = new ExceededLimit(limit, value) };
+    private static WetwareException Exhausted(string message, string limit, long value, string advice = "")
+    {
+        var exceeded = new ExceededLimit(limit, value);
+        return new(FailureReason.Exhausted, $"{message} (the limit is {LimitText.Amount(exceeded)}){advice}") { Limit = exceeded };
+    }
 }

@@ -47,7 +47,7 @@ internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release re
 
     public async ValueTask AnswerAsync(CallContext<Wire.Consensus.DigestsParams.Reader, Wire.Consensus.DigestsResults.Builder> call)
     {
-        PeerText.Require("the list of groups", call.Params.Asked.Count, ExceededLimit.Of(Raft.Log.LogLimits.GroupsMax));
+        PeerText.Require("the number of groups", call.Params.Asked.Count, ExceededLimit.Of(Raft.Log.LogLimits.GroupsMax));
         var asked = Read(call.Params.Asked);
         var known = await loop.CallAsync(GroupInfo.First, () =>
                 asked

@@ -97,7 +97,7 @@ internal sealed class MemberAdminServer(
     public async ValueTask SplitAsync(CallContext<MemberAdmin.SplitParams.Reader, MemberAdmin.SplitResults.Builder> call)
     {
         var order = call.Params;
-        PeerText.Require("the list of queues", order.Queues.Count, ExceededLimit.Of(Protocol.Queues.QueueLimits.QueuesMax));
+        PeerText.Require("the number of queues", order.Queues.Count, ExceededLimit.Of(Protocol.Queues.QueueLimits.QueuesMax));
         var names = TextList.Read(order.Queues);
         Array.ForEach(names, Client.QueueFailures.RequireName);
         var moving = await groups
@@ -111,7 +111,7 @@ internal sealed class MemberAdminServer(
 
     public ValueTask MoveAsync(CallContext<MemberAdmin.MoveParams.Reader, MemberAdmin.MoveResults.Builder> call)
     {
-        PeerText.Require("the list of members", call.Params.Members.Count, ExceededLimit.Of(Raft.Limits.MembersMax));
+        PeerText.Require("the number of members", call.Params.Members.Count, ExceededLimit.Of(Raft.Limits.MembersMax));
         return new(groups.MoveAsync(new GroupId(call.Params.Group), NodeList.Read(call.Params.Members), call.Cancellation));
     }
 }

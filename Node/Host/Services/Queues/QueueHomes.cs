@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Text;
 using Wetware.Core.Threading;
 using Wetware.Host.Services.Queues.Access;
 using Wetware.Host.Services.Queues.Relay;
@@ -225,7 +226,13 @@ internal sealed class QueueHomes(ReservedKeys keys, IGroupQueues queues, Func<Ta
         var limit = ExceededLimit.Of(PlacedQueuesMax);
         return group == GroupInfo.First || all.Count - homes[GroupInfo.First].Count() < PlacedQueuesMax
             ? group
-            : throw new WetwareException(FailureReason.Exhausted, $"no room for queue '{create.Opened}' ({limit})") { Limit = limit };
+            : throw new WetwareException(
+                FailureReason.Exhausted,
+                $"no room for queue '{create.Opened}' (the limit is {LimitText.Amount(limit)})"
+            )
+            {
+                Limit = limit,
+            };
     }
 
     /// <summary>Gives a queue its key. If another group got the name first, deletes the queue, which no client could use.</summary>
