@@ -10,6 +10,7 @@ Area[] areas =
     new(Wetware.Fuzz.LogArea.Command(), "--seed 1 --cases 500"),
     new(Wetware.Fuzz.RaftArea.Command(), "smoke --seed 1"),
     new(Wetware.Fuzz.LedgerArea.Command(), "--seed 1 --scenarios 20"),
+    new(Wetware.Fuzz.Watches.ClientFuzz.Command(), "--seed 1 --faults 3"),
     new(Wetware.Fuzz.GroupArea.Command(), "--seed 1 --runs 1"),
     new(Wetware.Fuzz.Processes.OperatorFuzz.Command(), "--seed 1 --minutes 0.2", "growth --members 3 --seed 1") { HasOwnNetwork = true },
     new(Wetware.Fuzz.Hostile.HostileFuzz.Command(), "--seed 1 --each 0.2") { HasOwnNetwork = true },

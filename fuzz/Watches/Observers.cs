@@ -1,0 +1,91 @@
+using Wetware.Client;
+
+namespace Wetware.Fuzz.Watches;
+
+/// <summary>A watch and two readers that run until the last transaction. One reader starts again from its offset every few messages.</summary>
+internal sealed class Observers(WetwareSession session, MessageQueue journal)
+{
+    private readonly Task<List<KeyChange>> _watch = WatchAsync(session);
+    private readonly Task<List<Transaction>>[] _readers = [ReadAsync(journal, int.MaxValue), ReadAsync(journal, 7)];
+
+    /// <summary>Compares what they saw with the committed transactions. Returns null if nothing is missing, repeated or out of order.</summary>
+    public async Task<string?> FindFaultAsync(Transaction[] order)
+    {
+        await Task.WhenAll([_watch, .. _readers]).WaitAsync(TimeSpan.FromMinutes(1));
+        if ((await Task.WhenAll(_readers)).Any(read => !read.SequenceEqual(order)))
+        {
+            return "a reader differs from the journal";
+        }
+
+        // A listing is the state after some transaction, and the changes continue from there.
+        var expected = order.SelectMany(static one => new[] { ($"k/{one.First}", one.Id), ($"k/{one.Second}", one.Id) }).ToArray();
+        var (next, listing) = (0, default(Dictionary<string, int>));
+        foreach (var change in await _watch)
+        {
+            if (change.Kind == KeyChangeKind.Reset)
+            {
+                listing = [];
+            }
+            else if (change.Kind == KeyChangeKind.Listed)
+            {
+                var end = Array.FindLastIndex(expected, one => listing!.ContainsValue(one.Id)) + 1;
+                var state = expected[..end]
+                    .GroupBy(static one => one.Item1)
+                    .ToDictionary(static key => key.Key, static key => key.Last().Id);
+                if (end < next || !state.ToHashSet().SetEquals(listing!))
+                {
+                    return $"the listing at revision {change.Revision} is no state of the keys, or an old one";
+                }
+
+                (next, listing) = (end, null);
+            }
+            else if (listing is not null)
+            {
+                listing[change.Key] = IdOf(change);
+            }
+            else if (next == expected.Length || expected[next++] != (change.Key, IdOf(change)))
+            {
+                return $"the watch has {change.Key} = {IdOf(change)} at revision {change.Revision}, which is not the next change";
+            }
+        }
+
+        return next == expected.Length ? null : "the watch has missed the last changes";
+    }
+
+    private static int IdOf(KeyChange change) => BitConverter.ToInt32(change.Value.Span);
+
+    private static async Task<List<KeyChange>> WatchAsync(WetwareSession session)
+    {
+        var (changes, isListing, last) = (new List<KeyChange>(), false, 0);
+        await foreach (var change in session.Keys.ListAndWatchAsync("k/"))
+        {
+            changes.Add(change);
+            isListing = change.Kind == KeyChangeKind.Reset || (isListing && change.Kind != KeyChangeKind.Listed);
+            last += change.Kind == KeyChangeKind.Put && IdOf(change) == Transaction.LastId ? 1 : 0;
+            if (last >= 2 && !isListing)
+            {
+                break;
+            }
+        }
+
+        return changes;
+    }
+
+    private static async Task<List<Transaction>> ReadAsync(MessageQueue journal, int messagesEach)
+    {
+        var read = new List<Transaction>();
+        while (read is not [.., { Id: Transaction.LastId }])
+        {
+            await foreach (var message in journal.FollowAsync(QueuePosition.At((ulong)read.Count)).Take(messagesEach))
+            {
+                read.Add(Transaction.Decode(message.Payload));
+                if (read[^1].Id == Transaction.LastId)
+                {
+                    break;
+                }
+            }
+        }
+
+        return read;
+    }
+}
