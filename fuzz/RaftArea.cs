@@ -42,7 +42,7 @@ internal static class RaftArea
     private static CountOption Steps() =>
         new("--steps", StepsDefault, "The number of events for each seed, without those of the healing phase.");
 
-    private static Option<World> Kind() => new("--world") { Description = "The kind of world.", DefaultValueFactory = _ => World.Any };
+    private static Option<World> Kind() => new("--world") { Description = "The kind of world.", DefaultValueFactory = _ => World.Mix };
 
     private static CountOption Count(int otherwise) => new("--count", otherwise, "How many seeds.", min: 1);
 
@@ -117,7 +117,7 @@ internal static class RaftArea
             );
             Console.WriteLine(
                 $"replay: dotnet run -c Release --project fuzz -- raft --seed {seed} --steps "
-                    + $"{steps}{(kind == World.Any ? "" : $" --world {kind}")}"
+                    + $"{steps}{(kind == World.Mix ? "" : $" --world {kind}")}"
             );
             return false;
         }

@@ -32,6 +32,8 @@ internal static class MutantFuzz
         command.SetAction(parsed =>
             Run(parsed.GetValue(names)!, parsed.GetValue(seed), (ulong)parsed.GetValue(seeds), parsed.GetValue(table))
         );
+        command.Add(MutationRun.Generated());
+        command.Add(MutationRun.Child());
         return command;
     }
 

@@ -46,4 +46,16 @@ internal enum World
 
     /// <summary>Nodes restart so often and so quickly that answers to their earlier runs still arrive.</summary>
     Restarts,
+
+    /// <summary>Configurations stay joint while leaders fail, and changes of the members overlap.</summary>
+    Joint,
+
+    /// <summary>Terms change quickly, and many messages arrive several terms late.</summary>
+    Stragglers,
+
+    /// <summary>Everything is drawn, but only a random subset of the faults happens, and often (swarm testing, Groce et al. 2012).</summary>
+    Swarm,
+
+    /// <summary>Successive seeds go through all other kinds.</summary>
+    Mix,
 }

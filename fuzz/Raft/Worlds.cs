@@ -14,7 +14,7 @@ internal static class Worlds
     public static Simulation Start(ulong seed, SimulationOptions? options = null, IWorkload? workload = null, World kind = World.Any)
     {
         var agenda = new Agenda(seed);
-        var drawn = Draw(kind, ref agenda.Random);
+        var drawn = Draw(kind == World.Mix ? (World)(seed % (ulong)World.Mix) : kind, ref agenda.Random);
         return new(agenda, options ?? drawn, () => workload ?? DrawWorkload(ref agenda.Random));
     }
 
@@ -39,7 +39,56 @@ internal static class Worlds
             World.Leases => Leases(drawn, ref random),
             World.Reclaims => Reclaims(drawn, ref random),
             World.Restarts => Restarts(drawn, ref random),
+            World.Joint => Joint(drawn, ref random),
+            World.Stragglers => Stragglers(drawn, ref random),
+            World.Swarm => Swarm(drawn, ref random),
             _ => drawn,
+        };
+    }
+
+    private static SimulationOptions Joint(SimulationOptions drawn, ref Prng random) =>
+        Safe(drawn) with
+        {
+            Nodes = 6,
+            Voters = 3,
+            HasMembershipChanges = true,
+            Loss = 0.2 * random.NextDouble(),
+            FaultMicrosMean = random.Between(500, 3_000) * 1000L,
+            RestartMicrosMax = 3_000_000,
+            Faults =
+            [
+                FaultKind.StayJoint,
+                FaultKind.Overlap,
+                FaultKind.FreezeLeader,
+                FaultKind.Transfer,
+                FaultKind.Crash,
+                FaultKind.Split,
+                FaultKind.Mend,
+                FaultKind.Mend,
+            ],
+        };
+
+    private static SimulationOptions Stragglers(SimulationOptions drawn, ref Prng random) =>
+        Safe(drawn) with
+        {
+            StrayChance = 0.02 + (0.2 * random.NextDouble()),
+            Duplication = 0.5,
+            SplitsBatches = true,
+            DelayMicrosMax = random.Between(1, 50) * 1000L,
+            FaultMicrosMean = random.Between(300, 2_000) * 1000L,
+            Faults = [FaultKind.Transfer, FaultKind.Transfer, FaultKind.FreezeLeader, FaultKind.Split, FaultKind.Mend, FaultKind.Mend],
+        };
+
+    // Faults hide each other: a cluster that always crashes never fills its disk.
+    private static SimulationOptions Swarm(SimulationOptions drawn, ref Prng random)
+    {
+        FaultKind[] kinds = [.. drawn.Faults.Distinct(), FaultKind.FreezeLeader, FaultKind.Overlap, FaultKind.StayJoint];
+        random.Shuffle(kinds.AsSpan());
+        return drawn with
+        {
+            Faults = [FaultKind.Mend, .. kinds[..random.Between(1, 6)]],
+            FaultMicrosMean = random.Between(300, 3_000) * 1000L,
+            StrayChance = random.Chance(0.5) ? 0.05 * random.NextDouble() : drawn.StrayChance,
         };
     }
 

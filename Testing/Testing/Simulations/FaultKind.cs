@@ -59,4 +59,10 @@ internal enum FaultKind
 
     /// <summary>A follower is lost permanently, at a moment when its leader and a witness can continue without it.</summary>
     FollowerGone,
+
+    /// <summary>The leader is asked for a second change of the members before the first can be committed.</summary>
+    Overlap,
+
+    /// <summary>About half of the voters are exchanged, and the configuration stays joint until a later change.</summary>
+    StayJoint,
 }

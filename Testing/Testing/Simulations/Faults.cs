@@ -115,6 +115,13 @@ internal sealed class Faults(Simulation world)
             case FaultKind.Members when world.Options.HasMembershipChanges:
                 Lead(_members.ChangeMembers);
                 break;
+            case FaultKind.Overlap when world.Options.HasMembershipChanges:
+                Lead(_members.ChangeMembers);
+                Lead(_members.ChangeMembers);
+                break;
+            case FaultKind.StayJoint when world.Options.HasMembershipChanges:
+                Lead(_members.EnterJoint);
+                break;
             case FaultKind.LeaderLeaves when world.Options.HasMembershipChanges:
                 Lead(_members.RemoveLeader);
                 break;

@@ -23,6 +23,8 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
     /// <summary>The highest index that any member has applied. A group starts from a snapshot at 1.</summary>
     public ulong Visible { get; private set; } = 1;
 
+    public LeaderOracle Leaders => field ??= new(this);
+
     public long Reads { get; private set; }
 
     public long Elections => _leaders.Count;
@@ -84,6 +86,7 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
     /// </summary>
     public void Sent(SimMember member, in Message message)
     {
+        Leaders.Sent(member, message);
         if (message.Reject)
         {
             return;
@@ -102,6 +105,7 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         }
         else if (message.Type == MessageType.MsgAppResp && message.Term == member.Raft.HardState.Term)
         {
+            member.AcknowledgedIn = message.Term;
             var isDurable = message.Index < member.Stored.FirstIndex || message.Index <= member.Stored.DurableIndex;
             Require(isDurable, $"node {member.Id} acknowledges {message.Index}, but only {member.Stored.DurableIndex} is on its disk");
         }
@@ -249,6 +253,10 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         Require(
             now.HardState.Term > term || now.HardState == now.HardState with { Term = term, Vote = vote },
             $"node {id} voted for {vote} in term {term}, and finds {now.HardState} after a restart"
+        );
+        Require(
+            now.HardState.Term >= member.AcknowledgedIn,
+            $"node {id} acknowledged entries in term {member.AcknowledgedIn}, and finds {now.HardState} after a restart"
         );
         for (
             var index = before.FirstIndex > now.FirstIndex ? before.FirstIndex : now.FirstIndex;

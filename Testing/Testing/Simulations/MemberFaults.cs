@@ -24,6 +24,16 @@ internal sealed class MemberFaults(Simulation world)
         _ = leader.Raft.ProposeConfChange(new ConfChangeV2(ConfChangeTransition.Auto, [.. changes], default));
     }
 
+    /// <summary>Enters a joint configuration whose halves have different majorities.</summary>
+    public void EnterJoint(SimMember leader)
+    {
+        var changes = world.Nodes.Select(node => new ConfChangeSingle(
+            node.Id == leader.Id || world.Agenda.Random.Chance(0.5) ? ConfChangeType.AddNode : ConfChangeType.RemoveNode,
+            node.Id
+        ));
+        _ = leader.Raft.ProposeConfChange(new ConfChangeV2(ConfChangeTransition.JointExplicit, [.. changes], default));
+    }
+
     public static void LeaveJoint(SimMember leader)
     {
         if (leader.Raft.ConfState.IsJoint)

@@ -21,6 +21,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     private LogIndex _seenCommit;
     private ConfState _seenConfiguration = ConfState.Empty;
     private Term _termLed;
+    private Term _seenTerm;
     private bool _isAsleep;
 
     public int Group { get; } = group;
@@ -63,6 +64,9 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>The last vote that the node sent.</summary>
     public (Term Term, NodeId Candidate) LastVote { get; set; }
 
+    /// <summary>The term in which it last acknowledged entries since its start.</summary>
+    public Term AcknowledgedIn { get; set; }
+
     ulong IStateMachine.Digest => _machine.Digest;
 
     long IStateMachine.Bytes => _machine.Bytes;
@@ -74,7 +78,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     {
         (Raft, Stored, LostUpTo) = (raft, stored, lostUpTo);
         (_seenApplied, _seenCommit, _termLed) = (raft.Applied, raft.HardState.Commit, default);
-        _seenConfiguration = raft.ConfState;
+        (_seenConfiguration, _seenTerm, AcknowledgedIn) = (raft.ConfState, raft.HardState.Term, default);
         if (Told is { } told && (raft.RepairsUpTo == LogIndex.Zero || HoldsDurably(told.Last, told.LastTerm)))
         {
             (Forgotten, Told) = (HoldsDurably(told.Last, told.LastTerm) ? null : told, null);
@@ -118,6 +122,17 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>Reports the changes of the last turn to the oracle.</summary>
     public void Observe(SimMember[] all)
     {
+        if (Raft.HardState.Term < _seenTerm || Raft.HardState.Commit < _seenCommit)
+        {
+            Oracle.Require(condition: false, $"node {Id} goes back from term {_seenTerm} and commit {_seenCommit} to {Raft.HardState}");
+        }
+
+        _seenTerm = Raft.HardState.Term;
+        if (Raft.SoftState.Leader != NodeId.None)
+        {
+            Oracle.Leaders.Leads(Raft.SoftState.Leader, _seenTerm);
+        }
+
         var before = _seenApplied;
         for (var index = _seenApplied.Next; index <= Applied; index = index.Next)
         {
@@ -148,6 +163,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
             {
                 _termLed = Raft.HardState.Term;
                 Oracle.Led(this);
+                Oracle.Leaders.Elected(this, ConfigurationsSince(before));
             }
 
             if (options.HasOperator && _seenConfiguration != Raft.ConfState)

@@ -146,7 +146,7 @@ internal sealed class SimNetwork(Simulation world)
         ref var random = ref world.Agenda.Random;
         var delayMax =
             world.IsHealing ? HealedDelayMicrosMax
-            : random.Chance(0.002) ? StrayDelayMicrosMax
+            : random.Chance(world.Options.StrayChance) ? StrayDelayMicrosMax
             : world.Options.DelayMicrosMax;
         return 1 + (long)random.Below((ulong)delayMax);
     }

@@ -24,6 +24,9 @@ internal sealed record SimulationOptions
 
     public required long DelayMicrosMax { get; init; }
 
+    /// <summary>The share of messages that take up to ten election timeouts, and so often arrive in a later term.</summary>
+    public double StrayChance { get; init; } = 0.002;
+
     public required long SyncMicrosMax { get; init; }
 
     public required double ClockDrift { get; init; }
