@@ -1,6 +1,6 @@
 using Wetware.Core;
-using Wetware.Fuzz.Disk;
 using Wetware.Raft.Log;
+using Wetware.Testing.Disks;
 
 namespace Wetware.Fuzz.Log;
 

@@ -13,8 +13,8 @@ public partial class DeadCodeTests
     {
         ["Wetware.Core.Threading.PooledTaskBuilder.AwaitOnCompleted"] = "the compiler requires it of a builder",
         ["Wetware.Core.Threading.PooledTaskBuilder`1.AwaitOnCompleted"] = "the compiler requires it of a builder",
-        ["Wetware.Fuzz.Disk.SimulatedDisk.CorruptAt"] = "the tests of the log damage a chosen byte",
-        ["Wetware.Fuzz.Disk.SimulatedInode.Flip"] = "the tests of the log damage a chosen byte",
+        ["Wetware.Testing.Disks.SimulatedDisk.CorruptAt"] = "the tests of the log damage a chosen byte",
+        ["Wetware.Testing.Disks.SimulatedInode.Flip"] = "the tests of the log damage a chosen byte",
         ["Wetware.Host.Consensus.Proposals.Proposal..ctor"] = "the simulator proposes without the pool, which belongs to threads",
         ["Wetware.Hosting.CapnpServer..ctor"] = "the service container creates it",
         ["Wetware.Hosting.LeakLog..ctor"] = "the service container creates it",

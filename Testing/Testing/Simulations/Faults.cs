@@ -1,8 +1,8 @@
 using Wetware.Core;
-using Wetware.Fuzz.Disk;
 using Wetware.Host.Consensus;
 using Wetware.Raft;
 using Wetware.Raft.Log;
+using Wetware.Testing.Disks;
 
 namespace Wetware.Testing.Simulations;
 

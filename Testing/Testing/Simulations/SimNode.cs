@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
-using Wetware.Fuzz.Disk;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Snapshots;
@@ -8,6 +7,7 @@ using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
+using Wetware.Testing.Disks;
 
 namespace Wetware.Testing.Simulations;
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
-using Wetware.Fuzz.Disk;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Reads;
@@ -13,6 +12,7 @@ using Wetware.Protocol;
 using Wetware.Queue;
 using Wetware.Raft;
 using Wetware.Raft.Log;
+using Wetware.Testing.Disks;
 using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft.Placed;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Wetware.Core;
-using Wetware.Fuzz.Disk;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Placement;
@@ -9,6 +8,7 @@ using Wetware.Host.Services.Queues.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Queue;
+using Wetware.Testing.Disks;
 using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Raft.Placed;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
-using Wetware.Fuzz.Disk;
 using Wetware.Fuzz.Raft;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Protocol.Queues;
@@ -9,6 +8,7 @@ using Wetware.Queue;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Testing;
+using Wetware.Testing.Disks;
 
 namespace Wetware.Host.Tests.Queues;
 

@@ -1,9 +1,9 @@
 using Wetware.Core;
-using Wetware.Fuzz.Disk;
 using Wetware.Fuzz.Log;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Format;
 using Wetware.Testing;
+using Wetware.Testing.Disks;
 
 namespace Wetware.Raft.Tests.Log;
 

@@ -1,8 +1,8 @@
 using Wetware.Core;
-using Wetware.Fuzz.Disk;
 using Wetware.Fuzz.Log;
 using Wetware.Raft.Log;
 using Wetware.Testing;
+using Wetware.Testing.Disks;
 
 namespace Wetware.Raft.Tests.Log;
 

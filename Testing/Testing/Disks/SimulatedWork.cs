@@ -1,7 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Wetware.Raft.Log;
 
-namespace Wetware.Fuzz.Disk;
+namespace Wetware.Testing.Disks;
 
 /// <summary>Background work of a simulated machine. It runs at once, or when its result is needed or was checked several times.</summary>
 internal sealed class SimulatedWork : IBackgroundWork

@@ -1,6 +1,6 @@
 using Wetware.Raft.Log;
 
-namespace Wetware.Fuzz.Disk;
+namespace Wetware.Testing.Disks;
 
 /// <summary>An open file of a simulated disk. Invalid after a crash.</summary>
 internal sealed class SimulatedFile(SimulatedDisk disk, SimulatedInode inode, int life) : IFile

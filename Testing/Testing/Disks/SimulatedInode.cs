@@ -1,6 +1,6 @@
 using Wetware.Core;
 
-namespace Wetware.Fuzz.Disk;
+namespace Wetware.Testing.Disks;
 
 /// <summary>The content of a file, as programs see it and as it is on the disk.</summary>
 internal sealed class SimulatedInode(int sectorBytes)

@@ -1,7 +1,7 @@
 using Wetware.Core;
 using Wetware.Raft.Log;
 
-namespace Wetware.Fuzz.Disk;
+namespace Wetware.Testing.Disks;
 
 /// <summary>
 /// A folder on a disk with the given faults, which are the same for the same seed. Only synced writes surely survive a crash. Names become

@@ -1,4 +1,4 @@
-namespace Wetware.Fuzz.Disk;
+namespace Wetware.Testing.Disks;
 
 /// <summary>
 /// The faults of a simulated disk, with probabilities from 0 to 1. If all are zero, the disk only loses unsynced writes in a crash.
