@@ -257,8 +257,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             throw health.Fail(failure);
         }
 
-        // The last batch of the segment may not have been written yet.
-        _active?.NeedUntil(_sequence - 1);
+        // Until the first batch of the new segment is on disk, a recovery finds the end of the log only in this one.
+        _active?.NeedUntil(_sequence);
         segments.Add(made);
         _active = made;
         (_position, _batches) = (options.SectorBytes, 0);

@@ -29,6 +29,25 @@ public class LogCrashTests
     }
 
     [Fact]
+    public void A_segment_without_entries_is_kept_until_the_next_one_has_a_batch_on_disk()
+    {
+        var disk = new SimulatedDisk(seed: 1);
+        using var log = WriteAheadLog.Open(disk, Logs.Small);
+        var (group, term) = (log.Group(new(1)), 0UL);
+        while (log.SegmentCount == 1)
+        {
+            log.Commit();
+            group.SetHardState(new(new(++term), NodeId.None, default));
+        }
+
+        log.Room.Reclaim();
+        disk.Crash();
+
+        using var reopened = WriteAheadLog.Open(disk, Logs.Small);
+        Assert.Equal(new Term(term - 1), reopened.Group(new(1)).HardState.Term);
+    }
+
+    [Fact]
     public void A_crash_while_recovering_loses_nothing_either()
     {
         var seed = Property.Seed();
