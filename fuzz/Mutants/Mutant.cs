@@ -15,9 +15,6 @@ internal sealed record Mutant(string Name, string File, string Before, string Af
     /// <summary>Whether it is searched for among placement groups that move, and not in a kind of world.</summary>
     public bool IsPlaced { get; init; }
 
-    /// <summary>Where the passage starts, if it may occur more than once.</summary>
-    public int? Offset { get; init; }
-
     /// <summary>The name of the project that contains the file.</summary>
     public string Project => Path.GetFileName(ProjectFolder);
 
@@ -41,11 +38,6 @@ internal sealed record Mutant(string Name, string File, string Before, string Af
     public string Apply(string root)
     {
         var text = System.IO.File.ReadAllText(Path.Combine(root, File));
-        if (Offset is { } at)
-        {
-            return string.Concat(text.AsSpan(0, at), After, text.AsSpan(at + Before.Length));
-        }
-
         var found = Passage().Matches(text);
         return found.Count == 1
             ? string.Concat(text.AsSpan(0, found[0].Index), After, text.AsSpan(found[0].Index + found[0].Length))

@@ -27,9 +27,42 @@ internal static class MutantCompiler
         var root = Sources.Root();
         var target = Path.Combine(root, mutant.File);
         var trees = files.Select(path => path == target ? Parse(path, mutant.Apply(root)) : Tree(path));
+        return Emit(Create(assembly, mutant.Project, kind, trees, libraries), mutant.Name);
+    }
+
+    /// <summary>An unchanged library of the sources.</summary>
+    public static Compilation Load(string project) =>
+        Create(
+            "Wetware." + project,
+            project,
+            OutputKind.DynamicallyLinkedLibrary,
+            FilesOf(Path.Combine(Sources.Root(), project)).Select(Tree),
+            []
+        );
+
+    /// <exception cref="MutantException">It does not compile.</exception>
+    public static byte[] Emit(Compilation compilation, string name)
+    {
+        using var image = new MemoryStream();
+        var result = compilation.Emit(image);
+        return result.Success
+            ? image.ToArray()
+            : throw new MutantException(
+                $"{name} does not compile: {result.Diagnostics.First(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error)}"
+            );
+    }
+
+    private static Compilation Create(
+        string assembly,
+        string project,
+        OutputKind kind,
+        IEnumerable<SyntaxTree> trees,
+        IEnumerable<string> libraries
+    )
+    {
         var references = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
             .Split(Path.PathSeparator)
-            .Where(path => Path.GetFileNameWithoutExtension(path) is var name && name != assembly && name != "Wetware." + mutant.Project)
+            .Where(path => Path.GetFileNameWithoutExtension(path) is var name && name != assembly && name != "Wetware." + project)
             .Concat(libraries)
             .Select(path => MetadataReference.CreateFromFile(path));
         var options = new CSharpCompilationOptions(
@@ -42,13 +75,7 @@ internal static class MutantCompiler
         CSharpGeneratorDriver
             .Create(Generators(), parseOptions: s_parse)
             .RunGeneratorsAndUpdateCompilation(compilation, out compilation, out _);
-        using var image = new MemoryStream();
-        var result = compilation.Emit(image);
-        return result.Success
-            ? image.ToArray()
-            : throw new MutantException(
-                $"{mutant.Name} does not compile: {result.Diagnostics.First(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error)}"
-            );
+        return compilation;
     }
 
     /// <summary>The project's files, and those that the build generated: global usings and attributes.</summary>
@@ -88,7 +115,7 @@ internal static class MutantCompiler
         return tree;
     }
 
-    private static SyntaxTree Parse(string path, string text) => CSharpSyntaxTree.ParseText(text, s_parse, path, System.Text.Encoding.UTF8);
+    public static SyntaxTree Parse(string path, string text) => CSharpSyntaxTree.ParseText(text, s_parse, path, System.Text.Encoding.UTF8);
 
     /// <summary>The source generators of the SDK, for logging and interop.</summary>
     private static IEnumerable<ISourceGenerator> Generators()

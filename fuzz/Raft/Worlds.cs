@@ -7,6 +7,17 @@ namespace Wetware.Fuzz.Raft;
 /// <summary>Draws worlds of a kind.</summary>
 internal static class Worlds
 {
+    /// <summary>The kinds of <see cref="World.Mix"/>. Those with the most variety come more often.</summary>
+    private static readonly World[] s_mix =
+    [
+        .. Enum.GetValues<World>().Where(static kind => kind != World.Mix),
+        World.Any,
+        World.Joint,
+        World.Swarm,
+        World.Leases,
+        World.Swarm,
+    ];
+
     /// <param name="seed">The seed of all random numbers.</param>
     /// <param name="options">The world; null to draw it from the seed.</param>
     /// <param name="workload">The clients' workload; null to draw one for each group.</param>
@@ -14,8 +25,8 @@ internal static class Worlds
     public static Simulation Start(ulong seed, SimulationOptions? options = null, IWorkload? workload = null, World kind = World.Any)
     {
         var agenda = new Agenda(seed);
-        var drawn = Draw(kind == World.Mix ? (World)(seed % (ulong)World.Mix) : kind, ref agenda.Random);
-        return new(agenda, options ?? drawn, () => workload ?? DrawWorkload(ref agenda.Random));
+        var drawn = Draw(kind == World.Mix ? s_mix[seed % (ulong)s_mix.Length] : kind, ref agenda.Random);
+        return new(agenda, options ?? drawn with { ChecksRules = true }, () => workload ?? DrawWorkload(ref agenda.Random));
     }
 
     private static IWorkload DrawWorkload(ref Prng random) =>
@@ -55,10 +66,22 @@ internal static class Worlds
             Loss = 0.2 * random.NextDouble(),
             FaultMicrosMean = random.Between(500, 3_000) * 1000L,
             RestartMicrosMax = 3_000_000,
+            ReadMode = drawn.ReadMode,
+            DelayMicrosMax = random.Between(1, 100) * 1000L,
+            // A slow disk keeps committed changes from being applied.
+            SyncMicrosMax = random.Between(1, random.Chance(0.5) ? 30 : 400) * 1000L,
+            Clients = random.Between(4, 8),
+            ClientMicrosMean = random.Between(20, 200) * 1000L,
+            TargetChance = 0.4 * random.NextDouble(),
             Faults =
             [
                 FaultKind.StayJoint,
                 FaultKind.Overlap,
+                FaultKind.Overlap,
+                FaultKind.Isolate,
+                FaultKind.Stall,
+                FaultKind.Transfer,
+                FaultKind.Mend,
                 FaultKind.FreezeLeader,
                 FaultKind.Transfer,
                 FaultKind.Crash,
@@ -74,6 +97,10 @@ internal static class Worlds
             StrayChance = 0.02 + (0.2 * random.NextDouble()),
             Duplication = 0.5,
             SplitsBatches = true,
+            PreVote = drawn.PreVote,
+            CheckQuorum = drawn.CheckQuorum,
+            ReadMode = drawn.ReadMode,
+            TargetChance = 0.2 * random.NextDouble(),
             DelayMicrosMax = random.Between(1, 50) * 1000L,
             FaultMicrosMean = random.Between(300, 2_000) * 1000L,
             Faults = [FaultKind.Transfer, FaultKind.Transfer, FaultKind.FreezeLeader, FaultKind.Split, FaultKind.Mend, FaultKind.Mend],
@@ -82,12 +109,14 @@ internal static class Worlds
     // Faults hide each other: a cluster that always crashes never fills its disk.
     private static SimulationOptions Swarm(SimulationOptions drawn, ref Prng random)
     {
-        FaultKind[] kinds = [.. drawn.Faults.Distinct(), FaultKind.FreezeLeader, FaultKind.Overlap, FaultKind.StayJoint];
+        FaultKind[] kinds = [.. drawn.Faults.Distinct(), FaultKind.FreezeLeader, FaultKind.Overlap, FaultKind.StayJoint, FaultKind.Isolate];
         random.Shuffle(kinds.AsSpan());
         return drawn with
         {
             Faults = [FaultKind.Mend, .. kinds[..random.Between(1, 6)]],
             FaultMicrosMean = random.Between(300, 3_000) * 1000L,
+            TargetChance = random.Chance(0.5) ? 0.4 * random.NextDouble() : 0,
+            SegmentSectors = random.Chance(0.5) ? random.Between(16, 32) : drawn.SegmentSectors,
             StrayChance = random.Chance(0.5) ? 0.05 * random.NextDouble() : drawn.StrayChance,
         };
     }
@@ -266,6 +295,9 @@ internal static class Worlds
             Nodes = 3,
             Voters = 3,
             ReadMode = ReadMode.LeaseBased,
+            PreVote = random.Chance(0.5),
+            RestartMicrosMax = 200_000,
+            TargetChance = 0.2 * random.NextDouble(),
             Loss = 0,
             ClockDrift = 0.05,
             DelayMicrosMax = random.Between(1, 50) * 1000L,
@@ -273,7 +305,17 @@ internal static class Worlds
             FaultMicrosMean = random.Between(1_000, 4_000) * 1000L,
             Clients = 8,
             ClientMicrosMean = random.Between(5, 50) * 1000L,
-            Faults = [FaultKind.Split, FaultKind.Mend, FaultKind.Split, FaultKind.Mend, FaultKind.FreezeLeader, FaultKind.Transfer],
+            Faults =
+            [
+                FaultKind.Split,
+                FaultKind.Mend,
+                FaultKind.Split,
+                FaultKind.Mend,
+                FaultKind.FreezeLeader,
+                FaultKind.Transfer,
+                FaultKind.Isolate,
+                FaultKind.Crash,
+            ],
         };
 
     private static SimulationOptions Reclaims(SimulationOptions drawn, ref Prng random) =>

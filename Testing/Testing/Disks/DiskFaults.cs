@@ -13,6 +13,9 @@ internal sealed record DiskFaults
     /// <summary>For each unsynced sector: the probability that a crash leaves random bytes in it.</summary>
     public double GarbageChance { get; init; }
 
+    /// <summary>The only file in which a crash leaves random bytes; null for all.</summary>
+    public string? GarbageFile { get; init; }
+
     /// <summary>For each sync: the probability that it fails. Its writes are dropped, but can still be read until the next crash.</summary>
     public double SyncFailChance { get; init; }
 

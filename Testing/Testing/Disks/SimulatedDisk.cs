@@ -48,6 +48,9 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>Syncs of files so far.</summary>
     public long Syncs { get; private set; }
 
+    /// <summary>Called before each write, sync and change of a name, with the name of the file; empty for a sync of the folder.</summary>
+    public Action<string>? Stepping { get; set; }
+
     public IReadOnlyList<string> List() => [.. _names.Keys];
 
     public IFile Open(string name) =>
@@ -57,9 +60,9 @@ internal sealed class SimulatedDisk : IFileSystem
 
     public IFile Create(string name, long bytes)
     {
-        Step();
+        Step(name);
         EnsureRoom(bytes);
-        var inode = new SimulatedInode(_sectorBytes);
+        var inode = new SimulatedInode(_sectorBytes) { Name = name };
         inode.Allocate(bytes);
         _names[name] = inode;
         _unsyncedNames.Add((null, name, inode));
@@ -68,26 +71,26 @@ internal sealed class SimulatedDisk : IFileSystem
 
     public void Rename(string from, string to)
     {
-        Step();
+        Step(to);
         if (!_names.Remove(from, out var inode))
         {
             throw new FileNotFoundException($"there is no {from}", from);
         }
 
-        _names[to] = inode;
+        (_names[to], inode.Name) = (inode, to);
         _unsyncedNames.Add((from, to, inode));
     }
 
     public void Delete(string name)
     {
-        Step();
+        Step(name);
         _names.Remove(name);
         _unsyncedNames.Add((null, name, null));
     }
 
     public void SyncFolder()
     {
-        Step();
+        Step("");
         ApplyNames(_unsyncedNames.Count);
     }
 
@@ -122,6 +125,26 @@ internal sealed class SimulatedDisk : IFileSystem
         ApplyNames(survivors);
         _unsyncedNames.Clear();
         _names = new(_durableNames, StringComparer.Ordinal);
+    }
+
+    /// <summary>Another disk with the same files and the same unsynced changes, and without faults.</summary>
+    public SimulatedDisk Copy(ulong seed)
+    {
+        var (copy, inodes) = (new SimulatedDisk(seed, _sectorBytes), new Dictionary<SimulatedInode, SimulatedInode>());
+        foreach (var (name, inode) in _names)
+        {
+            copy._names[name] = CopyOf(inode);
+        }
+
+        foreach (var (name, inode) in _durableNames)
+        {
+            copy._durableNames[name] = CopyOf(inode);
+        }
+
+        copy._unsyncedNames.AddRange(_unsyncedNames.Select(one => (one.From, one.To, one.Inode is null ? null : CopyOf(one.Inode))));
+        return copy;
+
+        SimulatedInode CopyOf(SimulatedInode inode) => inodes.TryGetValue(inode, out var known) ? known : inodes[inode] = inode.Copy();
     }
 
     /// <summary>Only the process ends. All its writes can still be read.</summary>
@@ -173,7 +196,7 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>Replaces a file durably, from outside the program.</summary>
     public void Replace(string name, ReadOnlySpan<byte> contents)
     {
-        var inode = new SimulatedInode(_sectorBytes);
+        var inode = new SimulatedInode(_sectorBytes) { Name = name };
         inode.Write(contents, 0);
         inode.Sync();
         _names[name] = inode;
@@ -225,13 +248,13 @@ internal sealed class SimulatedDisk : IFileSystem
             inode.Write(source, offset);
         }
 
-        Step();
+        Step(inode.Name);
         inode.Write(source, offset);
     }
 
     internal void Sync(SimulatedInode inode)
     {
-        Step();
+        Step(inode.Name);
         Syncs++;
         Ticks += Faults.StallChance > 0 && _prng.Chance(Faults.StallChance) ? Faults.StallTicks : 1;
         if (Faults.SyncFailChance > 0 && _prng.Chance(Faults.SyncFailChance))
@@ -243,8 +266,9 @@ internal sealed class SimulatedDisk : IFileSystem
         inode.Sync();
     }
 
-    private void Step()
+    private void Step(string name)
     {
+        Stepping?.Invoke(name);
         if (Steps++ == CrashAtStep)
         {
             Crash();

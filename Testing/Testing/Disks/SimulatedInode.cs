@@ -11,7 +11,18 @@ internal sealed class SimulatedInode(int sectorBytes)
     private long _durableLength;
     private (int First, int Last) _lastSync = (0, -1);
 
+    /// <summary>The last name that it was given.</summary>
+    public required string Name { get; set; }
+
     public long Length { get; private set; }
+
+    public SimulatedInode Copy()
+    {
+        var copy = new SimulatedInode(sectorBytes) { Name = Name, Length = Length };
+        (copy._visible, copy._durable, copy._durableLength, copy._lastSync) = ([.. _visible], [.. _durable], _durableLength, _lastSync);
+        copy._dirty.UnionWith(_dirty);
+        return copy;
+    }
 
     public int Read(Span<byte> destination, long offset)
     {
@@ -89,7 +100,7 @@ internal sealed class SimulatedInode(int sectorBytes)
     {
         foreach (var sector in _dirty)
         {
-            if (prng.Chance(faults.GarbageChance))
+            if (prng.Chance(faults.GarbageChance) && (faults.GarbageFile ?? Name) == Name)
             {
                 prng.Fill(_visible.AsSpan(sector * sectorBytes, sectorBytes));
                 Persist(sector);

@@ -65,4 +65,7 @@ internal enum FaultKind
 
     /// <summary>About half of the voters are exchanged, and the configuration stays joint until a later change.</summary>
     StayJoint,
+
+    /// <summary>A node is cut off from all others.</summary>
+    Isolate,
 }

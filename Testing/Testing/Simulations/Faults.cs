@@ -9,7 +9,11 @@ namespace Wetware.Testing.Simulations;
 /// <summary>Causes the faults of a simulated cluster, and repairs them.</summary>
 internal sealed class Faults(Simulation world)
 {
+    /// <summary>Targeted faults between two random ones. Each causes further steps, so they would never end without a limit.</summary>
+    private const int TargetedMax = 3;
+
     private readonly MemberFaults _members = new(world);
+    private int _targeted;
 
     public long Crashes { get; private set; }
 
@@ -72,16 +76,29 @@ internal sealed class Faults(Simulation world)
         }
 
         world.Agenda.After(world.Options.FaultMicrosMean, Strike);
-        if (world.Agenda.Now < Operator.CalmUntil)
+        _targeted = 0;
+        if (world.Agenda.Now >= Operator.CalmUntil)
         {
-            return;
+            Strike(world.Nodes[world.Agenda.Random.Below((ulong)world.Nodes.Length)]);
         }
+    }
 
-        ref var random = ref world.Agenda.Random;
-        var node = world.Nodes[random.Below((ulong)world.Nodes.Length)];
-        if (world.Options.Faults is { Count: > 0 } kinds)
+    private void Strike(SimNode node)
+    {
+        if (!world.IsHealing && world.Options.Faults is { Count: > 0 } kinds)
         {
-            Strike(kinds[(int)random.Below((ulong)kinds.Count)], node);
+            Strike(kinds[(int)world.Agenda.Random.Below((ulong)kinds.Count)], node);
+        }
+    }
+
+    /// <summary>A node has taken a step of an election or of a change of members. A fault at a random time would rarely meet it there.</summary>
+    public void Target(SimNode node)
+    {
+        ref var random = ref world.Agenda.Random;
+        if (world.Options.TargetChance > 0 && _targeted < TargetedMax && random.Chance(world.Options.TargetChance))
+        {
+            _targeted++;
+            world.Agenda.After(random.Chance(0.5) ? 1 : world.Options.DelayMicrosMax, () => Strike(node));
         }
     }
 
@@ -116,8 +133,10 @@ internal sealed class Faults(Simulation world)
                 Lead(_members.ChangeMembers);
                 break;
             case FaultKind.Overlap when world.Options.HasMembershipChanges:
-                Lead(_members.ChangeMembers);
-                Lead(_members.ChangeMembers);
+                Lead(_members.ChangeTwice);
+                break;
+            case FaultKind.Isolate:
+                world.Network.Split([node.Id]);
                 break;
             case FaultKind.StayJoint when world.Options.HasMembershipChanges:
                 Lead(_members.EnterJoint);

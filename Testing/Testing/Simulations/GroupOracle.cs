@@ -23,7 +23,8 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
     /// <summary>The highest index that any member has applied. A group starts from a snapshot at 1.</summary>
     public ulong Visible { get; private set; } = 1;
 
-    public LeaderOracle Leaders => field ??= new(this);
+    /// <summary>The checks of the protocol's own rules; none if only its results are checked.</summary>
+    public RuleOracle[] Rules { get; set; } = [];
 
     public long Reads { get; private set; }
 
@@ -86,7 +87,11 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
     /// </summary>
     public void Sent(SimMember member, in Message message)
     {
-        Leaders.Sent(member, message);
+        foreach (var rule in Rules)
+        {
+            rule.Sent(member, message);
+        }
+
         if (message.Reject)
         {
             return;
@@ -105,7 +110,8 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         }
         else if (message.Type == MessageType.MsgAppResp && message.Term == member.Raft.HardState.Term)
         {
-            member.AcknowledgedIn = message.Term;
+            var isNews = member.Acknowledged.Term != message.Term || member.Acknowledged.Index < message.Index;
+            member.Acknowledged = isNews ? (message.Term, message.Index) : member.Acknowledged;
             var isDurable = message.Index < member.Stored.FirstIndex || message.Index <= member.Stored.DurableIndex;
             Require(isDurable, $"node {member.Id} acknowledges {message.Index}, but only {member.Stored.DurableIndex} is on its disk");
         }
@@ -255,8 +261,12 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
             $"node {id} voted for {vote} in term {term}, and finds {now.HardState} after a restart"
         );
         Require(
-            now.HardState.Term >= member.AcknowledgedIn,
-            $"node {id} acknowledged entries in term {member.AcknowledgedIn}, and finds {now.HardState} after a restart"
+            now.HardState.Term >= member.Acknowledged.Term,
+            $"node {id} acknowledged entries in term {member.Acknowledged.Term}, and finds {now.HardState} after a restart"
+        );
+        Require(
+            member.Acknowledged.Term != member.Raft.HardState.Term || now.StoredLast >= member.Acknowledged.Index,
+            $"node {id} acknowledged {member.Acknowledged.Index}, and finds a log up to {now.StoredLast} after a restart"
         );
         for (
             var index = before.FirstIndex > now.FirstIndex ? before.FirstIndex : now.FirstIndex;
@@ -264,10 +274,10 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
             index = index.Next
         )
         {
-            Require(
-                before.Term(index, out var was) != LogRead.Ok || (now.Term(index, out var found) == LogRead.Ok && was == found),
-                $"node {id} had entry {index} of term {was} on its disk, and does not find it again"
-            );
+            if (before.Term(index, out var was) == LogRead.Ok && (now.Term(index, out var found) != LogRead.Ok || was != found))
+            {
+                throw Failure($"node {id} had entry {index} of term {was} on its disk, and does not find it again");
+            }
         }
     }
 
@@ -283,12 +293,21 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
                 stored.Term(index, out var term) == LogRead.Ok
                 && stored.Term(index.Previous, out var previous) == LogRead.Ok
                 && _entries.TryGetValue((index.Value, term.Value), out var entry)
+                && entry.PreviousTerm != previous.Value
             )
             {
-                Require(entry.PreviousTerm == previous.Value, $"node {id} finds entry {index} of term {term} after one of term {previous}");
+                throw Failure($"node {id} finds entry {index} of term {term} after one of term {previous}");
             }
         }
     }
+
+    /// <summary>Whether an entry has the content with which it was first appended.</summary>
+    public bool IsGenuine(in Entry entry) =>
+        _entries.TryGetValue((entry.Index.Value, entry.Term.Value), out var known)
+        && known.Content == (Content(entry.Data.Span) ^ (ulong)entry.Type);
+
+    /// <summary>The term of an applied entry; zero if it is unknown.</summary>
+    public Term AppliedTermAt(LogIndex index) => new(_applied.GetValueOrDefault(index.Value));
 
     /// <summary>A read is answered.</summary>
     public void ReadAnswered(ulong number, LogIndex index, LogIndex applied, ulong visibleWhenAsked)
@@ -305,9 +324,11 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
     {
         if (!condition)
         {
-            throw new SimulationFailure($"group {group + 1}: {otherwise}");
+            throw Failure(otherwise);
         }
     }
+
+    public SimulationFailure Failure(string what) => new($"group {group + 1}: {what}");
 
     private static bool IsHeld(ConfState config, LogIndex index, Term term, SimMember[] all) =>
         IsHeld(config.Voters, index, term, all) && (!config.IsJoint || IsHeld(config.VotersOutgoing, index, term, all));

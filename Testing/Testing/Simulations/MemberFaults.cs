@@ -42,13 +42,28 @@ internal sealed class MemberFaults(Simulation world)
         }
     }
 
-    public void ChangeMembers(SimMember leader)
+    public void ChangeMembers(SimMember leader) => _ = leader.Raft.ProposeConfChange(DrawChange(leader));
+
+    /// <summary>Proposes two changes, in one batch or one after the other.</summary>
+    public void ChangeTwice(SimMember leader)
+    {
+        Entry[] entries = [new(default(ReadOnlyMemory<byte>)), DrawEntry(), DrawEntry()];
+        var (from, until) = (world.Agenda.Random.Between(0, 1), world.Agenda.Random.Between(2, 3));
+        _ = leader.Raft.Propose(entries[from..until]);
+        if (until < entries.Length)
+        {
+            _ = leader.Raft.Propose(entries[until..]);
+        }
+
+        Entry DrawEntry() => new(default, default, EntryType.ConfChangeV2, DrawChange(leader).Encode());
+    }
+
+    private ConfChangeV2 DrawChange(SimMember leader)
     {
         ref var random = ref world.Agenda.Random;
         if (leader.Raft.ConfState.IsJoint && random.Chance(0.7))
         {
-            LeaveJoint(leader);
-            return;
+            return ConfChangeV2.Leave;
         }
 
         var changes = new ConfChangeSingle[random.Between(1, 3)];
@@ -63,6 +78,6 @@ internal sealed class MemberFaults(Simulation world)
             changes[i] = new(type, new(random.Below((ulong)world.Nodes.Length) + 1));
         }
 
-        _ = leader.Raft.ProposeConfChange(new ConfChangeV2((ConfChangeTransition)random.Below(3), [.. changes], default));
+        return new((ConfChangeTransition)random.Below(3), [.. changes], default);
     }
 }

@@ -23,6 +23,7 @@ internal sealed class SimClient(Simulation world, int id, int group, IWorkload w
     private Proposal? _proposal;
     private LinearizableRead? _read;
     private ulong _visibleWhenAsked;
+    private long _askedAt;
     private byte[] _answer = [];
     private LogIndex _answeredAt;
     private int _guess;
@@ -45,7 +46,13 @@ internal sealed class SimClient(Simulation world, int id, int group, IWorkload w
             _read = null;
             if (read.Done.IsCompletedSuccessfully)
             {
-                world.Members(group)[_asked!.Index].Oracle.ReadAnswered(_request.Number, read.Index, _answeredAt, _visibleWhenAsked);
+                var member = world.Members(group)[_asked!.Index];
+                member.Oracle.ReadAnswered(_request.Number, read.Index, _answeredAt, _visibleWhenAsked);
+                foreach (var rule in member.Oracle.Rules)
+                {
+                    rule.Read(member, read.Index, _askedAt);
+                }
+
                 Finish(_answeredAt, _answer);
             }
             else
@@ -110,7 +117,7 @@ internal sealed class SimClient(Simulation world, int id, int group, IWorkload w
         if (_request.IsQuery)
         {
             var member = world.Members(group)[node.Index];
-            _visibleWhenAsked = member.Oracle.Visible;
+            (_visibleWhenAsked, _askedAt) = (member.Oracle.Visible, world.Agenda.Now);
             _read = new LinearizableRead(now + PatienceMilliseconds)
             {
                 OnLoop = () => (_answer, _answeredAt) = (member.Query(_request.Payload), member.Applied),

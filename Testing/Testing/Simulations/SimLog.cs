@@ -17,7 +17,11 @@ internal sealed class SimLog(LogWriter inner, SimMember[] members) : ILogWriter
         var member = members[(int)job.Group.Id.Value - 1];
         foreach (ref readonly var entry in job.Ready.Entries.Span)
         {
-            member.Oracle.Leaders.Appended(member, entry);
+            foreach (var rule in member.Oracle.Rules)
+            {
+                rule.Appended(member, entry);
+            }
+
             var previous = member.TermAt(entry.Index.Previous);
             if (previous != Term.Zero || !member.Stored.HasUnknown)
             {

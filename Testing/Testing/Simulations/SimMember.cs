@@ -18,10 +18,8 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     private readonly ArrayBufferWriter<byte> _answer = new();
     private IStateMachine _machine = workload.NewMachine();
     private LogIndex _seenApplied;
-    private LogIndex _seenCommit;
-    private ConfState _seenConfiguration = ConfState.Empty;
+    private MemberState _seen;
     private Term _termLed;
-    private Term _seenTerm;
     private bool _isAsleep;
 
     public int Group { get; } = group;
@@ -64,8 +62,8 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>The last vote that the node sent.</summary>
     public (Term Term, NodeId Candidate) LastVote { get; set; }
 
-    /// <summary>The term in which it last acknowledged entries since its start.</summary>
-    public Term AcknowledgedIn { get; set; }
+    /// <summary>The term in which it last acknowledged entries since its start, and the highest of them.</summary>
+    public (Term Term, LogIndex Index) Acknowledged { get; set; }
 
     ulong IStateMachine.Digest => _machine.Digest;
 
@@ -77,8 +75,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     public void Start(RawNode raft, GroupLog stored, LogIndex lostUpTo)
     {
         (Raft, Stored, LostUpTo) = (raft, stored, lostUpTo);
-        (_seenApplied, _seenCommit, _termLed) = (raft.Applied, raft.HardState.Commit, default);
-        (_seenConfiguration, _seenTerm, AcknowledgedIn) = (raft.ConfState, raft.HardState.Term, default);
+        (_seenApplied, _seen, _termLed, Acknowledged) = (raft.Applied, MemberState.Of(raft), default, default);
         if (Told is { } told && (raft.RepairsUpTo == LogIndex.Zero || HoldsDurably(told.Last, told.LastTerm)))
         {
             (Forgotten, Told) = (HoldsDurably(told.Last, told.LastTerm) ? null : told, null);
@@ -119,18 +116,13 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         return _answer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reports the changes of the last turn to the oracle.</summary>
-    public void Observe(SimMember[] all)
+    /// <summary>Reports the changes of the last turn to the oracle. Returns whether it was a step of an election or a change of members.</summary>
+    public bool Observe(SimMember[] all)
     {
-        if (Raft.HardState.Term < _seenTerm || Raft.HardState.Commit < _seenCommit)
+        var now = MemberState.Of(Raft);
+        if (now.Term < _seen.Term || now.Commit < _seen.Commit)
         {
-            Oracle.Require(condition: false, $"node {Id} goes back from term {_seenTerm} and commit {_seenCommit} to {Raft.HardState}");
-        }
-
-        _seenTerm = Raft.HardState.Term;
-        if (Raft.SoftState.Leader != NodeId.None)
-        {
-            Oracle.Leaders.Leads(Raft.SoftState.Leader, _seenTerm);
+            throw Oracle.Failure($"node {Id} goes back from term {_seen.Term} and commit {_seen.Commit} to {Raft.HardState}");
         }
 
         var before = _seenApplied;
@@ -152,7 +144,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         }
 
         // While a snapshot is on its way to the disk, its configuration is in force before its state is there.
-        if ((Applied > before || _seenConfiguration != Raft.ConfState) && Raft.Core.Log.Unstable.Snapshot is null)
+        if ((Applied > before || _seen.Config != Raft.ConfState) && Raft.Core.Log.Unstable.Snapshot is null)
         {
             Oracle.Configured(Id, Applied, Raft.ConfState);
         }
@@ -163,15 +155,14 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
             {
                 _termLed = Raft.HardState.Term;
                 Oracle.Led(this);
-                Oracle.Leaders.Elected(this, ConfigurationsSince(before));
             }
 
-            if (options.HasOperator && _seenConfiguration != Raft.ConfState)
+            if (options.HasOperator && _seen.Config != Raft.ConfState)
             {
-                Oracle.Promoted(_seenConfiguration, Raft.ConfState, all);
+                Oracle.Promoted(_seen.Config, Raft.ConfState, all);
             }
 
-            if (Raft.HardState.Commit > _seenCommit)
+            if (Raft.HardState.Commit > _seen.Commit)
             {
                 Oracle.Committed(this, ConfigurationsSince(before), all);
             }
@@ -179,15 +170,22 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
 
         Sleeps += Raft.IsQuiescent && !_isAsleep ? 1 : 0;
         _isAsleep = Raft.IsQuiescent;
-        (_seenCommit, _seenConfiguration) = (Raft.HardState.Commit, Raft.ConfState);
+        foreach (var rule in Oracle.Rules)
+        {
+            rule.Turned(this, _seen, now);
+        }
+
+        var isStep = (now.Role, now.Vote, now.Config, now.PendingChange) != (_seen.Role, _seen.Vote, _seen.Config, _seen.PendingChange);
+        _seen = now;
+        return isStep;
     }
 
-    /// <summary>The configuration that was active after an index, and all later ones.</summary>
-    private List<ConfState> ConfigurationsSince(LogIndex applied)
+    /// <summary>The configurations of the last turn, which began after an applied index.</summary>
+    public List<ConfState> ConfigurationsSince(LogIndex applied)
     {
-        var configurations = new List<ConfState> { _seenConfiguration, Raft.ConfState };
-        var (entries, config) = (new EntryBuffer(), _seenConfiguration);
-        if (_seenConfiguration == Raft.ConfState || !Raft.Core.Log.TryRead(applied.Next, Applied.Next, ulong.MaxValue, entries))
+        var configurations = new List<ConfState> { _seen.Config, Raft.ConfState };
+        var (entries, config) = (new EntryBuffer(), _seen.Config);
+        if (_seen.Config == Raft.ConfState || !Raft.Core.Log.TryRead(applied.Next, Applied.Next, ulong.MaxValue, entries))
         {
             return configurations;
         }

@@ -243,6 +243,15 @@ internal sealed class SimNetwork(Simulation world)
             if (node.IsUp && !_isCut[from.Value, to.Value])
             {
                 var arrived = Array.FindAll(messages, sent => Passes(from, to, sent.Group, sent.Message));
+                foreach (var (group, message) in arrived)
+                {
+                    var receiver = world.Members((int)group.Value - 1)[node.Index];
+                    foreach (var rule in receiver.Oracle.Rules)
+                    {
+                        rule.Received(receiver, message);
+                    }
+                }
+
                 node.Turn(Array.ConvertAll(arrived, sent => RaftEvent.Of(sent.Group, sent.Message)));
             }
         });

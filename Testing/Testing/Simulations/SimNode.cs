@@ -45,6 +45,15 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
 
     public SimulatedDisk Disk { get; }
 
+    public LogOptions LogOptions =>
+        new()
+        {
+            Identity = new(1, Id, 1),
+            SegmentBytes = _world.Options.SegmentSectors * SectorBytes,
+            SectorBytes = SectorBytes,
+            CacheBytes = 4096,
+        };
+
     /// <summary>The actual length of its ticks, relative to the correct one.</summary>
     public double ClockRate { get; }
 
@@ -105,16 +114,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
         (PausedUntil, _missedTicks) = (0, 0);
         _held.Clear();
         (SnapshotRate, _startedAt, _snapshotBytes) = (new(_world.Options.SnapshotBytesPerSecond), _world.Agenda.Now, 0);
-        var log = WriteAheadLog.Open(
-            Disk,
-            new LogOptions
-            {
-                Identity = new(1, Id, 1),
-                SegmentBytes = _world.Options.SegmentSectors * SectorBytes,
-                SectorBytes = SectorBytes,
-                CacheBytes = 4096,
-            }
-        );
+        var log = WriteAheadLog.Open(Disk, LogOptions);
         _log = new(new(log, _work, NullLogger.Instance), _members);
         foreach (var member in _members)
         {
@@ -290,6 +290,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
 
         try
         {
+            _world.Recovery?.Check(this);
             var isCutShort = _groups.Turn(_log, _queues, _arrived, isTick, Milliseconds);
             if (isCutShort && !_isTurnPlanned)
             {
@@ -298,7 +299,11 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
 
             foreach (var member in _members)
             {
-                member.Observe(_world.Members(member.Group));
+                if (member.Observe(_world.Members(member.Group)))
+                {
+                    _world.Faults.Target(this);
+                }
+
                 _world.Faults.Operator.Watch(this, member);
                 _world.Agenda.Mix(member.Raft.HardState.Commit.Value + (member.Raft.HardState.Term.Value << 32));
             }

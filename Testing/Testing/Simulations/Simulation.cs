@@ -45,6 +45,22 @@ internal sealed class Simulation
             node.Disk.Faults = new() { SurviveChance = Options.SurviveChance };
         }
 
+        if (Options.ChecksRules)
+        {
+            Recovery = new(this);
+            foreach (var oracle in Oracles)
+            {
+                oracle.Rules =
+                [
+                    new ElectionOracle(this),
+                    new ConfigurationOracle(),
+                    new ReplicationOracle(this),
+                    new ReadOracle(this),
+                    Recovery,
+                ];
+            }
+        }
+
         foreach (var node in Nodes[..Options.Nodes])
         {
             node.Start();
@@ -71,6 +87,9 @@ internal sealed class Simulation
     public SimNode[] Nodes { get; }
 
     public GroupOracle[] Oracles { get; }
+
+    /// <summary>Null unless <see cref="SimulationOptions.ChecksRules"/> is set.</summary>
+    public RecoveryOracle? Recovery { get; }
 
     /// <summary>Whether all faults are over.</summary>
     public bool IsHealing { get; private set; }

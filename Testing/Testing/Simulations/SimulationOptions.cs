@@ -102,6 +102,12 @@ internal sealed record SimulationOptions
     /// <summary>The number of silent ticks after which a member is replaced.</summary>
     public int DeadTicks { get; init; } = 6_000;
 
+    /// <summary>Whether each <see cref="RuleOracle"/> checks the run too. They test Raft and the log, and do not change the run.</summary>
+    public bool ChecksRules { get; init; }
+
+    /// <summary>The chance that a fault hits a node right after a step of an election or of a change of members.</summary>
+    public double TargetChance { get; init; }
+
     /// <summary>Whether an operator manages the members.</summary>
     public bool HasOperator => Faults.Contains(FaultKind.Order);
 

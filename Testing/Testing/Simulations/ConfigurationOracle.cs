@@ -1,0 +1,66 @@
+using Wetware.Core;
+using Wetware.Raft;
+
+namespace Wetware.Testing.Simulations;
+
+/// <summary>The rules that keep the quorums of all active configurations overlapping (Ongaro 2014, chapter 4).</summary>
+internal sealed class ConfigurationOracle : RuleOracle
+{
+    // All configuration changes that were ever appended.
+    private readonly HashSet<(LogIndex Index, Term Term)> _changes = [];
+
+    /// <summary>The first to append an entry is its leader. It starts a change only after it has applied the one before.</summary>
+    public override void Appended(SimMember member, in Entry entry)
+    {
+        if (entry.IsConfChange && _changes.Add((entry.Index, entry.Term)) && Count(member, member.Applied, entry.Index.Previous) > 0)
+        {
+            // A witness, or a follower, can be the first only if the leader has stopped in that turn.
+            member.Oracle.Require(
+                !MemberState.Of(member.Raft).Leads(entry.Term),
+                $"leader {member.Id} appends a configuration change at {entry.Index} while an earlier one is pending"
+            );
+        }
+    }
+
+    public override void Turned(SimMember member, in MemberState before, in MemberState now)
+    {
+        if (before.Config == now.Config)
+        {
+            if (before.Role == Role.Follower && now.Role is Role.PreCandidate or Role.Candidate)
+            {
+                Campaigns(member, before, now);
+            }
+        }
+        else if (member.Raft.Core.Log.FirstIndex <= before.Applied.Next && Count(member, before.Applied, now.Applied) == 1)
+        {
+            member.Oracle.Require(
+                MayFollow(before.Config, now.Config),
+                $"node {member.Id} changes from {Describe(before.Config)} to {Describe(now.Config)} in one step"
+            );
+        }
+    }
+
+    private static string Describe(ConfState config) =>
+        $"voters [{string.Join(' ', config.Voters)}] and outgoing [{string.Join(' ', config.VotersOutgoing)}]";
+
+    private static bool MayFollow(ConfState before, ConfState now) =>
+        before.IsJoint ? before.Voters.SequenceEqual(now.Voters) && (!now.IsJoint || before.IsEquivalentTo(now))
+        : now.IsJoint ? before.Voters.SequenceEqual(now.VotersOutgoing)
+        : before.Voters.Except(now.Voters).Count() + now.Voters.Except(before.Voters).Count() <= 1;
+
+    private void Campaigns(SimMember member, in MemberState before, in MemberState now)
+    {
+        member.Oracle.Require(
+            now.Config.Voters.Contains(member.Id) || now.Config.VotersOutgoing.Contains(member.Id),
+            $"node {member.Id} campaigns although it is no voter"
+        );
+        member.Oracle.Require(
+            Count(member, now.Applied, before.Commit) == 0,
+            $"node {member.Id} campaigns before it has applied a committed configuration change"
+        );
+    }
+
+    /// <summary>The number of changes in a part of a member's log.</summary>
+    private int Count(SimMember member, LogIndex after, LogIndex last) =>
+        _changes.Count(change => change.Index > after && change.Index <= last && member.TermAt(change.Index) == change.Term);
+}

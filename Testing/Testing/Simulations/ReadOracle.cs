@@ -1,0 +1,151 @@
+using Wetware.Core;
+using Wetware.Raft;
+
+namespace Wetware.Testing.Simulations;
+
+/// <summary>
+/// The rules of reads and leases (Ongaro 2014, section 6.4). A read needs an index of the leader's own term, and a quorum that has answered
+/// heartbeats which were sent after the read began. With leases, they may be as old as the voters are bound by them.
+/// </summary>
+internal sealed class ReadOracle(Simulation world) : RuleOracle
+{
+    private readonly Dictionary<Term, Leadership> _terms = [];
+
+    // For each follower: the term and the end of the last lease that it has granted.
+    private readonly Dictionary<NodeId, (Term Term, long Until)> _leases = [];
+
+    // For each member: the highest term that it may enter in spite of a lease.
+    private readonly Dictionary<NodeId, Term> _released = [];
+
+    private long Now => world.Agenda.Now;
+
+    /// <summary>The shortest election timeout: that of the fastest clock, if the first tick comes at once.</summary>
+    private long LeaseMicros =>
+        world.Options.ReadMode == ReadMode.LeaseBased
+            ? (long)((SimulationOptions.ElectionTicks - 1) * SimulationOptions.TickMicros * (1 - world.Options.ClockDrift)) - 1000
+            : 0;
+
+    public override void Sent(SimMember member, in Message message)
+    {
+        switch (message.Type)
+        {
+            case MessageType.MsgHeartbeat:
+                Of(message.Term).SentAt.TryAdd(message.Context, Now);
+                break;
+            case MessageType.MsgHeartbeatResp when LeaseMicros > 0:
+                var lease = (message.Term, Of(message.Term).SentAt.GetValueOrDefault(message.Context) + LeaseMicros);
+                _leases[member.Id] = lease.CompareTo(_leases.GetValueOrDefault(member.Id)) > 0 ? lease : _leases[member.Id];
+                break;
+            case MessageType.MsgTimeoutNow:
+                Of(message.Term).TransferredAt ??= Now;
+                break;
+            case MessageType.MsgReadIndexResp:
+                Of(message.Term).UsedAt[member.Raft.ConfState] = Now;
+                break;
+        }
+    }
+
+    public override void Received(SimMember member, in Message message)
+    {
+        if (message.Type == MessageType.MsgHeartbeatResp)
+        {
+            var answered = Of(message.Term).Answered;
+            answered[message.From] = Math.Max(answered.GetValueOrDefault(message.From), message.Context);
+        }
+        else if (message.Type == MessageType.MsgReadIndex)
+        {
+            Of(new(message.Index.Value)).AskedAt[message.From] = Now;
+        }
+
+        var isRequest = message.Type is MessageType.MsgVote or MessageType.MsgPreVote && message.Context != Message.CampaignTransfer;
+        var term = message.Type == MessageType.MsgTimeoutNow ? message.Term.Next : message.Term;
+        if (LeaseMicros > 0 && !isRequest && term > _released.GetValueOrDefault(member.Id))
+        {
+            _released[member.Id] = term;
+        }
+    }
+
+    public override void Turned(SimMember member, in MemberState before, in MemberState now)
+    {
+        if (
+            now.Term > before.Term
+            && before.Term > Term.Zero
+            && _leases.TryGetValue(member.Id, out var lease)
+            && now.Term > lease.Term
+            && Now < lease.Until
+            && _released.GetValueOrDefault(member.Id) <= lease.Term
+        )
+        {
+            throw member.Oracle.Failure($"node {member.Id} takes part in an election while its lease of term {lease.Term} is valid");
+        }
+
+        if (before.Role == Role.Leader && before.Config != now.Config)
+        {
+            var usedAt = Of(before.Term).UsedAt;
+            member.ConfigurationsSince(before.Applied).ForEach(config => usedAt[config] = Now);
+        }
+
+        if (now.Role == Role.Leader)
+        {
+            Leads(member, now);
+        }
+    }
+
+    public override void Read(SimMember member, LogIndex index, long askedAt)
+    {
+        if (member.Oracle.AppliedTermAt(index) is var term && term == Term.Zero)
+        {
+            return;
+        }
+
+        var led = Of(term);
+        var since = led.TransferredAt < askedAt ? askedAt : askedAt - LeaseMicros;
+        bool Confirms(NodeId voter) =>
+            voter == led.Leader
+            || led.SentAt.GetValueOrDefault(led.Answered.GetValueOrDefault(voter), long.MinValue) >= since
+            || (voter == member.Id && led.AskedAt.GetValueOrDefault(voter, long.MinValue) >= askedAt);
+        if (!led.UsedAt.Any(used => used.Value >= askedAt && IsQuorum(used.Key, Confirms)))
+        {
+            throw member.Oracle.Failure(
+                $"node {member.Id} answers a read with {index} of term {term}, which no quorum has confirmed in time"
+            );
+        }
+    }
+
+    private void Leads(SimMember member, in MemberState now)
+    {
+        var led = Of(now.Term);
+        (led.Leader, led.UsedAt[now.Config]) = (member.Id, Now);
+        foreach (var follower in member.Raft.Core.Tracker.Members)
+        {
+            if (follower.Id != member.Id && follower.AckedRound > led.Answered.GetValueOrDefault(follower.Id))
+            {
+                throw member.Oracle.Failure(
+                    $"leader {member.Id} counts an answer that node {follower.Id} has not given in term {now.Term}"
+                );
+            }
+        }
+    }
+
+    private Leadership Of(Term term) => _terms.TryGetValue(term, out var known) ? known : _terms[term] = new();
+
+    private sealed class Leadership
+    {
+        public NodeId Leader { get; set; }
+
+        /// <summary>When it first asked another member to campaign. This ends its leases.</summary>
+        public long? TransferredAt { get; set; }
+
+        /// <summary>When each round of heartbeats was sent.</summary>
+        public Dictionary<ulong, long> SentAt { get; } = [];
+
+        /// <summary>The highest round whose answer has arrived from each member.</summary>
+        public Dictionary<NodeId, ulong> Answered { get; } = [];
+
+        /// <summary>When the last request for a read index arrived from each member.</summary>
+        public Dictionary<NodeId, long> AskedAt { get; } = [];
+
+        /// <summary>When the leader last had each configuration.</summary>
+        public Dictionary<ConfState, long> UsedAt { get; } = [];
+    }
+}

@@ -1,0 +1,78 @@
+using Wetware.Core;
+using Wetware.Raft;
+using Wetware.Raft.Log;
+using Wetware.Testing.Disks;
+
+namespace Wetware.Testing.Simulations;
+
+/// <summary>
+/// Checks that nodes could keep their promises after a power failure, at far more moments than a run can afford real ones: at steps of the
+/// disk, and when a promise is made. It copies the disk for a <see cref="RecoveryTrial"/>, and has its own random numbers.
+/// </summary>
+internal sealed class RecoveryOracle : RuleOracle
+{
+    /// <summary>The n-th moment of a kind is tried with a chance of this number divided by n. So rare kinds are tried as often as others.</summary>
+    private const double TrialsPerKind = 4;
+
+    /// <summary>The lowest chance, so that long runs are still tried.</summary>
+    private const double ChanceMin = 0.001;
+
+    private readonly Simulation _world;
+    private readonly Dictionary<string, int> _moments = new(StringComparer.Ordinal);
+    private readonly (SimulatedDisk? Disk, int Life)[] _copies;
+    private Prng _random;
+
+    public RecoveryOracle(Simulation world)
+    {
+        // A copy, which leaves the numbers of the run alone.
+        _random = world.Agenda.Random;
+        (_world, _random, _copies) = (world, _random.Fork(), new (SimulatedDisk?, int)[world.Nodes.Length]);
+        foreach (var node in world.Nodes)
+        {
+            node.Disk.Stepping = name => Sample(node, name == FileNames.State ? name : Path.GetExtension(name));
+        }
+    }
+
+    public override void Sent(SimMember member, in Message message)
+    {
+        if (message is { Type: MessageType.MsgVoteResp or MessageType.MsgAppResp, Reject: false })
+        {
+            Sample(_world.Nodes[member.Id.Value - 1], message.Type == MessageType.MsgVoteResp ? "vote" : "acknowledgement");
+        }
+    }
+
+    public override void Turned(SimMember member, in MemberState before, in MemberState now)
+    {
+        if (now.Role == Role.Leader && !before.Leads(now.Term))
+        {
+            Sample(_world.Nodes[member.Id.Value - 1], "election");
+        }
+    }
+
+    /// <summary>Called before each turn of a node. Until then, it has promised nothing that relies on a later state of its disk.</summary>
+    public void Check(SimNode node)
+    {
+        if (_copies[node.Index] is ({ } disk, var life))
+        {
+            _copies[node.Index] = default;
+            if (life == node.Life && !node.IsDamaged)
+            {
+                SimMember[] members = [.. Enumerable.Range(0, _world.Options.Groups).Select(group => _world.Members(group)[node.Index])];
+                new RecoveryTrial(disk, node.LogOptions, members, _random.Next()).Run();
+            }
+        }
+    }
+
+    private void Sample(SimNode node, string kind)
+    {
+        if (node.IsUp && !node.IsDamaged)
+        {
+            var moments = _moments[kind] = _moments.GetValueOrDefault(kind) + 1;
+            // The first moments of a run are the least interesting.
+            if (_random.Chance(Math.Clamp(TrialsPerKind / moments, ChanceMin, 0.2)))
+            {
+                _copies[node.Index] = (node.Disk.Copy(_random.Next()), node.Life);
+            }
+        }
+    }
+}

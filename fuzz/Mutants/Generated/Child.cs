@@ -1,0 +1,80 @@
+using System.Diagnostics;
+
+namespace Wetware.Fuzz.Mutants.Generated;
+
+/// <summary>A process that runs a mutant, which may loop or allocate for ever.</summary>
+internal sealed class Child : IDisposable
+{
+    /// <summary>Its memory, in hexadecimal bytes (2 GiB).</summary>
+    private const string HeapMax = "80000000";
+
+    private static readonly TimeSpan s_lookEvery = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Ends a process that is blocked, and so uses no processor time.</summary>
+    private static readonly TimeSpan s_waitMax = TimeSpan.FromMinutes(10);
+
+    private readonly Process _process;
+
+    public Child(IEnumerable<string> arguments, params (string Name, string Value)[] variables)
+    {
+        var start = new ProcessStartInfo("dotnet", arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["DOTNET_GCHeapHardLimit"] = HeapMax, ["DOTNET_gcConcurrent"] = "0" },
+        };
+        Array.ForEach(variables, variable => start.Environment[variable.Name] = variable.Value);
+        _process = Process.Start(start)!;
+        _process.BeginErrorReadLine();
+    }
+
+    public StreamWriter Input => _process.StandardInput;
+
+    public StreamReader Output => _process.StandardOutput;
+
+    public int ExitCode
+    {
+        get
+        {
+            _process.WaitForExit();
+            return _process.ExitCode;
+        }
+    }
+
+    /// <summary>Waits for something that the process does. The limit counts its processor time, so a busy machine kills no mutant.</summary>
+    public bool TryWait(Task task, TimeSpan limit)
+    {
+        var (before, clock) = (Used(), Stopwatch.StartNew());
+        while (!task.Wait(s_lookEvery))
+        {
+            if (Used() - before > limit || clock.Elapsed > s_waitMax)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    public void Dispose()
+    {
+        _process.Kill();
+        _process.WaitForExit();
+        _process.Dispose();
+    }
+
+    private TimeSpan Used()
+    {
+        try
+        {
+            _process.Refresh();
+            return _process.TotalProcessorTime;
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or System.ComponentModel.Win32Exception)
+        {
+            // It has ended, and its output ends too.
+            return TimeSpan.Zero;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Wetware.Fuzz.Mutants.Generated;
+
+/// <summary>
+/// The mutations of Raft: negated conditions, dropped statements and guards, and changed bounds and operands. Assertions, exceptions and
+/// texts are left alone, because they do nothing in a correct run. The real files are left out, because the simulator replaces them.
+/// </summary>
+internal static class Mutations
+{
+    private static readonly string[] s_folders = ["Raft/Consensus/", "Raft/Tracking/", "Raft/Quorums/", "Raft/Log/"];
+
+    /// <summary>All mutations, in an order that the seed decides. Changes of the code leave the order of the others alone.</summary>
+    public static Mutation[] Shuffled(Compilation raft, ulong seed) =>
+        [
+            .. from tree in raft.SyntaxTrees
+            let file = Path.GetRelativePath(Sources.Root(), tree.FilePath).Replace('\\', '/')
+            where s_folders.Any(folder => file.StartsWith(folder, StringComparison.Ordinal))
+            where !file.StartsWith("Raft/Log/Files/", StringComparison.Ordinal)
+            from mutation in Of(file, tree)
+            orderby Hash($"{seed} {mutation.Id}")
+            select mutation,
+        ];
+
+    private static IEnumerable<Mutation> Of(string file, SyntaxTree tree) =>
+        tree.GetRoot()
+            .DescendantNodes(static node => !IsExempt(node))
+            .Where(static node => !IsExempt(node))
+            .SelectMany(static node => Replacements(node).Concat(Conditions(node)))
+            .GroupBy(mutation => $"{file} {NameOf(mutation.Node)} {mutation.Change}", StringComparer.Ordinal)
+            .SelectMany(same => same.Select((mutation, i) => mutation with { Id = $"{Hash($"{same.Key} {i}"):x8}", File = file }));
+
+    private static uint Hash(string text) => BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private static string NameOf(SyntaxNode node) =>
+        node.FirstAncestorOrSelf<MemberDeclarationSyntax>()!
+            .ChildTokens()
+            .FirstOrDefault(static token => token.IsKind(SyntaxKind.IdentifierToken))
+            .Text;
+
+    private static bool IsExempt(SyntaxNode node) =>
+        node is ThrowStatementSyntax or ThrowExpressionSyntax or InterpolatedStringExpressionSyntax or AttributeSyntax
+        || node is MethodDeclarationSyntax { Identifier.Text: nameof(ToString) }
+        // A static field is set once, and could not be switched afterwards.
+        || (node is FieldDeclarationSyntax field && field.Modifiers.Any(SyntaxKind.StaticKeyword))
+        || (node is ExpressionStatementSyntax && node.ToString().StartsWith("Invariant.", StringComparison.Ordinal));
+
+    /// <summary>The changes of a node by what it is.</summary>
+    private static Mutation[] Replacements(SyntaxNode node) =>
+        node switch
+        {
+            ExpressionStatementSyntax or ReturnStatementSyntax { Expression: null } or ContinueStatementSyntax =>
+            [
+                new(node, "nothing", static (number, _, original) => $"{{ if (!MutantSwitch.On({number})) {{ {original} }} }}"),
+            ],
+            BinaryExpressionSyntax { OperatorToken.Text: "<" or "<=" or ">" or ">=" } comparison => [Bound(comparison)],
+            BinaryExpressionSyntax { OperatorToken.Text: "+" or "-" } sum =>
+            [
+                Replace(sum, static it => $"{it.Left} {(it.OperatorToken.Text == "+" ? '-' : '+')} {it.Right}"),
+                Replace(sum, static it => $"{it.Left}"),
+            ],
+            MemberAccessExpressionSyntax { Name.Identifier.Text: "Next" or "Previous" } step =>
+            [
+                Replace(step, static it => $"{it.Expression}"),
+            ],
+            InvocationExpressionSyntax call when $"{call.Expression}" is "Min" or "Max" or "Math.Min" or "Math.Max" =>
+            [
+                Replace(call, static it => $"{it.Expression}"[..^2] + ($"{it.Expression}"[^1] == 'n' ? "ax" : "in") + it.ArgumentList),
+            ],
+            _ => [],
+        };
+
+    /// <summary>The changes of a node by where it stands.</summary>
+    private static Mutation[] Conditions(SyntaxNode node) =>
+        node.Parent switch
+        {
+            IfStatementSyntax { Condition: var condition } when condition == node => [Negate(node)],
+            ConditionalExpressionSyntax { Condition: var condition } when condition == node => [Negate(node)],
+            WhenClauseSyntax => [Fix(node, value: true)],
+            BinaryExpressionSyntax { OperatorToken.Text: "&&" or "||" } both when !node.IsKind(both.Kind()) =>
+            [
+                Fix(node, both.OperatorToken.Text == "&&"),
+            ],
+            _ => [],
+        };
+
+    private static Mutation Negate(SyntaxNode node) =>
+        new(node, "the opposite", static (number, _, original) => $"(({original}) != MutantSwitch.On({number}))");
+
+    private static Mutation Fix(SyntaxNode node, bool value) =>
+        value
+            ? new(node, "true", static (number, _, original) =>
+                $"(MutantSwitch.Active == {number} || MutantSwitch.Pick({number}, {original}, true))"
+            )
+            : new(node, "false", static (number, _, original) =>
+                $"(MutantSwitch.Active != {number} && MutantSwitch.Pick({number}, {original}, false))"
+            );
+
+    private static Mutation Replace<T>(T node, Func<T, string> change)
+        where T : SyntaxNode =>
+        new(node, change(node), (number, current, original) => $"(MutantSwitch.On({number}) ? {change((T)current)} : {original})");
+
+    /// <summary>Without side effects, both comparisons are evaluated. So only runs in which the operands are equal need the mutant.</summary>
+    private static Mutation Bound(BinaryExpressionSyntax comparison)
+    {
+        var replaced = Replace(comparison, Other);
+        var mayHaveEffects = comparison
+            .DescendantNodes()
+            .Any(static node =>
+                node
+                    is InvocationExpressionSyntax
+                        or AssignmentExpressionSyntax
+                        or PrefixUnaryExpressionSyntax
+                        or PostfixUnaryExpressionSyntax
+            );
+        return mayHaveEffects
+            ? replaced
+            : replaced with
+            {
+                Switched = static (number, node, original) =>
+                    $"MutantSwitch.Pick({number}, {original}, {Other((BinaryExpressionSyntax)node)})",
+            };
+
+        static string Other(BinaryExpressionSyntax it) =>
+            $"{it.Left} {it.OperatorToken.Text[0]}{(it.OperatorToken.Text.Length == 1 ? "=" : "")} {it.Right}";
+    }
+}
