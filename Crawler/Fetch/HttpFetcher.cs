@@ -109,6 +109,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         {
             Version = _settings.Http2 ? HttpVersion.Version20 : HttpVersion.Version11,
         };
+        Add(CrawlMark.Header, _settings.AllowedNetworks.Count > 0 ? "1" : null);
         foreach (var header in _access.HeadersFor(url))
         {
             message.Headers.TryAddWithoutValidation(header.Name, header.Value);

@@ -66,6 +66,9 @@ public sealed class WetwareNode : IAsyncDisposable
     /// <summary>The consensus of the current run.</summary>
     internal ConsensusStack Consensus => _supervisor.Run.Consensus;
 
+    /// <inheritdoc cref="NodeSupervisor.Running"/>
+    internal NodeRun? Running => _supervisor.Running;
+
     /// <summary>The options of the node.</summary>
     internal WetwareOptions Options => _supervisor.Run.Options;
 

@@ -50,9 +50,12 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     /// <summary>The bytes of these keys and their small values.</summary>
     public long BytesOf(uint account) => _byAccount.GetValueOrDefault(account).Bytes;
 
-    /// <summary>The <see cref="KeyEntry.Cost"/> of a key, or of the keys with a prefix and a star. Reserved keys are free.</summary>
+    /// <summary>
+    /// The <see cref="KeyEntry.Cost"/> of a key, or of the keys with a prefix and a star. Reserved keys are free, unless the pattern names
+    /// idempotency keys.
+    /// </summary>
     public long CostOf(ReadOnlySpan<byte> pattern) =>
-        pattern.StartsWith(QueueLimits.ReservedNames) ? 0
+        pattern.StartsWith(QueueLimits.ReservedNames) && !pattern.StartsWith(QueueLimits.IdempotencyKeys) ? 0
         : pattern is not [.. var prefix, (byte)'*'] ? Find(pattern).Cost
         : _tree.CostOf(prefix) - (QueueLimits.ReservedNames.StartsWith(prefix) ? _tree.CostOf(QueueLimits.ReservedNames) : 0);
 

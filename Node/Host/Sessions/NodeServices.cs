@@ -12,11 +12,11 @@ internal sealed class NodeServices(LocalNode node, IReadOnlyList<IService> servi
     public LocalNode Node => node;
 
     /// <summary>Opens a session. The caller must dispose it after passing it on.</summary>
-    public NodeSession Open(SessionRights rights, bool textPeerIds = false)
+    public NodeSession Open(SessionRights rights, bool textPeerIds = false, string? reservedKeys = null)
     {
         var local = textPeerIds ? node with { HasTextPeerIds = true } : node;
         var parts = new List<IServiceSession>(services.Count);
-        var opening = new SessionOpening(local, rights, Describe, parts);
+        var opening = new SessionOpening(local, rights, Describe, parts) { ReservedKeys = reservedKeys };
         foreach (var service in services)
         {
             if (service.IsGranted(rights))

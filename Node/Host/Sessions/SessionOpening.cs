@@ -21,6 +21,9 @@ internal sealed class SessionOpening(
     /// <inheritdoc cref="LocalNode.HasTextPeerIds"/>
     public bool HasTextPeerIds => node.HasTextPeerIds;
 
+    /// <summary>The start of the reserved keys that the session can use; null for none. Such a session never leaves the node.</summary>
+    public string? ReservedKeys { get; init; }
+
     /// <summary>Completes when everything that the session started through the earlier services has ended.</summary>
     public Task Ended => Task.WhenAll(opened.Select(static part => part.Ended));
 

@@ -35,6 +35,9 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     private readonly bool _readsAllKeys = rights.Allows(ServiceNames.Queues, GrantText.Read, "");
     private readonly bool _writesAllKeys = rights.Allows(ServiceNames.Queues, GrantText.Write, "");
 
+    /// <inheritdoc cref="SessionOpening.ReservedKeys"/>
+    public string? ReservedKeys { get; init; }
+
     /// <summary>Checks a command, and names the account in it if the command creates something.</summary>
     /// <param name="group">The group of the command.</param>
     /// <param name="command">The command.</param>
@@ -184,6 +187,11 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         if (key.StartsWith(QueueLimits.ReservedNames) || !(action == GrantText.Read ? _readsAllKeys : _writesAllKeys))
         {
             var name = Encoding.UTF8.GetString(key);
+            if (ReservedKeys is { } own && name.StartsWith(own, StringComparison.Ordinal))
+            {
+                return;
+            }
+
             GrantText.RequireFree(name, "key");
             rights.Require(ServiceNames.Queues, action, name);
         }

@@ -84,5 +84,7 @@ internal sealed class QuotaGuard(IGroupQueues queues, TenantUsage usage, long qu
         return (wire.Which == Wire.Command.Which.OpenSession, bytes, hasReserve);
     }
 
-    private static bool IsOfConsumer(ReadOnlySpan<byte> key) => key.StartsWith("readers/"u8) || key.StartsWith("consumers/"u8);
+    /// <summary>An ack over HTTP can have an idempotency key.</summary>
+    private static bool IsOfConsumer(ReadOnlySpan<byte> key) =>
+        key.StartsWith("readers/"u8) || key.StartsWith("consumers/"u8) || key.StartsWith(QueueLimits.IdempotencyKeys);
 }
