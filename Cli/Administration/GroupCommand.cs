@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
+using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Members;
@@ -115,6 +116,7 @@ internal static class GroupCommand
             cancel,
         };
         var line = new ResultLine(command);
+        Conflicts.Refuse(command, replicas, cancel);
         command.Validators.Add(result =>
         {
             if (result.GetValue(cancel) == result.GetResult(group) is { Tokens.Count: > 0 })

@@ -58,6 +58,7 @@ internal sealed class CrawlCommand
         ];
         Array.ForEach([.. self._output.Options, self._data], option => Conflicts.Refuse(command, option, self._detach));
         Array.ForEach(self._cluster, option => Conflicts.Refuse(command, option, self._data));
+        Conflicts.Refuse(command, self._watch, self._detach);
         Conflicts.Refuse(command, self._output.CheckLinks, self._sources.Recrawl);
         Conflicts.Refuse(command, self._output.CheckLinks, self._output.MirrorFolder);
         CrawlControls.AddTo(command);

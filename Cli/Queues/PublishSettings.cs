@@ -65,6 +65,12 @@ internal sealed class PublishSettings
             {
                 result.AddError($"--header must be name=value, not '{wrong}'.");
             }
+
+            var names = result.GetValue(_headers)!.Distinct(StringComparer.Ordinal).Select(static header => header.Split('=')[0]);
+            if (names.CountBy(static name => name, StringComparer.Ordinal).FirstOrDefault(static one => one.Value > 1).Key is { } twice)
+            {
+                result.AddError($"--header gives '{twice}' two values.");
+            }
         });
     }
 

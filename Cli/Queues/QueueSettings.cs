@@ -75,6 +75,14 @@ internal sealed class QueueSettings
             {
                 result.AddError("--dead-letters and --no-dead-letters exclude each other.");
             }
+            else if (!isUpdate && IsGiven(result, _dedupe) && !result.GetValue(_dedupe) && IsGiven(result, _dedupeFor))
+            {
+                result.AddError("--dedupe=false and --dedupe-for exclude each other.");
+            }
+            else if (result.GetValue(_attempts) > uint.MaxValue)
+            {
+                result.AddError("--attempts is at most 4,294,967,295; leave it out for no limit.");
+            }
             else if (!isUpdate && result.GetValue(_dropOldest) && result.GetResult(_messages) is null && result.GetResult(_bytes) is null)
             {
                 result.AddError("--drop-oldest needs --messages or --bytes, which say when the queue is full.");
@@ -103,7 +111,7 @@ internal sealed class QueueSettings
         new(
             parsed.GetValue(_dedupe) || parsed.GetValue(_dedupeFor) > TimeSpan.Zero,
             parsed.GetValue(_accepted),
-            (uint)Math.Min(parsed.GetValue(_attempts), uint.MaxValue),
+            (uint)parsed.GetValue(_attempts),
             parsed.GetValue(_messages)
         )
         {

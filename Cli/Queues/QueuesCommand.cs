@@ -1,10 +1,10 @@
 using System.CommandLine;
-using System.Globalization;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Text;
 
 namespace Wetware.Cli.Queues;
 
@@ -109,10 +109,21 @@ internal static class QueuesCommand
         });
     }
 
-    private static QueuePlacement Placement(string text) =>
-        text == "any" ? QueuePlacement.Spread
-        : ulong.TryParse(text, CultureInfo.InvariantCulture, out var number) && number > 0 ? QueuePlacement.In(new GroupId(number))
-        : throw new CommandException($"--placement-group must be 'any' or a number from 'ww group ls', not '{text}'");
+    private static QueuePlacement Placement(string text)
+    {
+        try
+        {
+            return text == "any" ? QueuePlacement.Spread
+                : NumberText.Whole<ulong>(text) is > 0 and var number ? QueuePlacement.In(new GroupId(number))
+                : throw Invalid();
+        }
+        catch (ValueException)
+        {
+            throw Invalid();
+        }
+
+        CommandException Invalid() => new($"--placement-group must be 'any' or a number from 'ww group ls', not '{text}'");
+    }
 
     private static Command List()
     {

@@ -176,7 +176,11 @@ internal sealed class Setting
                 return $"requires key=value, not '{text}'";
             }
 
-            map[text[..equals]] = text[(equals + 1)..];
+            var (key, entry) = (text[..equals], text[(equals + 1)..]);
+            if (!map.TryAdd(key, entry) && map[key] != entry)
+            {
+                return $"gives '{key}' two values: '{map[key]}' and '{entry}'";
+            }
         }
 
         return null;

@@ -21,6 +21,12 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
         await client.Session.Queues.OpenAsync("failed", default, limit);
         Assert.Empty((await RunAsync("queue", "update", "jobs", "--attempts", "1", "--retention", "None")).Succeeded().ErrorLines);
 
+        Assert.Contains(
+            "\"placementGroup\":1,",
+            (await RunAsync("queue", "info", "jobs", "--json")).Succeeded().Output,
+            StringComparison.Ordinal
+        );
+
         var jobs = await client.Session.Queues.OpenAsync("jobs", new(AttemptsMax: 1, MessagesMax: 9) { DeadLetters = "failed" }, limit);
         await jobs.PublishAsync("tea"u8.ToArray(), default, limit);
         await (await jobs.ConsumeAsync(null, limit).FirstAsync(limit)).FailAsync("no cup", default, limit);

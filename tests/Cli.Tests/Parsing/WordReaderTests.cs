@@ -61,6 +61,12 @@ public sealed class WordReaderTests
         "--ttl must be a duration such as 500ms, 90s, 1h30m or 7d, not '0,5h'; write a decimal point: 0.5"
     )]
     [InlineData("queue create q --bytes 10m", "write 10MB for powers of 1,000, or 10MiB")]
+    [InlineData("queue create q --dedupe=no --dedupe-for 1h", "--dedupe=false and --dedupe-for exclude each other")]
+    [InlineData("queue create q --attempts 5e9", "--attempts is at most 4,294,967,295")]
+    [InlineData("queue pub q m --header a=1 --header a=2", "--header gives 'a' two values")]
+    [InlineData("start --meta a=1 --meta a=2", "gives 'a' two values")]
+    [InlineData("crawl http://a.example/ --detach --watch", "--detach and --watch exclude each other")]
+    [InlineData("group split --cancel --replicas 5", "--cancel and --replicas exclude each other")]
     [InlineData("queue drop q 1,234", "without commas")]
     [InlineData("queue peek q --since 01/02/2026", "write 2026-01-02 or 2026-02-01")]
     [InlineData("start --log warning,error", "--log must be one of trace,")]
