@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Wetware.Core.Files;
+using Wetware.Core.Text;
 
 namespace Wetware.Cli.Demo;
 
@@ -32,7 +33,7 @@ internal sealed class SiteBehavior
         }
         catch (JsonException failure)
         {
-            throw new DemoException($"{file}: {failure.Message}");
+            throw new DemoException($"{file}: {JsonErrors.Explain(failure)}");
         }
     }
 

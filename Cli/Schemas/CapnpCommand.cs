@@ -4,6 +4,7 @@ using Wetware.Capnp;
 using Wetware.Capnp.Dynamic;
 using Wetware.Compiler;
 using Wetware.Compiler.Request;
+using Wetware.Core.Text;
 
 namespace Wetware.Cli.Schemas;
 
@@ -48,9 +49,13 @@ internal static class CapnpCommand
             Console.Error.WriteLine(fault.Message);
             return ExitCode.Failure;
         }
-        catch (Exception fault) when (fault is SchemaException or DecodeException or RequestException or JsonException)
+        catch (Exception fault) when (fault is SchemaException or DecodeException or RequestException)
         {
             throw new CommandException(fault.Message);
+        }
+        catch (JsonException fault)
+        {
+            throw new CommandException($"the input is not valid JSON: {JsonErrors.Explain(fault)}");
         }
     }
 }

@@ -44,14 +44,11 @@ public sealed class HistoryFile
     private static IEnumerable<FileEvent> EventsOf(Scanner text)
     {
         text.BeginEvent();
-        var second = Enumerable
-            .Range(1, LookAheadChars)
-            .Select(text.Peek)
-            .FirstOrDefault(static one => one is not (' ' or '\t' or '\r' or '\n'));
-        return (text.Peek(), second) switch
+        var next = Enumerable.Range(1, LookAheadChars).Select(text.Peek).Where(static one => one is not (' ' or '\t' or '\r' or '\n'));
+        return (text.Peek(), next.FirstOrDefault()) switch
         {
             ('{', '"') => JsonLines.Read(text),
-            ('[', '{') when text.Peek(2) == '"' => throw text.Bad("write one JSON object on each line, not an array"),
+            ('[', '{') when next.ElementAtOrDefault(1) == '"' => throw text.Bad("write one JSON object on each line, not an array"),
             ('{' or '[' or '(' or '#' or ';', _) => new EdnReader(text).Events(),
             _ => JepsenLog.Read(text),
         };

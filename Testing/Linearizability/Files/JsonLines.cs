@@ -24,7 +24,9 @@ internal static class JsonLines
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
-            throw new HistoryFormatException(line, $"expected one JSON object: {failure.Message.Split(" LineNumber:")[0]}");
+            // The rest of the framework's message is for programmers.
+            string[] ends = [" LineNumber:", " at the end which is not supported"];
+            throw new HistoryFormatException(line, $"expected one JSON object: {failure.Message.Split(ends, StringSplitOptions.None)[0]}");
         }
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Json.Pointer;
 using Json.Schema;
+using Wetware.Core.Text;
 
 namespace Wetware.Host.Services.Crawling;
 
@@ -32,7 +33,8 @@ internal sealed class ItemSchema
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            throw new FormatException($"the schema for items is invalid: {failure.Message}", failure);
+            var reason = failure is JsonException json ? JsonErrors.Explain(json) : failure.Message;
+            throw new FormatException($"the schema for items is invalid: {reason}", failure);
         }
     }
 
