@@ -75,7 +75,13 @@ internal sealed partial record UrlListLayout(string Separator, int Column, int H
             return declared[4..];
         }
 
-        if (used.Contains("\t"))
+        // A tab can be inside a cell of a file whose header shows another separator.
+        var isOverruled =
+            head is [.., var titles]
+            && !titles.Contains('\t', StringComparison.Ordinal)
+            && IsHeader(titles)
+            && used.Exists(titles.Contains);
+        if (used.Contains("\t") && !isOverruled)
         {
             return "\t";
         }
